@@ -33,18 +33,13 @@ _SMTP_SECURITY = {  # as other programs spell them too
     **dict.fromkeys(("tls", "ssl", "ssl/tls", "tls/ssl", "smtps", "implicit"), "tls"),
     **dict.fromkeys(("none", "ingen"), "none"),
 }
-_SMTP_SECURITY_ADVICE = (
-    "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
-)
+_SMTP_SECURITY_ADVICE = "Skriv SMTP_SECURITY=starttls (oftast port 587) eller SMTP_SECURITY=tls (port 465)."
 _S3_FORMATS = {
     "KLUBBA_S3_BUCKET": (
         r"[A-Za-z0-9][A-Za-z0-9._-]{2,254}",
         "Skriv bara bucketens namn, utan s3:// och snedstreck: minst tre tecken, utan å, ä och ö.",
     ),
-    "KLUBBA_S3_REGION": (
-        r"[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?",
-        "Skriv regionens kod, till exempel eu-north-1.",
-    ),
+    "KLUBBA_S3_REGION": (r"[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?", "Skriv regionens kod, till exempel eu-north-1."),
     "KLUBBA_S3_ACCESS_KEY": (r"[!-~]+", "Kopiera nyckelns id på nytt, utan mellanslag."),
 }
 _MICROSOFT_OAUTH_URL = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
@@ -255,8 +250,7 @@ def _read_port(env: Mapping[str, str], name: str, default: int) -> int:
     value = env.get(name, str(default))
     if not value.isdigit() or not 0 < int(value) < 65536:  # noqa: PLR2004 -- the TCP port range
         raise SettingsError(
-            f"{name}={value} är ingen port. Skriv {name}={default}, eller ett annat tal från 1 "
-            "till 65535."
+            f"{name}={value} är ingen port. Skriv {name}={default}, eller ett annat tal från 1 till 65535."
         )
     return int(value)
 
@@ -295,15 +289,11 @@ def _read_file_path(env: Mapping[str, str], name: str) -> Path | None:
         raise _build_unreadable_file_error(name, path) from None
     except OSError:
         pass
-    raise SettingsError(
-        f"{name}={path}: filen finns inte. Skriv {name}= och hela sökvägen till den."
-    )
+    raise SettingsError(f"{name}={path}: filen finns inte. Skriv {name}= och hela sökvägen till den.")
 
 
 def _build_unreadable_file_error(name: str, path: object) -> SettingsError:
-    return SettingsError(
-        f"{name}={path}: programmets användare får inte läsa filen. Ge den rätt att läsa den."
-    )
+    return SettingsError(f"{name}={path}: programmets användare får inte läsa filen. Ge den rätt att läsa den.")
 
 
 def _read_password(env: Mapping[str, str], name: str) -> str:
@@ -316,9 +306,7 @@ def _read_password(env: Mapping[str, str], name: str) -> str:
     except PermissionError:
         raise _build_unreadable_file_error(f"{name}_FILE", file) from None
     except UnicodeDecodeError:
-        raise SettingsError(
-            f"{name}_FILE={file}: filen är ingen text i UTF-8. Spara om den som UTF-8."
-        ) from None
+        raise SettingsError(f"{name}_FILE={file}: filen är ingen text i UTF-8. Spara om den som UTF-8.") from None
 
 
 def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
@@ -328,8 +316,7 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
     oauth = OAuthSettings(
         client_id=env.get("SMTP_OAUTH_CLIENT_ID", ""),
         client_secret=_read_password(env, "SMTP_OAUTH_CLIENT_SECRET"),
-        token_url=env.get("SMTP_OAUTH_TOKEN_URL")
-        or _MICROSOFT_OAUTH_URL.format(tenant=tenant) * bool(tenant),
+        token_url=env.get("SMTP_OAUTH_TOKEN_URL") or _MICROSOFT_OAUTH_URL.format(tenant=tenant) * bool(tenant),
         scope=env.get("SMTP_OAUTH_SCOPE", OAuthSettings().scope),
     )
     if not oauth.client_id:
@@ -346,8 +333,7 @@ def _read_oauth_settings(env: Mapping[str, str]) -> OAuthSettings:
         )
     if not env.get("SMTP_USERNAME"):
         raise SettingsError(
-            "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som "
-            "meddelandena skickas från."
+            "SMTP_OAUTH_CLIENT_ID kräver SMTP_USERNAME. Skriv adressen till brevlådan som meddelandena skickas från."
         )
     return oauth
 
@@ -356,18 +342,11 @@ def _read_s3_settings(env: Mapping[str, str], *, production: bool) -> S3Settings
     """Return the validated S3 settings, or None if no S3 variable is set."""
     values = {
         name: env.get(name, "").strip()
-        for name in (
-            "KLUBBA_S3_URL",
-            "KLUBBA_S3_BUCKET",
-            "KLUBBA_S3_ACCESS_KEY",
-            "KLUBBA_S3_REGION",
-        )
+        for name in ("KLUBBA_S3_URL", "KLUBBA_S3_BUCKET", "KLUBBA_S3_ACCESS_KEY", "KLUBBA_S3_REGION")
     } | {"KLUBBA_S3_SECRET_KEY": _read_password(env, "KLUBBA_S3_SECRET_KEY").strip()}
     if not any(values.values()):
         return None
-    values["KLUBBA_S3_REGION"] = (
-        values["KLUBBA_S3_REGION"] or "us-east-1"
-    )  # what servers without regions expect
+    values["KLUBBA_S3_REGION"] = values["KLUBBA_S3_REGION"] or "us-east-1"  # what servers without regions expect
     if missing := [name for name, value in values.items() if not value]:
         raise SettingsError(
             f"Inställningarna för S3 är ofullständiga: {', '.join(missing)} saknas. Ange det som "
@@ -394,8 +373,7 @@ def _parse_s3_url(value: str, *, production: bool) -> str:
         )
     if production and url.startswith("http:") and environment.is_public(url):
         raise SettingsError(
-            f"KLUBBA_S3_URL={url} låter andra läsa handlingarna på vägen. Skriv en adress som "
-            "börjar med https://."
+            f"KLUBBA_S3_URL={url} låter andra läsa handlingarna på vägen. Skriv en adress som börjar med https://."
         )
     return url
 
@@ -414,8 +392,7 @@ def _read_timestamp_url(env: Mapping[str, str]) -> str:
     url = env.get("KLUBBA_SEAL_TIMESTAMP", "")
     if url and not url.startswith(("https://", "http://")):
         raise SettingsError(
-            f"KLUBBA_SEAL_TIMESTAMP={url} är ingen adress. Skriv en som börjar med https:// "
-            "eller http://."
+            f"KLUBBA_SEAL_TIMESTAMP={url} är ingen adress. Skriv en som börjar med https:// eller http://."
         )
     return url
 
@@ -426,9 +403,7 @@ def _read_smtp_security(env: Mapping[str, str], *, production: bool) -> str:
     if not mode:
         raise SettingsError(f"SMTP_SECURITY={raw_mode} betyder ingenting. {_SMTP_SECURITY_ADVICE}")
     if mode == "none" and production:
-        raise SettingsError(
-            f"SMTP_SECURITY=none låter andra läsa e-post och lösenord. {_SMTP_SECURITY_ADVICE}"
-        )
+        raise SettingsError(f"SMTP_SECURITY=none låter andra läsa e-post och lösenord. {_SMTP_SECURITY_ADVICE}")
     return mode
 
 
@@ -441,6 +416,4 @@ def _read_clock_start(env: Mapping[str, str], *, production: bool) -> datetime |
         moment = datetime.fromisoformat(value)
         if moment.tzinfo is not None:
             return moment
-    raise SettingsError(
-        f"KLUBBA_CLOCK={value} är ingen tid med tidszon. Skriv den som 2017-02-24T09:00+01:00."
-    )
+    raise SettingsError(f"KLUBBA_CLOCK={value} är ingen tid med tidszon. Skriv den som 2017-02-24T09:00+01:00.")

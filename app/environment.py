@@ -13,9 +13,7 @@ from urllib.parse import urlsplit
 FLEET = "KLUBBA_FLEET"  # the folder with the settings of many associations
 FLEET_NAME = "KLUBBA_FLEET_NAME"  # which of them; set by Klubba itself
 # Settings of a process. An association in a fleet cannot have its own.
-PROCESS_VARIABLES = frozenset(
-    {FLEET, "KLUBBA_BIND", "KLUBBA_CLOCK", "LOG_LEVEL", "PORT", "WEB_WORKERS"}
-)
+PROCESS_VARIABLES = frozenset({FLEET, "KLUBBA_BIND", "KLUBBA_CLOCK", "LOG_LEVEL", "PORT", "WEB_WORKERS"})
 
 _PRODUCTION = {"production", "prod", "produktion"}
 _DEVELOPMENT = {"", "development", "dev", "utveckling"}
@@ -40,9 +38,7 @@ _PLACEHOLDER = re.compile(
 )
 
 
-_SETTING_NAME = re.compile(
-    r"(KLUBBA|SMTP)_\w+|DATABASE_URL|SECRET_KEY|MAIL_FROM|PORT|WEB_WORKERS|LOG_LEVEL"
-)
+_SETTING_NAME = re.compile(r"(KLUBBA|SMTP)_\w+|DATABASE_URL|SECRET_KEY|MAIL_FROM|PORT|WEB_WORKERS|LOG_LEVEL")
 _SECRET_NAME = re.compile(r"\w*(SECRET|PASSWORD|TOKEN)(_KEY)?")
 _SQLITE = re.compile(r"^sqlite(\+\w+)?:///")
 
@@ -110,9 +106,7 @@ def normalize_url(url: str) -> str:
     stripped = url.strip(_PADDING)
     parts = urlsplit(stripped if "://" in stripped else f"https://{stripped}")
     host = (parts.hostname or "").encode("idna").decode("ascii")
-    is_invalid = (
-        parts.username is not None or parts.query or parts.fragment or host in _DEFAULT_PORTS
-    )
+    is_invalid = parts.username is not None or parts.query or parts.fragment or host in _DEFAULT_PORTS
     if parts.scheme not in _DEFAULT_PORTS or not _HOST.fullmatch(host) or is_invalid:
         raise ValueError(f"not an address: {url!r}")
     host = f"[{host}]" if ":" in host else host
@@ -162,10 +156,7 @@ def find_misspelt_names(set_names: Iterable[str], known_names: Iterable[str]) ->
     Other programs have variables too, so a name without the KLUBBA_ prefix is reported only when it
     closely resembles one of our settings that is not set.
     """
-    known_by_short_name, present = (
-        {_strip_prefix(name): name for name in known_names},
-        set(set_names),
-    )
+    known_by_short_name, present = ({_strip_prefix(name): name for name in known_names}, set(set_names))
     unset = [
         n
         for n in known_by_short_name.values()

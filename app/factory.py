@@ -47,17 +47,7 @@ from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.db import RetryingFlask
 from app.kernel.database.storage_factory import create_storage
-from app.kernel.http import (
-    authz,
-    base_url,
-    health_page,
-    logs,
-    mail_warning,
-    menu,
-    metrics_page,
-    ui,
-    web,
-)
+from app.kernel.http import authz, base_url, health_page, logs, mail_warning, menu, metrics_page, ui, web
 from app.kernel.http.routing import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda
@@ -163,9 +153,7 @@ def create_app(settings: Settings | None = None) -> Flask:
         logs.configure(os.environ)
         base_url.use_flask_run_port(os.environ)
         settings = startup.load_settings(os.environ)
-    app = RetryingFlask(
-        "app", template_folder=str(ROOT / "templates"), static_folder=str(ROOT / "static")
-    )
+    app = RetryingFlask("app", template_folder=str(ROOT / "templates"), static_folder=str(ROOT / "static"))
     app.extensions["settings"] = settings
     _configure(app, settings)
     if settings.proxies:

@@ -14,9 +14,7 @@ from app.kernel.database.db import UTCDateTime, make_engine
 from app.kernel.ops import schema
 
 
-def _same_type(
-    _context: Any, _inspected: Any, _metadata: Any, found: Any, wanted: Any
-) -> bool | None:
+def _same_type(_context: Any, _inspected: Any, _metadata: Any, found: Any, wanted: Any) -> bool | None:
     # SQLite knows no time zones, so its column type never says that the moment is UTC.
     return False if isinstance(wanted, UTCDateTime) and "DATETIME" in str(found).upper() else None
 
@@ -60,9 +58,7 @@ def _migrate(connection: Connection) -> None:
     with context.begin_transaction():
         context.run_migrations()
     reached = context.get_context().get_current_heads()
-    append_only.create_triggers(
-        connection, append_only.ddl_from_migrations(_listed(*reached), dialect), known
-    )
+    append_only.create_triggers(connection, append_only.ddl_from_migrations(_listed(*reached), dialect), known)
     if sqlite:
         broken = connection.exec_driver_sql("PRAGMA foreign_key_check").fetchall()
         if broken:

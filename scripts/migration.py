@@ -52,13 +52,7 @@ def main(message: str, renamed: Sequence[str]) -> None:
         try:
             renames = [migrations.Rename.read(spec) for spec in renamed]
             _apply_renames(renames, database_url)
-            command.revision(
-                config,
-                message,
-                autogenerate=True,
-                rev_id=number,
-                process_revision_directives=complete,
-            )
+            command.revision(config, message, autogenerate=True, rev_id=number, process_revision_directives=complete)
         except migrations.Undecidable as error:
             sys.exit("\n".join([str(error), *risks]))
     HEAD.write_text(f"{number}\n")
@@ -97,9 +91,7 @@ def _add_trigger_changes(text: str, earlier: list[append_only.MigrationTriggers]
             lines += [f'    "{dialect}": [', *(f'        """{s}""",' for s in changed), "    ],"]
     if not lines:
         return text
-    return text.replace(
-        "def upgrade()", "\n".join(["TRIGGERS = {", *lines, "}", "", "", "def upgrade()"]), 1
-    )
+    return text.replace("def upgrade()", "\n".join(["TRIGGERS = {", *lines, "}", "", "", "def upgrade()"]), 1)
 
 
 if __name__ == "__main__":

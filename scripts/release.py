@@ -85,9 +85,7 @@ def gather(root: Path, version: str, today: date) -> None:
     for path in fragments:
         path.unlink()
     init_path = root / "app" / "__init__.py"
-    new_source, replacement_count = _VERSION.subn(
-        rf"\g<1>{version}\g<2>", init_path.read_text("utf-8")
-    )
+    new_source, replacement_count = _VERSION.subn(rf"\g<1>{version}\g<2>", init_path.read_text("utf-8"))
     if replacement_count != 1:
         sys.exit(f"{init_path} sets no __version__.")
     init_path.write_text(new_source, "utf-8")
@@ -102,9 +100,7 @@ def store_demo_snapshot(stored: Path, work: Path) -> None:
             "postgresql": create_postgresql("release"),
         }
         with ThreadPoolExecutor() as executor:
-            jobs = [
-                executor.submit(_back_up, stored, work / k, url) for k, url in database_urls.items()
-            ]
+            jobs = [executor.submit(_back_up, stored, work / k, url) for k, url in database_urls.items()]
             for job in jobs:
                 job.result()
     finally:

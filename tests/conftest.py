@@ -42,11 +42,7 @@ NOON = datetime(2017, 2, 15, 11, 0, tzinfo=UTC)
 
 # A build tries the same examples every time; --hypothesis-profile=default searches at random.
 hypothesis_settings.register_profile(
-    "build",
-    derandomize=True,
-    deadline=None,
-    print_blob=True,
-    suppress_health_check=[HealthCheck.too_slow],
+    "build", derandomize=True, deadline=None, print_blob=True, suppress_health_check=[HealthCheck.too_slow]
 )
 hypothesis_settings.load_profile("build")
 
@@ -187,9 +183,7 @@ def public_address(app: Flask, monkeypatch: pytest.MonkeyPatch) -> str:
 
 
 @pytest.fixture(scope="session")
-def shared_app(
-    shared_database: TestDatabase, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Flask]:
+def shared_app(shared_database: TestDatabase, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Flask]:
     """One application per worker process and kind of database: templates compile once."""
     folder = tmp_path_factory.mktemp(shared_database.kind)
     app = create_app(build_settings(shared_database.url, folder))

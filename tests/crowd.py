@@ -62,11 +62,7 @@ def crowd(app: Flask, respondents: int, concurrency: int) -> tuple[list[list[int
             ThreadPoolExecutor(concurrency) as pool,
         ):
             began = time.monotonic()
-            list(
-                pool.map(
-                    partial(_answer_survey, server.port, f"/svara/{link.code}"), range(respondents)
-                )
-            )
+            list(pool.map(partial(_answer_survey, server.port, f"/svara/{link.code}"), range(respondents)))
             seconds = time.monotonic() - began
         results = surveys.close_survey(session, actor, link)
     return [results.answers(question) for question in surveys.QUESTIONS], seconds
@@ -93,27 +89,17 @@ def main(answers: int, kinds: tuple[str, ...]) -> None:
 
 def _processor_seconds() -> float:
     """Return the CPU seconds used by finished servers, which are our grandchildren."""
-    stat_lines = [
-        Path(f"/proc/{child}/stat").read_text() for child in descendants.list_children(os.getpid())
-    ]
-    ticks = sum(
-        int(tick_count)
-        for line in stat_lines
-        for tick_count in line.rpartition(")")[2].split()[13:15]
-    )
+    stat_lines = [Path(f"/proc/{child}/stat").read_text() for child in descendants.list_children(os.getpid())]
+    ticks = sum(int(tick_count) for line in stat_lines for tick_count in line.rpartition(")")[2].split()[13:15])
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def _measure(kind: str, answers: int) -> bool:
     with tempfile.TemporaryDirectory(prefix="klubba-crowd-") as name:
         is_sqlite = kind == "sqlite"
-        test_database = (
-            database.prepare_sqlite(Path(name)) if is_sqlite else database.prepare_postgresql()
-        )
+        test_database = database.prepare_sqlite(Path(name)) if is_sqlite else database.prepare_postgresql()
         test_database.clean()
-        app = create_app(
-            Settings.from_env({"DATABASE_URL": test_database.url, "KLUBBA_FILES": name})
-        )
+        app = create_app(Settings.from_env({"DATABASE_URL": test_database.url, "KLUBBA_FILES": name}))
         before = _processor_seconds()
         counts, seconds = crowd(app, answers, concurrency=32)
         used = _processor_seconds() - before

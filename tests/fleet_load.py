@@ -113,9 +113,7 @@ def _wait_for(port: int, server: processes.Process) -> None:
 
 
 def _peak_gb(pid: int) -> float:
-    return (
-        int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) * 1024 / 1e9
-    )
+    return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[1]) * 1024 / 1e9
 
 
 def _processor_seconds(pid: int) -> float:
@@ -168,10 +166,7 @@ def measure(folder: Path, count: int) -> bool:
         for director in directors:  # some have been idle long enough to lose their connection
             director.request(meeting)
         rng = random.Random(1)
-        pairs = [
-            (lone.time_page(meeting), rng.choice(directors).time_page(meeting))
-            for _ in range(SAMPLES)
-        ]
+        pairs = [(lone.time_page(meeting), rng.choice(directors).time_page(meeting)) for _ in range(SAMPLES)]
         alone, together = (statistics.quantiles(ms, n=20)[-1] for ms in zip(*pairs, strict=True))
         follow_up = _measure_cpu_percent(background.pid, FOLLOW_UP_SECONDS)
         idle = _measure_cpu_percent(background.pid, LONGEST_REST)

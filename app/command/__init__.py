@@ -62,11 +62,7 @@ def main() -> None:
 # Drop Flask's own options, which would name another program or need another package.
 main.params = [option for option in main.params if option.name == "version"]
 main.params.append(
-    click.Option(
-        ["--for", "association"],
-        metavar="NAME",
-        help="Run the command for one association of a fleet.",
-    )
+    click.Option(["--for", "association"], metavar="NAME", help="Run the command for one association of a fleet.")
 )
 for command in (running.run, running.prepare, running.web, fleet.commands):
     main.add_command(command)

@@ -138,9 +138,7 @@ def add(
         click.echo(startup.format_set_up_message(settings))
 
 
-@commands.command(
-    "each", context_settings={"ignore_unknown_options": True, "allow_interspersed_args": False}
-)
+@commands.command("each", context_settings={"ignore_unknown_options": True, "allow_interspersed_args": False})
 @click.argument("command", nargs=-1, required=True, type=click.UNPROCESSED)
 def each(command: tuple[str, ...]) -> None:
     """Run COMMAND for every association; {name} in it becomes the association's name.
@@ -154,14 +152,10 @@ def each(command: tuple[str, ...]) -> None:
         raise click.UsageError("Skriv {name} i sökvägen, så att varje förbund får en egen kopia.")
     tenants = _open_register().list_tenants()
     failed = [
-        tenant.name
-        for tenant in tenants
-        if _run_for(tenant, [word.replace("{name}", tenant.name) for word in command])
+        tenant.name for tenant in tenants if _run_for(tenant, [word.replace("{name}", tenant.name) for word in command])
     ]
     if failed:
-        raise click.ClickException(
-            f"Misslyckades för {len(failed)} av {len(tenants)} förbund: {', '.join(failed)}."
-        )
+        raise click.ClickException(f"Misslyckades för {len(failed)} av {len(tenants)} förbund: {', '.join(failed)}.")
 
 
 @commands.command("list")

@@ -31,9 +31,7 @@ _PORT_RELEASE_SECONDS = 5.0  # seconds that a server which was just told to stop
 
 
 @click.command("run")
-@click.option(
-    "--port", envvar="PORT", type=click.IntRange(1, _LAST_PORT), default=8000, show_default=True
-)
+@click.option("--port", envvar="PORT", type=click.IntRange(1, _LAST_PORT), default=8000, show_default=True)
 @click.option("--empty", is_flag=True, help="Start without the demonstration.")
 @click.pass_context
 def run(context: click.Context, port: int, *, empty: bool) -> None:
@@ -47,9 +45,7 @@ def run(context: click.Context, port: int, *, empty: bool) -> None:
     click.echo("Klubba startar.")
     os.environ["PORT"] = str(port)
     program = str(Path(__file__).parents[2])
-    os.environ["PYTHONPATH"] = os.pathsep.join(
-        filter(None, (program, os.environ.get("PYTHONPATH")))
-    )
+    os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (program, os.environ.get("PYTHONPATH"))))
     # As for any command: a server's settings are checked by the web server, once there is data.
     with click.Context(prepare, context, "prepare"):
         app = context.ensure_object(ScriptInfo).load_app()
@@ -95,9 +91,7 @@ def web() -> None:
         load_app = partial(create_dispatcher, os.environ)
     port = os.environ.get("PORT", "8000")
     if not port.isdecimal() or int(port) > _LAST_PORT:
-        raise click.ClickException(
-            f"PORT ska vara ett tal från 1 till {_LAST_PORT}, inte {port!r}."
-        )
+        raise click.ClickException(f"PORT ska vara ett tal från 1 till {_LAST_PORT}, inte {port!r}.")
     _require_free_port(int(port), wait_seconds=_PORT_RELEASE_SECONDS)
     _run_gunicorn(load_app)
 

@@ -5,9 +5,7 @@ Each text is the first sentence of the command's own help. A test keeps the two 
 
 SUMMARIES = {
     "accounts": "Manage user accounts.",
-    "application": (
-        "Export and import applications as JSON (docs/reference/application.schema.json)."
-    ),
+    "application": ("Export and import applications as JSON (docs/reference/application.schema.json)."),
     "approvers": "Manage the approvers of payments.",
     "archive": "Export and verify archive packages.",
     "audit": "Seal and verify the audit log, and audit decisions.",
@@ -17,16 +15,12 @@ SUMMARIES = {
     "check": "Run the health checks; exit 1 if any fails.",
     "db": "Migrate or copy the database.",
     "demo": "Load the demonstration association into an empty database.",
-    "demo-code": (
-        "Print the code that the demonstration's authenticator app shows now, the same for all."
-    ),
+    "demo-code": ("Print the code that the demonstration's authenticator app shows now, the same for all."),
     "documents": "Render Word documents and manage their templates.",
     "import": "Import an office's existing lists and documents; all or nothing.",
     "ledger": "Show a year's budget, grants, payments, books and forecast for each activity.",
     "meeting": "Export and import meetings as JSON (docs/reference/meeting.schema.json).",
-    "restore": (
-        "Restore the backup SOURCE into an empty database and an empty directory or bucket."
-    ),
+    "restore": ("Restore the backup SOURCE into an empty database and an empty directory or bucket."),
     "sealing": "Manage the association's PDF seal.",
     "search": "Manage the search index.",
     "set-up-code": "Print the code that first-time setup asks for in production.",

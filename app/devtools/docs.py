@@ -31,20 +31,12 @@ Generated from `{module}` by `make docs`.
 """
 _GUIDE = Path("docs/reference/mallar.md")  # its tables of fields, after what is written by hand
 _START = "\n## Fält i "
-_WORDS = {
-    Empty.GAP: "ska vara ifyllt",
-    Empty.OPTIONAL: "får vara tomt",
-    Empty.BY_HAND: "för hand",
-}
+_WORDS = {Empty.GAP: "ska vara ifyllt", Empty.OPTIONAL: "får vara tomt", Empty.BY_HAND: "för hand"}
 
 
 def _render_template_guide(text: str) -> str:
     """Return the guide with the tables that the vocabularies give."""
-    return (
-        text.partition(_START)[0].rstrip()
-        + "\n"
-        + "".join(map(_render_field_section, KINDS.values()))
-    )
+    return text.partition(_START)[0].rstrip() + "\n" + "".join(map(_render_field_section, KINDS.values()))
 
 
 def _render_field_section(kind: DocumentKind) -> str:
@@ -55,9 +47,7 @@ def _render_field_section(kind: DocumentKind) -> str:
 def _list_field_rows(kind: DocumentKind) -> Iterator[str]:
     for path, entry in kind.vocabulary.paths.items():
         if not isinstance(entry, Group):
-            requirement = (
-                "obligatoriskt i mallen" if path in kind.required else _describe_requirement(entry)
-            )
+            requirement = "obligatoriskt i mallen" if path in kind.required else _describe_requirement(entry)
             yield f"| {_format_field_name(path, entry)} | {entry.help} | {requirement} |"
 
 
@@ -95,18 +85,14 @@ def generate_documents(app: Flask) -> dict[Path, str]:
     }
     for module, machine in list_state_machines():
         path = Path(f"docs/reference/state/{machine.name}.md")
-        documents[path] = _STATE.format(
-            name=machine.name, module=module, diagram=machine.to_mermaid()
-        )
+        documents[path] = _STATE.format(name=machine.name, module=module, diagram=machine.to_mermaid())
     return documents
 
 
 def list_stale_documents(app: Flask, root: Path = ROOT) -> list[str]:
     """List the committed documents that differ from what the code generates."""
     expected = generate_documents(app)
-    committed_paths = {
-        path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")
-    }
+    committed_paths = {path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")}
     stale = [f"{path} is no longer written" for path in sorted(committed_paths - expected.keys())]
     for path, text in expected.items():
         if not (root / path).exists() or (root / path).read_text() != text:

@@ -45,10 +45,7 @@ def compare_constraints(
 ) -> None:
     """Add the CHECK and foreign key name changes that Alembic does not detect."""
     if db_table is not None and model_table is not None:
-        altered.ops += [
-            *_diff_checks(db_table, model_table),
-            *_diff_renamed_foreign_keys(db_table, model_table),
-        ]
+        altered.ops += [*_diff_checks(db_table, model_table), *_diff_renamed_foreign_keys(db_table, model_table)]
 
 
 def _diff_checks(db_table: sa.Table, model_table: sa.Table) -> Iterator[ops.MigrateOperation]:
@@ -61,9 +58,7 @@ def _diff_checks(db_table: sa.Table, model_table: sa.Table) -> Iterator[ops.Migr
             yield ops.AddConstraintOp.from_constraint(check)
 
 
-def _diff_renamed_foreign_keys(
-    db_table: sa.Table, model_table: sa.Table
-) -> Iterator[ops.MigrateOperation]:
+def _diff_renamed_foreign_keys(db_table: sa.Table, model_table: sa.Table) -> Iterator[ops.MigrateOperation]:
     """Recreate foreign keys whose name alone has changed, as after a column rename."""
     before = {_get_key_columns(key): key for key in db_table.foreign_key_constraints}
     for key in sorted(model_table.foreign_key_constraints, key=_get_key_columns):
@@ -78,13 +73,8 @@ def _get_key_columns(key: sa.ForeignKeyConstraint) -> tuple[tuple[str, str], ...
 
 
 def _map_checks_by_name(table: sa.Table) -> dict[str, sa.CheckConstraint]:
-    checks = [
-        constraint for constraint in table.constraints if isinstance(constraint, sa.CheckConstraint)
-    ]
-    return {
-        str(check.name): check
-        for check in sorted(checks, key=lambda constraint: str(constraint.name))
-    }
+    checks = [constraint for constraint in table.constraints if isinstance(constraint, sa.CheckConstraint)]
+    return {str(check.name): check for check in sorted(checks, key=lambda constraint: str(constraint.name))}
 
 
 def _format_check_sql(check: sa.CheckConstraint) -> str:
@@ -139,12 +129,9 @@ class Rename(NamedTuple):
 def add_rename_steps(script: ops.MigrationScript, renames: Sequence[Rename]) -> None:
     """Rename columns first in the upgrade, and back again last in the downgrade."""
     if script.upgrade_ops and script.downgrade_ops:
-        script.upgrade_ops.ops[:0] = [
-            ops.ExecuteSQLOp(column_rename.statement()) for column_rename in renames
-        ]
+        script.upgrade_ops.ops[:0] = [ops.ExecuteSQLOp(column_rename.statement()) for column_rename in renames]
         script.downgrade_ops.ops += [
-            ops.ExecuteSQLOp(column_rename.statement(reverse=True))
-            for column_rename in reversed(renames)
+            ops.ExecuteSQLOp(column_rename.statement(reverse=True)) for column_rename in reversed(renames)
         ]
 
 
@@ -192,9 +179,7 @@ def _split_table_changes(
             if models is not None:
                 _require_backfillable(models.tables[table].c[column.name])
             column.nullable = True
-            demand = ops.AlterColumnOp(
-                table, column.name, existing_type=column.type, modify_nullable=False
-            )
+            demand = ops.AlterColumnOp(table, column.name, existing_type=column.type, modify_nullable=False)
             not_null_steps.append(demand)
         elif isinstance(step, ops.AlterColumnOp) and step.modify_nullable is False:
             column = (
@@ -203,9 +188,7 @@ def _split_table_changes(
                 else sa.Column(step.column_name, step.existing_type)
             )
             if table in SEALED_TABLES and column.name in SEALED_TABLES[table][1]:
-                notes.append(
-                    f"{table}.{column.name}: nothing, since they are sealed; none may be empty"
-                )
+                notes.append(f"{table}.{column.name}: nothing, since they are sealed; none may be empty")
                 continue
         else:
             continue
@@ -228,8 +211,7 @@ def _require_backfillable(column: sa.Column[Any]) -> None:
     """Raise Undecidable unless one value in the new column suits all existing rows."""
     name = f"{column.table.name}.{column.name}"
     advice = (
-        "Let it be empty (Mapped[… | None]); fill it and forbid the empty in later migrations "
-        "if it must have a value."
+        "Let it be empty (Mapped[… | None]); fill it and forbid the empty in later migrations if it must have a value."
     )
     if column.foreign_keys:
         raise Undecidable(f"{name} must point at a row, but at which for old rows? {advice}")
@@ -260,9 +242,7 @@ def _find_rejecting_check(column: sa.Column[Any], value: str) -> str | None:
     return None
 
 
-def _choose_backfill_value(
-    column: sa.Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]
-) -> str | None:
+def _choose_backfill_value(column: sa.Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]) -> str | None:
     """Return the SQL value for existing rows: the default, first allowed, or empty value."""
     default = column.default
     if default is not None and default.is_scalar:
@@ -286,7 +266,5 @@ def _format_sql_literal(column: sa.Column[Any], value: Any) -> str:
     kind: sa.types.TypeEngine[Any] = column.type
     if isinstance(kind, sa.JSON):
         value, kind = json.dumps(value, ensure_ascii=False), sa.Text()
-    compiled = sa.literal(value, kind).compile(
-        dialect=sqlite.dialect(), compile_kwargs={"literal_binds": True}
-    )
+    compiled = sa.literal(value, kind).compile(dialect=sqlite.dialect(), compile_kwargs={"literal_binds": True})
     return re.sub(r"(?<![\w:]):(?=\w)", r"\:", str(compiled))

@@ -44,9 +44,7 @@ def describe_public_interface(app: Flask) -> dict[str, Any]:
         "templates": {
             name: {
                 "template": str(kind.template),
-                "fields": {
-                    path: type(entry).__name__ for path, entry in kind.vocabulary.paths.items()
-                },
+                "fields": {path: type(entry).__name__ for path, entry in kind.vocabulary.paths.items()},
             }
             for name, kind in sorted(KINDS.items())
         },

@@ -93,11 +93,7 @@ def main() -> None:
     """Regenerate the README's screenshots, or the handbook's if the argument says so."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
-    take = (
-        _take_handbook_pictures
-        if parser.parse_args().target == "handbook"
-        else _take_readme_screenshots
-    )
+    take = _take_handbook_pictures if parser.parse_args().target == "handbook" else _take_readme_screenshots
     with (
         tempfile.TemporaryDirectory() as folder,
         clock.frozen_at(TODAY),
@@ -113,9 +109,7 @@ def _create_demo_app(folder: Path) -> Flask:
     app = bench.create_throwaway_app(folder)
     with bench.seeding_session(app) as session:
         loading.load(session)
-        heartbeat.record(
-            session, heartbeat.HeartbeatSource.WORKER
-        )  # which `klubba run` would have started
+        heartbeat.record(session, heartbeat.HeartbeatSource.WORKER)  # which `klubba run` would have started
     return app
 
 
@@ -148,9 +142,7 @@ def _launch_chromium() -> Iterator[Browser]:
 
 
 def _open_page(chromium: Browser, address: str, login: str, width: int, height: int) -> Page:
-    page = chromium.new_page(
-        base_url=address, locale="sv-SE", viewport={"width": width, "height": height}
-    )
+    page = chromium.new_page(base_url=address, locale="sv-SE", viewport={"width": width, "height": height})
     if login:
         _log_in(page, login)
     return page

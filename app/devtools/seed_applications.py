@@ -13,10 +13,7 @@ VAGEN_VIDARE: Answers = read_seed("vagen-vidare")
 
 # The shares of a year's amount that go to each kind of cost; the last one takes what is left.
 _SHARES = (("staff", "Personal", 78), ("premises", "Lokaler", 12), ("other", "Övrigt", 0))
-_PARTIES = {
-    "state_af": "Arbetsförmedlingen",
-    "state_fk": "Försäkringskassan",
-}
+_PARTIES = {"state_af": "Arbetsförmedlingen", "state_fk": "Försäkringskassan"}
 
 
 @dataclass(frozen=True, slots=True)

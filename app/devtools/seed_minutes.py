@@ -79,6 +79,4 @@ ATTENDANCE = (
     SeedAttendee("max", only_at=65),
 )
 
-PARAGRAPHS = tuple(
-    to_dataclass(SeedParagraph, seed_table) for seed_table in read_seed("minutes")["paragraphs"]
-)
+PARAGRAPHS = tuple(to_dataclass(SeedParagraph, seed_table) for seed_table in read_seed("minutes")["paragraphs"])

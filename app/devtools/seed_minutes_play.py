@@ -30,9 +30,7 @@ def plan_meeting(cast: Cast) -> Meeting:
     for paragraph in seed.PARAGRAPHS:
         if not paragraph.fixed and not paragraph.late:
             _add_item(cast, meeting, paragraph)
-    items = {
-        item.heading: item for item in writing_queries.list_agenda_items(cast.session, meeting.id)
-    }
+    items = {item.heading: item for item in writing_queries.list_agenda_items(cast.session, meeting.id)}
     for paragraph in seed.PARAGRAPHS:
         if paragraph.fixed:
             _add_annex(cast, meeting, paragraph, items[paragraph.heading])

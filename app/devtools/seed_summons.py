@@ -77,17 +77,13 @@ def plan_meeting(
     for item in (seed_item for seed_item in ITEMS if not seed_item.fixed):
         case_id = cases.get(item.case)
         if item.case and case_id is None:
-            case = register.open_case(
-                session, actor=actor, heading=item.case, counterpart=item.counterpart
-            )
+            case = register.open_case(session, actor=actor, heading=item.case, counterpart=item.counterpart)
             case_id = case.id
         agenda.add_item(**meeting_args, **_get_item_fields(item), case_id=case_id)
     rows = {row.heading: row for row in item_queries.load_agenda(session, meeting.id)}
     for item in (seed_item for seed_item in ITEMS if seed_item.fixed and seed_item.background):
         row = rows[item.heading]
-        agenda.edit_item(
-            **meeting_args, **_get_item_fields(item), item_id=row.id, version=row.version
-        )
+        agenda.edit_item(**meeting_args, **_get_item_fields(item), item_id=row.id, version=row.version)
     for item in ITEMS:
         for paper in item.papers:
             annexes.add_annex(

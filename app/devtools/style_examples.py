@@ -95,12 +95,7 @@ STEPS_SHORT = _rows(
 )
 TODO = _rows(
     "text due late rule",
-    (
-        "Sätt upp anslaget om protokollet den 24 januari",
-        "fre 3 feb",
-        True,
-        "senast andra dagen efter justeringen",
-    ),
+    ("Sätt upp anslaget om protokollet den 24 januari", "fre 3 feb", True, "senast andra dagen efter justeringen"),
     (
         "Skicka kallelsen till styrelsen den 24 februari",
         "fre 10 feb",
@@ -131,14 +126,7 @@ AGENDA = _rows(
     "id number text note state kind",
     (1, "1", "Sammanträdet öppnas", "Ordföranden", "", ""),
     (2, "2", "Val av justerare", "Ordföranden", "Klart", "done"),
-    (
-        3,
-        "3",
-        "Årsredovisning och bokslut 2016",
-        "Karin Öberg, bilaga 2–4",
-        "Bilaga saknas",
-        "missing",
-    ),
+    (3, "3", "Årsredovisning och bokslut 2016", "Karin Öberg, bilaga 2–4", "Bilaga saknas", "missing"),
     (4, "4", "Ansökan om medfinansiering, Vägen vidare", "Karin Öberg, bilaga 5", "Klart", "done"),
     (5, "5", "Kompetensutvecklingsplan för 2017", "Maja Sandström, bilaga 6", "Utkast", "draft"),
     href="#innehall",
@@ -234,8 +222,7 @@ ERRORS: dict[str, dict[str, Any]] = {
 
 def _build_kronor_cells(*amounts: int) -> tuple[Cell, ...]:
     return tuple(
-        Cell(money.format_kronor(100 * kronor, unit=False), 100 * kronor, Unit.ORE, "#listor")
-        for kronor in amounts
+        Cell(money.format_kronor(100 * kronor, unit=False), 100 * kronor, Unit.ORE, "#listor") for kronor in amounts
     )
 
 
@@ -256,16 +243,8 @@ _COSTS = Table(
     "Kostnad per insats",
     ("Insats", "Utfall", "Budget", "Mål"),
     (
-        Row(
-            "a",
-            "Vägen vidare",
-            (*_build_kronor_cells(580_000, 600_000), Cell("Uppnått", mark="done")),
-        ),
-        Row(
-            "b",
-            "Ung kraft",
-            (*_build_kronor_cells(310_000, 250_000), Cell("Inte uppnått", mark="rejected")),
-        ),
+        Row("a", "Vägen vidare", (*_build_kronor_cells(580_000, 600_000), Cell("Uppnått", mark="done"))),
+        Row("b", "Ung kraft", (*_build_kronor_cells(310_000, 250_000), Cell("Inte uppnått", mark="rejected"))),
         Row("sum", "Summa", _build_kronor_cells(890_000, 850_000), RowWeight.SUM),
     ),
 )

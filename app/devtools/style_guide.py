@@ -30,16 +30,8 @@ from app.kernel.http.forms import (
 blueprint = Blueprint("style_guide", __name__, url_prefix="/stilguide")
 
 _BODIES = {"styrelsen": "Styrelsen", "lsg": "LSG"}
-_MODES = {
-    "plats": "På plats",
-    "distans": "På distans",
-    "blandat": "På plats och på distans",
-}
-_RECEIVERS = {
-    "sokande": "Medlefors folkhögskola",
-    "af": "Arbetsförmedlingen",
-    "fk": "Försäkringskassan",
-}
+_MODES = {"plats": "På plats", "distans": "På distans", "blandat": "På plats och på distans"}
+_RECEIVERS = {"sokande": "Medlefors folkhögskola", "af": "Arbetsförmedlingen", "fk": "Försäkringskassan"}
 _PAGES = {
     "sammantrade": "meeting",
     "protokoll": "minutes",
@@ -61,9 +53,7 @@ class ExampleForm(Form):
     """One field of each kind."""
 
     heading = TextField(
-        "Rubrik",
-        "Skriv en rubrik för ärendet.",
-        description="Så kort att den ryms på en rad i dagordningen.",
+        "Rubrik", "Skriv en rubrik för ärendet.", description="Så kort att den ryms på en rad i dagordningen."
     )
     body = wtforms.SelectField("Organ", choices=_BODIES)
     day = DateField("Datum", "Välj vilken dag ni ska träffas.")
@@ -71,14 +61,11 @@ class ExampleForm(Form):
     ends_at = TimeField("Slutar")
     amount = MoneyField("Belopp", [Optional()], description="Hela kronor, till exempel 600 000.")
     copies = WholeNumberField("Antal exemplar", [Optional()])
-    background = LongTextField(
-        "Bakgrund", description="Skrivs i kallelsen under rubriken. Fältet växer med texten."
-    )
+    background = LongTextField("Bakgrund", description="Skrivs i kallelsen under rubriken. Fältet växer med texten.")
     mode = wtforms.RadioField("Så hålls sammanträdet", choices=_MODES)
     receivers = wtforms.SelectMultipleField("Protokollsutdrag till", choices=_RECEIVERS)
     confidential = wtforms.BooleanField(
-        "Innehåller uppgifter som kan omfattas av sekretess",
-        description="Ärendet visas då inte på den publika sidan.",
+        "Innehåller uppgifter som kan omfattas av sekretess", description="Ärendet visas då inte på den publika sidan."
     )
     annex = FileField("Bilaga", [Optional()], description="Word, PDF eller Excel, högst 25 MB.")
     password = wtforms.PasswordField("Lösenord", description="Minst tolv tecken.")

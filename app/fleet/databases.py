@@ -53,9 +53,7 @@ def creating(admin_url: str, url: URL) -> Iterator[None]:
                 str(url.password).encode(), str(url.username).encode(), b"scram-sha-256"
             )
             try:
-                execute(
-                    "CREATE ROLE {name} LOGIN PASSWORD {hash}", hash=sql.Literal(hashed.decode())
-                )
+                execute("CREATE ROLE {name} LOGIN PASSWORD {hash}", hash=sql.Literal(hashed.decode()))
                 undo.append("DROP ROLE {name}")
                 execute("GRANT {name} TO CURRENT_USER")
                 execute(_CREATE_DATABASE)

@@ -25,9 +25,7 @@ def _select_portable(values: Mapping[str, str]) -> dict[str, str]:
     return {
         name: value
         for name, value in env_files.tidy(values).items()
-        if environment.is_setting(name)
-        and name not in _OPERATOR_VARIABLES
-        and not name.startswith("KLUBBA_S3_")
+        if environment.is_setting(name) and name not in _OPERATOR_VARIABLES and not name.startswith("KLUBBA_S3_")
     }
 
 

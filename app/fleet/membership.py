@@ -14,15 +14,7 @@ from app.config import SettingsError, data_home
 from app.documents.sealing.services import keys
 from app.factory import create_app
 from app.fleet import databases, env_files, handover
-from app.fleet.register import (
-    COMMON,
-    NAME,
-    NAME_RULE,
-    Register,
-    Tenant,
-    flag_shared_resources,
-    refuse_bad_settings,
-)
+from app.fleet.register import COMMON, NAME, NAME_RULE, Register, Tenant, flag_shared_resources, refuse_bad_settings
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database.storage import get_storage
@@ -81,9 +73,7 @@ def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
 
 def _check_newcomer(register: Register, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
     """Build the new tenant, refusing bad settings and resources shared with another."""
-    *_, tenant = flag_shared_resources(
-        [*register.list_tenants(), register.build_tenant(name, tenant_variables)]
-    )
+    *_, tenant = flag_shared_resources([*register.list_tenants(), register.build_tenant(name, tenant_variables)])
     refuse_bad_settings(tenant.require_settings())
     return tenant
 
@@ -164,6 +154,4 @@ def _lock_exclusively(descriptor: int) -> None:
             return fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             time.sleep(0.1)
-    raise SettingsError(
-        "Förbundet har arbete som inte blir klart, och är kvar. Försök igen senare."
-    )
+    raise SettingsError("Förbundet har arbete som inte blir klart, och är kvar. Försök igen senare.")

@@ -77,9 +77,7 @@ class Register:
         """
         environment.tidy(env)
         if not env.get(environment.FLEET):
-            raise SettingsError(
-                "KLUBBA_FLEET saknas. Skriv KLUBBA_FLEET= och mappen med förbundens inställningar."
-            )
+            raise SettingsError("KLUBBA_FLEET saknas. Skriv KLUBBA_FLEET= och mappen med förbundens inställningar.")
         folder = Path(env[environment.FLEET]).expanduser().absolute()
         if not os.path.isdir(folder) or not os.access(folder, os.R_OK | os.X_OK):  # noqa: PTH112 -- never raises
             raise SettingsError(f"KLUBBA_FLEET={folder}: mappen finns inte eller får inte läsas.")
@@ -130,9 +128,7 @@ class Register:
         An empty variable of its own unsets the common one.
         """
         tenant_variables = {
-            key: value
-            for key, value in tenant_variables.items()
-            if key not in environment.PROCESS_VARIABLES
+            key: value for key, value in tenant_variables.items() if key not in environment.PROCESS_VARIABLES
         }
         env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **tenant_variables})
         env.setdefault("KLUBBA_HOME", str(data_home(self.common) / name))
@@ -149,18 +145,14 @@ class Register:
         except (ArgumentError, ValueError):
             return replace(tenant, problem="DATABASE_URL går inte att tolka som en adress.")
         except OSError as error:
-            return replace(
-                tenant, problem=f"{error.filename} går inte att läsa ({error.strerror})."
-            )
+            return replace(tenant, problem=f"{error.filename} går inte att läsa ({error.strerror}).")
         return replace(tenant, settings=settings)
 
 
 def refuse_bad_settings(settings: Settings) -> None:
     """Raise SettingsError for settings that a new installation may not start with."""
     if problems := [problem for problem in startup.find_problems(settings) if problem.refused]:
-        raise SettingsError(
-            " ".join(f"{problem.sentence} {problem.advice}" for problem in problems)
-        )
+        raise SettingsError(" ".join(f"{problem.sentence} {problem.advice}" for problem in problems))
 
 
 def flag_shared_resources(tenants: Iterable[Tenant]) -> list[Tenant]:
@@ -176,9 +168,7 @@ def flag_shared_resources(tenants: Iterable[Tenant]) -> list[Tenant]:
     for (label, _), names in owners.items():
         for name in names if len(names) > 1 else ():
             if by_name[name].settings:
-                problem = (
-                    f"{' och '.join(names)} har samma {label}. Varje förbund behöver sin egen."
-                )
+                problem = f"{' och '.join(names)} har samma {label}. Varje förbund behöver sin egen."
                 by_name[name] = replace(by_name[name], settings=None, problem=problem)
     return list(by_name.values())
 

@@ -19,10 +19,7 @@ from app.kernel.health import heartbeat
 from app.kernel.mail import outbox
 from app.kernel.ops import backup, schema
 
-_HEADINGS = (
-    *("Förbund", "Adress", "Schema", "Säkerhetskopia", "Worker"),
-    *("Äldsta väntande e-post", "Storlek"),
-)
+_HEADINGS = (*("Förbund", "Adress", "Schema", "Säkerhetskopia", "Worker"), *("Äldsta väntande e-post", "Storlek"))
 _AGES = {  # by field of Status
     "backup_at": ("backup_age_seconds", "Time since the latest backup."),
     "worker_at": ("worker_silence_seconds", "Time since the worker's heartbeat."),

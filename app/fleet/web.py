@@ -52,20 +52,14 @@ class Dispatcher:
         self.apps = loading.load_apps(tenants, pool_size=_POOL_SIZE, serving=True)
         self._hosts = {tenant.host for tenant in tenants if tenant.host}
         self._sites = {
-            tenant.host: _Site(tenant, self.apps[tenant.name])
-            for tenant in tenants
-            if tenant.name in self.apps
+            tenant.host: _Site(tenant, self.apps[tenant.name]) for tenant in tenants if tenant.name in self.apps
         }
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         host = _parse_host(environ.get("HTTP_HOST", ""))
         if site := self._sites.get(host):
             return site.admit(environ, start_response)
-        refusal = (
-            admission.build_unavailable_response(_UNAVAILABLE)
-            if host in self._hosts
-            else _refuse_unknown()
-        )
+        refusal = admission.build_unavailable_response(_UNAVAILABLE) if host in self._hosts else _refuse_unknown()
         return refusal(environ, start_response)
 
     def start_watching(self, listening: socket.socket) -> None:

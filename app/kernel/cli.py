@@ -68,13 +68,9 @@ def verify(as_json: bool, head: str) -> None:  # noqa: FBT001 -- click gives it 
     """Verify the log, the files, the signatures, the seals and the notices; exit 1 at a finding."""
     with db.new_session(read_only=True) as session:
         report = audit_chain.verify(session)
-        missing = _check_external_seal(
-            head, {seal.sha256 for seal in audit_chain.list_seals(session)}
-        )
+        missing = _check_external_seal(head, {seal.sha256 for seal in audit_chain.list_seals(session)})
     findings = (*missing, *report.findings)
-    click.echo(
-        _format_report_json(report, findings) if as_json else _format_report(report, findings)
-    )
+    click.echo(_format_report_json(report, findings) if as_json else _format_report(report, findings))
     if findings:
         raise SystemExit(1)
 
@@ -88,15 +84,9 @@ def _check_external_seal(head: str, seal_hashes: set[str]) -> tuple[audit_chain.
     return (audit_chain.Finding("audit_seal", sentence),)
 
 
-def _format_report(
-    report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]
-) -> str:
+def _format_report(report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]) -> str:
     checked = [f"  {description}" for description in report.looked]
-    lines = [
-        "Kontrollerat:",
-        *checked,
-        *[f"FEL {finding.place}: {finding.sentence}" for finding in findings],
-    ]
+    lines = ["Kontrollerat:", *checked, *[f"FEL {finding.place}: {finding.sentence}" for finding in findings]]
     if not findings:
         lines.append("Allt är som det lämnades.")
     else:
@@ -104,9 +94,7 @@ def _format_report(
     return "\n".join([*lines, _format_head(report.head)])
 
 
-def _format_report_json(
-    report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]
-) -> str:
+def _format_report_json(report: audit_chain.AuditReport, findings: tuple[audit_chain.Finding, ...]) -> str:
     payload = {
         "looked": list(report.looked),
         "findings": [asdict(finding) for finding in findings],
@@ -153,12 +141,8 @@ def backup_command(target: Path | None, allow_missing: bool) -> None:  # noqa: F
             f"{db.engine().url!r} och filerna i {get_storage().location}.",
             err=True,
         )
-    with translate_errors(
-        f"Säkerhetskopian i {target} blev inte av", _nearest_existing_parent(target)
-    ):
-        manifest = backup.create_backup(
-            db.engine(), storage_dir, target, allow_missing=allow_missing
-        )
+    with translate_errors(f"Säkerhetskopian i {target} blev inte av", _nearest_existing_parent(target)):
+        manifest = backup.create_backup(db.engine(), storage_dir, target, allow_missing=allow_missing)
     click.echo(f"Säkerhetskopian ligger i {target}: {_describe_backup(manifest)}.")
     for name in manifest.missing:
         click.echo(f"Filen {name} finns inte och följde inte med.", err=True)
@@ -202,9 +186,7 @@ def restore_command(source: Path, *, verify: bool, moved: bool) -> None:
     """
     if settings().fleet_name and not moved:
         _require_same_host(backup.read_manifest(source).url)
-    with translate_errors(
-        "Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)
-    ):
+    with translate_errors("Det gick inte att återställa", _nearest_existing_parent(settings().storage_dir)):
         manifest = backup.restore(db.engine(), settings().storage_dir, source)
     taken_at = date_and_time(datetime.fromisoformat(manifest.taken_at))
     click.echo(f"Återställt från kopian som togs {taken_at}: {_describe_backup(manifest)}.")
@@ -269,11 +251,7 @@ def _verify_copy(session: Session, seal: str, problems: Sequence[CheckResult] = 
     click.echo(f"Allt {'annat ' if problems else ''}är som det lämnades.")
 
 
-_STATE_LABELS = {
-    HealthState.OK: "rätt",
-    HealthState.WARNING: "VARNING",
-    HealthState.STOPPED: "STOPP",
-}
+_STATE_LABELS = {HealthState.OK: "rätt", HealthState.WARNING: "VARNING", HealthState.STOPPED: "STOPP"}
 _LABEL_WIDTH = max(len(mark) for mark in _STATE_LABELS.values())
 
 
@@ -294,9 +272,7 @@ def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
 
 
 def _format_condition(condition: CheckResult) -> str:
-    line = (
-        f"{_STATE_LABELS[condition.state]:{_LABEL_WIDTH}}  {condition.part}: {condition.sentence}"
-    )
+    line = f"{_STATE_LABELS[condition.state]:{_LABEL_WIDTH}}  {condition.part}: {condition.sentence}"
     return f"{line}\n{'':{_LABEL_WIDTH}}  → {condition.advice}" if condition.advice else line
 
 
@@ -334,12 +310,5 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(heartbeat.record_worker_alive)
     worker.periodic_tasks.subscribe(audit_chain.seal_if_due)
     worker.long_jobs.subscribe(audit_chain.run_nightly_check)
-    for command in (
-        db_commands,
-        run_worker,
-        audit_commands,
-        backup_command,
-        restore_command,
-        check,
-    ):
+    for command in (db_commands, run_worker, audit_commands, backup_command, restore_command, check):
         app.cli.add_command(command)

@@ -25,19 +25,13 @@ MAY_SEE_MODELS = {"models", "queries", "exchange"}  # exchange moves whole rows 
 # The parts of an application may use the models, forms and routes of their common base.
 APPLICATION_BASE = "funding/applications"
 APPLICATION_PARTS = {
-    f"funding/{name}"
-    for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
+    f"funding/{name}" for name in ("calls", "applying", "preparation", "rulings", "agreements", "casework")
 }
 # Every kind of matter is decided in the same fields, and leads to its § in the same way.
 SHARED_MODULES = ("app.meetings.minutes.forms.rulings", "app.decisions.matters.routes")
 # What each of the lower layers may import, also from another package.
 _READING = {"queries", "policies", "models", "domain"}
-MAY_IMPORT = {
-    "queries": _READING,
-    "policies": _READING,
-    "models": {"models", "domain"},
-    "domain": {"domain"},
-}
+MAY_IMPORT = {"queries": _READING, "policies": _READING, "models": {"models", "domain"}, "domain": {"domain"}}
 CODED_ERRORS = ("DomainError", "ConversionError", "RetryableError", "ServiceUnavailableError")
 MANY_LINES = 600
 MANY_LINES_OF_SCRIPT = 150
@@ -71,9 +65,7 @@ def strange_test_folders(root: Path = ROOT) -> list[str]:
     return [
         f"{kind}/{name}"
         for kind in ("unit", "integration")
-        for name in _files_outside(
-            root / "tests" / kind, "test_*.py", [*NOT_AREAS, *packages(root)]
-        )
+        for name in _files_outside(root / "tests" / kind, "test_*.py", [*NOT_AREAS, *packages(root)])
     ]
 
 
@@ -117,12 +109,7 @@ def foreign_templates(root: Path = ROOT) -> list[str]:
 def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
     """Yield (line, text) for each string ending in .html; f-string fields become "{}"."""
     tree = _tree(path, ".html")
-    inside = {
-        id(part)
-        for node in ast.walk(tree)
-        if isinstance(node, ast.JoinedStr)
-        for part in node.values
-    }
+    inside = {id(part) for node in ast.walk(tree) if isinstance(node, ast.JoinedStr) for part in node.values}
     for node in ast.walk(tree):
         if isinstance(node, ast.JoinedStr):
             parts = [part.value if isinstance(part, ast.Constant) else "{}" for part in node.values]
@@ -213,8 +200,7 @@ def upward_layers(root: Path = ROOT) -> list[str]:
         for path in sorted((root / "app").glob("*/*/**/*.py"))
         if (allowed := MAY_IMPORT.get(path.relative_to(root).with_suffix("").parts[3]))
         for line, module in _imports(path)
-        if "/".join((parts := module.split("."))[1:3]) in owners
-        and set(parts[3:4]) & (MODULES - allowed)
+        if "/".join((parts := module.split("."))[1:3]) in owners and set(parts[3:4]) & (MODULES - allowed)
     ]
 
 
@@ -239,8 +225,7 @@ def _import_graph(root: Path, area: str) -> dict[str, set[str]]:
         for path in sorted((root / "app" / area).glob("*/**/*.py"))
     }
     return {
-        module: {parent for _, name in _imports(path) for parent in _with_parents(name)}
-        & paths.keys()
+        module: {parent for _, name in _imports(path) for parent in _with_parents(name)} & paths.keys()
         for module, path in paths.items()
     }
 
@@ -263,8 +248,7 @@ def users_of_devtools(root: Path = ROOT) -> list[str]:
     return [
         f"{path.relative_to(root)}:{line}"
         for path in sorted((root / "app").rglob("*.py"))
-        if path.relative_to(root).parts[:2] != ("app", "devtools")
-        and path != root / "app" / "factory.py"
+        if path.relative_to(root).parts[:2] != ("app", "devtools") and path != root / "app" / "factory.py"
         for line, module in _imports(path, "devtools")
         if module.startswith("app.devtools")
     ]
@@ -396,9 +380,7 @@ def _running(node: ast.AST) -> Iterator[ast.AST]:
     """Walk the statements, skipping ``if TYPE_CHECKING`` blocks."""
     yield node
     for child in ast.iter_child_nodes(node):
-        is_type_checking = (
-            isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"
-        )
+        is_type_checking = isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"
         if not (is_type_checking or isinstance(child, ast.expr)):
             yield from _running(child)
 

@@ -22,9 +22,7 @@ from tests.architecture import shape
 def endpoints_without_permission(app: Flask) -> list[str]:
     """List the endpoints that declare no permission."""
     rules = {rule.endpoint for rule in app.url_map.iter_rules()} - {"static"}
-    return sorted(
-        endpoint for endpoint in rules if not hasattr(app.view_functions[endpoint], "permission")
-    )
+    return sorted(endpoint for endpoint in rules if not hasattr(app.view_functions[endpoint], "permission"))
 
 
 def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
@@ -34,9 +32,7 @@ def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
         source = inspect.getsource(module) if name.startswith("app.") else ""
         prefilled_forms = re.findall(r"([\w.]+Form)\(\s*obj=", source)
         unguarded += [
-            form_name
-            for form_name in prefilled_forms
-            if not hasattr(attrgetter(form_name)(module), "version")
+            form_name for form_name in prefilled_forms if not hasattr(attrgetter(form_name)(module), "version")
         ]
     assert unguarded == []
 
@@ -88,16 +84,12 @@ def test_raised_code_without_a_message_is_detected(shared_app, tmp_path):
         "    raise DomainError('edit.conflict')\n"
     )
 
-    assert codes_without_sentence(tmp_path) == {
-        "meeting.never_heard_of": "app/meetings/agenda/services.py:3"
-    }
+    assert codes_without_sentence(tmp_path) == {"meeting.never_heard_of": "app/meetings/agenda/services.py:3"}
 
 
 def test_every_guard_code_has_a_message(shared_app):
     assert {"meeting", "application", "agreement"} <= {machine.name for machine in machines()}
-    assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {
-        m.name: set() for m in machines()
-    }
+    assert {m.name: reason_codes(m) - known_codes() for m in machines()} == {m.name: set() for m in machines()}
 
 
 def is_warm(facts):

@@ -42,9 +42,7 @@ def ids_in_name(name: str) -> list[str]:
     return [
         word
         for index, word in enumerate(words)
-        if any(character.isdigit() for character in word)
-        or index == len(words) - 1
-        or words[index - 1] == "RULE"
+        if any(character.isdigit() for character in word) or index == len(words) - 1 or words[index - 1] == "RULE"
     ]
 
 
@@ -70,13 +68,9 @@ def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
 
 
 def test_every_environment_variable_is_documented():
-    documented_words = set(
-        re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8"))
-    )
+    documented_words = set(re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8")))
 
-    assert [
-        name for name in offered.list_environment_variables() if name not in documented_words
-    ] == []
+    assert [name for name in offered.list_environment_variables() if name not in documented_words] == []
 
 
 @pytest.mark.parametrize("rule", rules.RULES, ids=lambda rule: rule.id)
@@ -131,9 +125,7 @@ def test_ids_in_the_rule_table_are_unique():
 def test_the_glossary_names_classes_that_exist():
     text = "\n".join(texts(shape.ROOT / "app"))
     defined = set(re.findall(r"^class (\w+)", text, re.MULTILINE))
-    named = set(
-        re.findall(r"`([A-Z]\w+)`", (shape.ROOT / "docs/development/glossary.md").read_text())
-    )
+    named = set(re.findall(r"`([A-Z]\w+)`", (shape.ROOT / "docs/development/glossary.md").read_text()))
 
     assert len(named) > 40
     assert named <= defined
@@ -141,14 +133,10 @@ def test_the_glossary_names_classes_that_exist():
 
 def test_the_map_names_every_package_under_its_area_and_the_areas_in_order():
     project = tomllib.loads((shape.ROOT / "pyproject.toml").read_text())
-    contracts = {
-        contract["id"]: contract for contract in project["tool"]["importlinter"]["contracts"]
-    }
+    contracts = {contract["id"]: contract for contract in project["tool"]["importlinter"]["contracts"]}
     page = (shape.ROOT / "docs/development/architecture.md").read_text()
     area, listed = "", []
-    for new_area, package in re.findall(
-        r"^\| (?:\*\*(\w+)\*\* )?\| `(\w+)` \|", page, re.MULTILINE
-    ):
+    for new_area, package in re.findall(r"^\| (?:\*\*(\w+)\*\* )?\| `(\w+)` \|", page, re.MULTILINE):
         area = new_area or area
         listed.append(f"{area}/{package}")
     kernel = [f"kernel/{name}" for name in contracts["kernel"]["layers"]]

@@ -79,9 +79,7 @@ def test_shared_file_parts_cover_every_column():
         exchange.VERSION,
         exchange.SINGLE,
     ):
-        assert forgotten(part, set(exchange.build_row_schema(part)["properties"])) == set(), (
-            part.model
-        )
+        assert forgotten(part, set(exchange.build_row_schema(part)["properties"])) == set(), part.model
 
 
 def test_shared_file_parts_export_no_foreign_keys():
@@ -94,9 +92,7 @@ def test_shared_file_parts_export_no_foreign_keys():
         exchange.SINGLE,
     ):
         foreign_key_columns = [column.name for _, column in part.columns() if column.foreign_keys]
-        assert foreign_key_columns == [], (
-            "an id means another row elsewhere: say in `left` why it stays"
-        )
+        assert foreign_key_columns == [], "an id means another row elsewhere: say in `left` why it stays"
 
 
 @forms

@@ -44,8 +44,7 @@ BAD_PAGES = {
     "token": (GOOD.format('<form method="post" action="/finns"></form>'), "no CSRF token"),
     "token given away": (
         GOOD.format(
-            '<form method="post" action="https://tjanst.example/">'
-            '<input type="hidden" name="csrf_token"></form>'
+            '<form method="post" action="https://tjanst.example/"><input type="hidden" name="csrf_token"></form>'
         ),
         "gives our CSRF token to another site",
     ),
@@ -84,9 +83,7 @@ def read(html: str) -> list[str]:
 
 def run(*command: str, text: str = "", cwd: Path = shape.ROOT) -> subprocess.CompletedProcess[str]:
     arguments = [str(BIN / command[0]), *command[1:]]
-    return subprocess.run(
-        arguments, input=text, capture_output=True, text=True, check=False, cwd=cwd
-    )
+    return subprocess.run(arguments, input=text, capture_output=True, text=True, check=False, cwd=cwd)
 
 
 def test_a_good_page_passes():
@@ -136,9 +133,7 @@ def test_the_client_refuses_a_bad_page_and_a_forgotten_commit(make_app):
     ],
 )
 def test_ruff_reports_each_planted_violation(code, text):
-    process = run(
-        "ruff", "check", "--config", CONFIG, "--stdin-filename", "app/x.py", "-", text=text
-    )
+    process = run("ruff", "check", "--config", CONFIG, "--stdin-filename", "app/x.py", "-", text=text)
 
     assert process.returncode == 1
     assert code in process.stdout
@@ -154,9 +149,7 @@ def test_ruff_rejects_unformatted_code():
 def test_mypy_refuses_an_untyped_and_a_wrong_function(tmp_path):
     (tmp_path / "bad.py").write_text("def f(x): return x\n\n\ndef g() -> int:\n    return 'x'\n")
 
-    process = run(
-        "mypy", "--config-file", CONFIG, "--cache-dir", str(tmp_path), "bad.py", cwd=tmp_path
-    )
+    process = run("mypy", "--config-file", CONFIG, "--cache-dir", str(tmp_path), "bad.py", cwd=tmp_path)
 
     assert process.returncode == 1
     assert "no-untyped-def" in process.stdout
@@ -217,10 +210,7 @@ def test_make_mutants_selects_the_domain_of_a_package_or_area(name):
     command = ["make", "-n", "mutants", f"m={name}"]
     process = subprocess.run(command, cwd=shape.ROOT, capture_output=True, text=True, check=True)
     (pattern,) = re.findall(r'mutmut run "(.+)"', process.stdout)
-    mutants = [
-        "app.association.register.domain.x_f__mutmut_1",
-        "app.site.search.domain.x_f__mutmut_1",
-    ]
+    mutants = ["app.association.register.domain.x_f__mutmut_1", "app.site.search.domain.x_f__mutmut_1"]
 
     assert fnmatch.filter(mutants, pattern) == mutants[:1]
 
@@ -249,11 +239,7 @@ def test_coverage_gate_requires_full_coverage_of_business_logic():
                 "app/meetings/agenda/domain.py": {"summary": {"percent_covered": domain}},
                 "app/meetings/agenda/services/agenda.py": {"summary": {"percent_covered": 100.0}},
                 "app/meetings/agenda/routes.py": {
-                    "summary": {
-                        "percent_covered": rest,
-                        "covered_lines": rest,
-                        "num_statements": 100,
-                    }
+                    "summary": {"percent_covered": rest, "covered_lines": rest, "num_statements": 100}
                 },
             }
         }

@@ -29,9 +29,7 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
         if names_somebody(column) and table.name not in EXCLUDED_TABLES
     }
 
-    missing = personal_columns - {
-        (personal_table.table, personal_table.by) for personal_table in HELD
-    }
+    missing = personal_columns - {(personal_table.table, personal_table.by) for personal_table in HELD}
     assert missing == {
         # The same rows are found by another column, or the log tells who did it.
         ("attendance", "replaces_id"),
@@ -50,9 +48,9 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
 def test_personal_data_copy_refers_to_existing_tables_and_columns(app):
     tables = Base.metadata.tables
     for personal_table in HELD:
-        assert {personal_table.by, *personal_table.fields} <= set(
-            tables[personal_table.table].columns.keys()
-        ), personal_table
+        assert {personal_table.by, *personal_table.fields} <= set(tables[personal_table.table].columns.keys()), (
+            personal_table
+        )
         for name in personal_table.about:
             assert find_join_path(tables[personal_table.table], tables[name])
             assert ABOUT[name][0] in tables[name].columns
@@ -62,8 +60,6 @@ def test_personal_data_copy_refers_to_existing_tables_and_columns(app):
 def test_every_table_about_a_person_belongs_to_one_kind_of_record(app):
     tables = [table for kind in KINDS for table in kind.tables]
 
-    assert {personal_table.table for personal_table in HELD} - set(tables) == set(), (
-        "add it to retention's KINDS"
-    )
+    assert {personal_table.table for personal_table in HELD} - set(tables) == set(), "add it to retention's KINDS"
     assert len(tables) == len(set(tables))
     assert set(tables) <= set(Base.metadata.tables)

@@ -105,10 +105,4 @@ WORDS = {"a": 1}
 def start():
     global clock
 """
-    assert list(list_state(ast.parse(source).body)) == [
-        "load",
-        "seen",
-        "waiting",
-        "groups",
-        "clock",
-    ]
+    assert list(list_state(ast.parse(source).body)) == ["load", "seen", "waiting", "groups", "clock"]

@@ -58,21 +58,9 @@ VIOLATIONS = {
         "def names(session):\n    return [row[2] for row in session.execute(ALL)]\n",
         "app/meetings/agenda/queries.py:2",
     ),
-    "left_behind": (
-        "app/meetings/agenda/domain.py",
-        "# TO" + "DO later\n",
-        "app/meetings/agenda/domain.py:1",
-    ),
-    "addresses": (
-        "requirements/dev.txt",
-        "--index-url https://example.org/simple/\n",
-        "requirements/dev.txt:1",
-    ),
-    "inline": (
-        "templates/meetings/agenda/page.html",
-        '<p style="color: red">\n',
-        "templates/meetings",
-    ),
+    "left_behind": ("app/meetings/agenda/domain.py", "# TO" + "DO later\n", "app/meetings/agenda/domain.py:1"),
+    "addresses": ("requirements/dev.txt", "--index-url https://example.org/simple/\n", "requirements/dev.txt:1"),
+    "inline": ("templates/meetings/agenda/page.html", '<p style="color: red">\n', "templates/meetings"),
 }
 
 
@@ -98,9 +86,7 @@ def test_repository_passes_every_layout_check(rule: Callable[[Path], list[str]])
 
 
 @pytest.mark.parametrize("rule", shape.RULES, ids=lambda rule: rule.__name__)
-def test_a_clean_tree_passes_and_a_violation_is_found(
-    rule: Callable[[Path], list[str]], fake: Path
-):
+def test_a_clean_tree_passes_and_a_violation_is_found(rule: Callable[[Path], list[str]], fake: Path):
     path, content, expected_prefix = VIOLATIONS[rule.__name__]
     assert rule(fake) == []
 
@@ -160,9 +146,7 @@ def test_a_long_file_is_pointed_out_and_not_refused(fake: Path):
 
 
 def test_every_raised_error_code_is_found(fake: Path):
-    (fake / "app/meetings/agenda/services.py").write_text(
-        "raise DomainError('meeting.odd', field='x')\n"
-    )
+    (fake / "app/meetings/agenda/services.py").write_text("raise DomainError('meeting.odd', field='x')\n")
 
     assert shape.codes_in(fake) == {"meeting.odd": "app/meetings/agenda/services.py:1"}
 

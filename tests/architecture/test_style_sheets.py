@@ -19,9 +19,7 @@ def test_every_class_is_named_by_a_page_or_a_script():
     words = set(re.findall(r"[\w-]+", source))
 
     def put_together(name: str) -> bool:  # as in class="tag-{{ kind }}"
-        return any(
-            {name[: cut.end()], name[cut.end() :]} <= words for cut in re.finditer("-", name)
-        )
+        return any({name[: cut.end()], name[cut.end() :]} <= words for cut in re.finditer("-", name))
 
     unnamed = set(re.findall(r"\.([a-z][\w-]+)", SHEETS)) - words
     assert not [name for name in unnamed if not put_together(name)]

@@ -185,11 +185,7 @@ class Visitor:
         requests = self.context.request
         token = re.search(r'name="csrf_token"[^>]* value="([^"]*)"', requests.get(LOGIN).text())
         assert token is not None
-        credentials = {
-            "csrf_token": token[1],
-            "email": f"{key}@klubba.example",
-            "password": PASSWORD,
-        }
+        credentials = {"csrf_token": token[1], "email": f"{key}@klubba.example", "password": PASSWORD}
         response = requests.post(LOGIN, form={**credentials}, max_redirects=0)
         assert "location" in response.headers, f"{key} was not let in: {response.status}"
         self.goto(response.headers["location"])
@@ -198,8 +194,7 @@ class Visitor:
         """Re-authenticate with the password and the demo's authenticator code."""
         self.fill("Ditt lösenord", PASSWORD)
         self.fill(
-            "Kod från autentiseringsappen",
-            strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now())),
+            "Kod från autentiseringsappen", strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
         )
 
 

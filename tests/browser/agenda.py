@@ -60,10 +60,7 @@ def save(visitor: Visitor) -> None:
 
 def attach(visitor: Visitor, files: Mapping[str, bytes]) -> None:
     """Choose PDF files, given by name, for the open item."""
-    payloads = [
-        FilePayload(name=name, mimeType="application/pdf", buffer=content)
-        for name, content in files.items()
-    ]
+    payloads = [FilePayload(name=name, mimeType="application/pdf", buffer=content) for name, content in files.items()]
     with expect_agenda_update(visitor):
         visitor.page.locator("#file").set_input_files(payloads)
         if not visitor.scripted:

@@ -98,9 +98,7 @@ def open_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
     troubles: list[list[str]] = []
     with ExitStack() as stack:
 
-        def make(
-            base_url: str, *, width: int = 1280, javascript: bool = True, **options: Any
-        ) -> Page:
+        def make(base_url: str, *, width: int = 1280, javascript: bool = True, **options: Any) -> Page:
             context = chromium.new_context(
                 base_url=base_url,
                 viewport={"width": width, "height": browser.HEIGHT},
@@ -151,37 +149,28 @@ def looks_with_scripts(tmp_path_factory: pytest.TempPathFactory) -> PageChecker:
 
     KLUBBA_PICTURES names a folder for a picture of each page.
     """
-    return PageChecker(
-        _get_checked_pages_folder(tmp_path_factory, "with"), pictures=_get_screenshot_folder()
-    )
+    return PageChecker(_get_checked_pages_folder(tmp_path_factory, "with"), pictures=_get_screenshot_folder())
 
 
 @pytest.fixture(scope="session")
 def looks_without(tmp_path_factory: pytest.TempPathFactory) -> PageChecker:
     """The page checks without scripts; axe needs scripts and has seen the same pages."""
     return PageChecker(
-        _get_checked_pages_folder(tmp_path_factory, "without"),
-        with_axe=False,
-        pictures=_get_screenshot_folder(),
+        _get_checked_pages_folder(tmp_path_factory, "without"), with_axe=False, pictures=_get_screenshot_folder()
     )
 
 
 def _get_checked_pages_folder(folders: pytest.TempPathFactory, scripts: str) -> Path:
     """Return the folder where all worker processes keep which pages have passed."""
     base_temp = folders.getbasetemp()
-    folder = (
-        base_temp.parent if "PYTEST_XDIST_WORKER" in os.environ else base_temp
-    ) / f"seen-{scripts}"
+    folder = (base_temp.parent if "PYTEST_XDIST_WORKER" in os.environ else base_temp) / f"seen-{scripts}"
     folder.mkdir(exist_ok=True)
     return folder
 
 
 @pytest.fixture
 def open_house(
-    live_server: Callable[..., str],
-    chromium: Browser,
-    looks_with_scripts: PageChecker,
-    looks_without: PageChecker,
+    live_server: Callable[..., str], chromium: Browser, looks_with_scripts: PageChecker, looks_without: PageChecker
 ) -> Iterator[Callable[..., House]]:
     """``open_house(loader, scripts=True)``: a server with data, and browsers for its people.
 

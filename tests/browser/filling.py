@@ -8,14 +8,7 @@ from typing import Any
 from playwright.sync_api import Locator, expect
 
 from app.funding.applications.domain.budget import FINANCIER_WORDS
-from app.funding.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    LATEST_FORM,
-    Field,
-    FieldType,
-    Section,
-)
+from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Field, FieldType, Section
 from app.funding.applications.domain.tailoring import TailoredForm, list_sections
 from tests.browser.acts import Visitor
 
@@ -69,10 +62,7 @@ def _press_add_row(visitor: Visitor, name: str) -> None:
 
 
 def _fill_answer(scope: Locator, question: Field, value: Any) -> None:
-    if (
-        question.sort in {FieldType.CHOICES, FieldType.MUNICIPALITIES}
-        or question.sort is FieldType.YES_NO
-    ):
+    if question.sort in {FieldType.CHOICES, FieldType.MUNICIPALITIES} or question.sort is FieldType.YES_NO:
         _check_choices(scope, question, value)
         return
     label = scope.get_by_label(_label(question), exact=True)
@@ -127,9 +117,7 @@ def _fill_costs(visitor: Visitor, budget: Answers) -> None:
     page = visitor.page.get_by_role("main")
     for number, cost in enumerate(budget["costs"], 1):
         _add_row_if_missing(visitor, f"Slag, rad {number}", "Lägg till en kostnad")
-        page.get_by_label(f"Slag, rad {number}", exact=True).select_option(
-            label=COST_CATEGORIES[cost["category"]]
-        )
+        page.get_by_label(f"Slag, rad {number}", exact=True).select_option(label=COST_CATEGORIES[cost["category"]])
         page.get_by_label(f"Beskrivning, rad {number}", exact=True).fill(cost["text"])
         payer = FINANCIER_WORDS.get(cost["financier"], cost["financier"])
         page.get_by_label(f"Betalas av, rad {number}", exact=True).fill(payer)

@@ -66,9 +66,7 @@ def record_remote_attendance(maj: Visitor) -> None:
     """Enter the decision that allows remote attendance, and one audio-only participant."""
     maj.link("Ändra deltagande på distans", "Deltagande på distans")
     maj.fill("Beslutet som tillåter distans", "styrelsens beslut den 18 november 2016, § 62")
-    maj.page.get_by_label("Jon Söderlind deltar", exact=True).select_option(
-        label="På distans med bara ljud"
-    )
+    maj.page.get_by_label("Jon Söderlind deltar", exact=True).select_option(label="På distans med bara ljud")
     maj.page.get_by_label("Varför Jon Söderlind deltar med bara ljud").fill(
         "att kameran på mötesplatsen har gått sönder"
     )
@@ -134,13 +132,7 @@ def record_extension_item(maj: Visitor) -> None:
 
 
 def recuse(
-    maj: Visitor,
-    name: str,
-    ground: str,
-    *,
-    ruling: str = "",
-    raised_by: str = "",
-    substitute: str = "",
+    maj: Visitor, name: str, ground: str, *, ruling: str = "", raised_by: str = "", substitute: str = ""
 ) -> None:
     """Write down a matter of recusal from the page of the §."""
     maj.link(re.compile("^Jäv$"), "Anteckna jäv")
@@ -156,9 +148,7 @@ def recuse(
     maj.expect_text(re.compile("^Frågan om jäv är antecknad vid §"))
 
 
-def record_attendance_exception(
-    maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = ""
-) -> None:
+def record_attendance_exception(maj: Visitor, name: str, kind: str, heading: str, *, replaces: str = "") -> None:
     """Record an attendance change that applies to one § only."""
     maj.goto(ATTENDANCE, "Närvaro")
     maj.link(re.compile(f"närvaroändring för {name}$"), f"Närvaroändringar för {name}")
@@ -171,26 +161,15 @@ def record_attendance_exception(
 
 def record_budget_item(maj: Visitor) -> None:
     """Record in meeting mode a substitute in the vacant seat and a tie broken by the chair."""
-    record_attendance_exception(
-        maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats"
-    )
+    record_attendance_exception(maj, "Rut Boman", "Tjänstgjorde vid paragrafen", BUDGET, replaces="En vakant plats")
     go_to_paragraph_in_meeting_mode(maj, BUDGET)
     maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
     record_motion(maj, "Bifall", "Kent Arvidsson", "Mia Brolin", add_another=True)
     record_motion(maj, "Avslag", "Mats Lundvall", add_another=True)
-    record_motion(
-        maj,
-        "Ändring",
-        "Ann Edvall",
-        text="beloppet är 100 000 kr",
-        withdrawn=True,
-        add_another=False,
-    )
+    record_motion(maj, "Ändring", "Ann Edvall", text="beloppet är 100 000 kr", withdrawn=True, add_another=False)
     record_proposition(maj, "bifall respektive avslag", "styrelsen bifaller förslaget")
     maj.link(re.compile("^Omröstning$"), "Anteckna en omröstning")
-    record_open_ballot(
-        maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut")
-    )
+    record_open_ballot(maj, "att bifalla förslaget", "att avslå förslaget", no=("Ann", "Mats", "Rut"))
     maj.expect_text("Röstetalet är lika, 3 mot 3. Ordföranden avgör.")
     maj.page.get_by_role("group", name="Ordförandens utslagsröst").get_by_label("Ja").check()
     maj.press("Spara omröstningen", "Mötesläge")
@@ -222,13 +201,7 @@ def go_to_paragraph_in_meeting_mode(maj: Visitor, heading: str) -> None:
 
 
 def record_motion(
-    maj: Visitor,
-    kind: str,
-    *movers: str,
-    text: str = "",
-    reason: str = "",
-    withdrawn: bool = False,
-    add_another: bool,
+    maj: Visitor, kind: str, *movers: str, text: str = "", reason: str = "", withdrawn: bool = False, add_another: bool
 ) -> None:
     """Record a motion; with ``add_another``, stay on the form for the next one."""
     for name in movers:
@@ -284,9 +257,7 @@ def record_application_item(maj: Visitor) -> None:
     """Two ballots; in the second a yes is for rejection. One abstains, one takes no part."""
     open_paragraph(maj, APPLICATION)
     maj.link(re.compile("^Yrkande$"), "Anteckna ett yrkande")
-    record_motion(
-        maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", add_another=True
-    )
+    record_motion(maj, "Återremiss", "Ann Edvall", reason="budgeten ska förtydligas", add_another=True)
     record_motion(maj, "Avslag", "Kent Arvidsson", add_another=False)
     maj.link("Deltar inte i beslutet", "Deltar inte i beslutet")
     maj.choose("Mia Brolin")

@@ -48,9 +48,7 @@ def load_meeting(session: Session, *, opened: bool) -> None:
         with kernel_clock.frozen_at(kernel_clock.now()):
             player.open(meeting)
         fifth = queries.load_minutes(session, meeting.id).at(5).id
-        access.set_current_paragraph(
-            session, actor=cast.director, meeting=meeting, paragraph_id=fifth
-        )
+        access.set_current_paragraph(session, actor=cast.director, meeting=meeting, paragraph_id=fifth)
 
 
 def load_stored_minutes(app: Any) -> MinutesFacts:
@@ -88,10 +86,7 @@ def wait_until_no_local_copies(visitor: Visitor) -> None:
 
 def block_post_requests(visitor: Visitor) -> None:
     """Abort every POST request, including those sent while a page unloads."""
-    visitor.context.route(
-        "**/*",
-        lambda route: route.abort() if route.request.method == "POST" else route.continue_(),
-    )
+    visitor.context.route("**/*", lambda route: route.abort() if route.request.method == "POST" else route.continue_())
 
 
 def leave_page_and_unblock(visitor: Visitor) -> None:

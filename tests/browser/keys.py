@@ -76,9 +76,7 @@ class Keys:
         buttons = self.page.get_by_role("group", name=group).get_by_role("radio")
         checked_indexes = [n for n in range(buttons.count()) if buttons.nth(n).is_checked()]
         focused = self.tab_to_locator(buttons.nth(checked_indexes[0] if checked_indexes else 0))
-        target = self.page.get_by_role("group", name=group).get_by_role(
-            "radio", name=name, exact=True
-        )
+        target = self.page.get_by_role("group", name=group).get_by_role("radio", name=name, exact=True)
         if not checked_indexes:
             self.press("Space")
         for _ in range(buttons.count()):

@@ -89,9 +89,7 @@ class PageChecker:
             assert title.startswith(heading), (page.url, title, heading)
             size = page.viewport_size
             assert size is not None
-            for width in sorted(
-                WIDTHS, key=lambda candidate_width: candidate_width != size["width"]
-            ):
+            for width in sorted(WIDTHS, key=lambda candidate_width: candidate_width != size["width"]):
                 if page.viewport_size != {"width": width, "height": HEIGHT}:
                     page.set_viewport_size({"width": width, "height": HEIGHT})
                 self.check_current_width(page)
@@ -104,12 +102,8 @@ class PageChecker:
 
         Axe goes by WCAG 2.0-2.2 A and AA and its best practices.
         """
-        page_width, window_width, parts, has_axe = page.evaluate(
-            _MEASURE, [_normalize_path(page), self.with_axe]
-        )
-        assert page_width <= window_width, (
-            f"{page.url} is {page_width} px wide in a window of {window_width} px"
-        )
+        page_width, window_width, parts, has_axe = page.evaluate(_MEASURE, [_normalize_path(page), self.with_axe])
+        assert page_width <= window_width, f"{page.url} is {page_width} px wide in a window of {window_width} px"
         unchecked_parts = self._filter_unchecked(set(parts.split("\n")) - {""})
         if not unchecked_parts:
             return
@@ -132,9 +126,7 @@ class PageChecker:
 
     def _filter_unchecked(self, parts: set[str]) -> set[str]:
         checked_parts_file = self.seen / "parts"
-        if (
-            parts - self._judged and checked_parts_file.exists()
-        ):  # another process may have met them
+        if parts - self._judged and checked_parts_file.exists():  # another process may have met them
             self._judged.update(checked_parts_file.read_text("utf-8", errors="replace").split("\n"))
         return parts - self._judged
 

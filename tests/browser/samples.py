@@ -101,9 +101,7 @@ def _sample_first_row_per_meeting(model: Any, argument: str, column: str = "id")
 
     def make(session: Session) -> Iterator[Values]:
         for meeting in list_sample_meetings(session):
-            row = session.scalars(
-                select(model).where(model.meeting_id == meeting.id).order_by(model.id)
-            ).first()
+            row = session.scalars(select(model).where(model.meeting_id == meeting.id).order_by(model.id)).first()
             if row is not None:
                 yield {"day": meeting.held_on, argument: getattr(row, column)}
 
@@ -133,9 +131,7 @@ def _sample_roll_call_attendances(session: Session) -> Iterator[Values]:
 
 
 def _sample_paragraph_positions(session: Session) -> Iterator[Values]:
-    for meeting in _list_meetings_in_states(
-        session, MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING
-    ):
+    for meeting in _list_meetings_in_states(session, MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING):
         rows = select(Paragraph.position).where(Paragraph.meeting_id == meeting.id)
         for place in session.scalars(rows.order_by(Paragraph.position)):
             yield {"day": meeting.held_on, "place": place}
@@ -145,13 +141,9 @@ def _sample_paragraph_rows(model: Any) -> Maker:
     """Build a sampler for a paragraph's form for a new row, and for each existing row."""
 
     def make(session: Session) -> Iterator[Values]:
-        for meeting in _list_meetings_in_states(
-            session, MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING
-        ):
+        for meeting in _list_meetings_in_states(session, MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING):
             yield {"day": meeting.held_on, "place": 5}
-            rows = select(model.id, Paragraph.position).join(
-                Paragraph, Paragraph.id == model.paragraph_id
-            )
+            rows = select(model.id, Paragraph.position).join(Paragraph, Paragraph.id == model.paragraph_id)
             for row_id, place in session.execute(rows.where(Paragraph.meeting_id == meeting.id)):
                 yield {"day": meeting.held_on, "place": place, "row_id": row_id}
 
@@ -186,11 +178,7 @@ def _sample_records(session: Session) -> Iterator[Values]:
 def _sample_record_files(session: Session) -> Iterator[Values]:
     for file in session.scalars(select(RecordFile).order_by(RecordFile.record_id).limit(2)):
         record = session.get_one(Record, file.record_id)
-        yield {
-            "case_id": record.case_id,
-            "serial": record.serial,
-            "file_version_id": file.file_version_id,
-        }
+        yield {"case_id": record.case_id, "serial": record.serial, "file_version_id": file.file_version_id}
 
 
 def _sample_case_files(session: Session) -> Iterator[Values]:
@@ -199,9 +187,7 @@ def _sample_case_files(session: Session) -> Iterator[Values]:
 
 
 def _sample_first_ids(model: Any, argument: str) -> Maker:
-    return lambda session: [
-        {argument: row.id} for row in session.scalars(select(model).order_by(model.id).limit(3))
-    ]
+    return lambda session: [{argument: row.id} for row in session.scalars(select(model).order_by(model.id).limit(3))]
 
 
 def _sample_people(session: Session) -> list[Values]:
@@ -224,9 +210,7 @@ def _sample_applications(session: Session) -> Iterator[Values]:
 
 
 def _sample_opinions(session: Session) -> Iterator[Values]:
-    rows = select(Opinion.id, Preparation.application_id).join(
-        Preparation, Preparation.id == Opinion.preparation_id
-    )
+    rows = select(Opinion.id, Preparation.application_id).join(Preparation, Preparation.id == Opinion.preparation_id)
     for opinion_id, application_id in session.execute(rows.order_by(Opinion.id.desc()).limit(3)):
         yield {"application_id": application_id, "opinion_id": opinion_id}
 
@@ -261,9 +245,7 @@ def _sample_draft_collaborators(session: Session) -> Iterator[Values]:
 
 
 def _sample_drafts_in_calls(session: Session) -> Iterator[Values]:
-    rows = select(Application).where(
-        Application.state == ApplicationState.DRAFT, Application.call_id.is_not(None)
-    )
+    rows = select(Application).where(Application.state == ApplicationState.DRAFT, Application.call_id.is_not(None))
     for draft in session.scalars(rows.order_by(Application.id).limit(2)):
         yield {"call_id": draft.call_id, "application_id": draft.id}
 
@@ -430,7 +412,5 @@ def list_sample_urls(app: Flask) -> list[SampleUrl]:
             for values in sampler(session):
                 path = adapter.build(rule.endpoint, {**(rule.defaults or {}), **values})
                 for query_string in ("", *WITH_A_QUESTION.get(rule.endpoint, ())):
-                    url_by_path.setdefault(
-                        path + query_string, SampleUrl(rule.endpoint, path + query_string)
-                    )
+                    url_by_path.setdefault(path + query_string, SampleUrl(rule.endpoint, path + query_string))
     return list(url_by_path.values())

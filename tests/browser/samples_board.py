@@ -26,9 +26,7 @@ def _sample_closed_postings(session: Session) -> Iterator[Values]:
 
 def _sample_meetings_with_recipients(session: Session) -> Iterator[Values]:
     """Yield the meetings whose paragraphs have dispatch recipients."""
-    rows = select(Meeting.held_on).join(
-        DispatchRecipient, DispatchRecipient.meeting_id == Meeting.id
-    )
+    rows = select(Meeting.held_on).join(DispatchRecipient, DispatchRecipient.meeting_id == Meeting.id)
     for day in session.scalars(rows.distinct().order_by(Meeting.held_on)):
         yield {"day": day}
 

@@ -14,10 +14,7 @@ from app.funding.initiatives.models import Initiative
 
 
 def _sample_books(session: Session) -> list[dict[str, Any]]:
-    return [
-        {"book_id": book_id}
-        for book_id in session.scalars(select(Book.id).order_by(Book.id).limit(1))
-    ]
+    return [{"book_id": book_id} for book_id in session.scalars(select(Book.id).order_by(Book.id).limit(1))]
 
 
 def _sample_years(session: Session) -> list[dict[str, Any]]:

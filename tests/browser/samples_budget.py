@@ -14,9 +14,7 @@ Values = Iterable[dict[str, Any]]
 
 
 def _sample_years_ahead(*offsets: int, **extra_values: Any) -> Callable[[Session], Values]:
-    return lambda _session: [
-        {"year": clock.today().year + offset, **extra_values} for offset in offsets
-    ]
+    return lambda _session: [{"year": clock.today().year + offset, **extra_values} for offset in offsets]
 
 
 def _sample_member(ahead: int) -> Callable[[Session], Values]:
@@ -37,9 +35,7 @@ def _sample_contribution_letters(session: Session) -> Values:
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
-    **dict.fromkeys(
-        ("outlook.year", "budget.year", "contributions.year"), _sample_years_ahead(0, 1, 3)
-    ),
+    **dict.fromkeys(("outlook.year", "budget.year", "contributions.year"), _sample_years_ahead(0, 1, 3)),
     **dict.fromkeys(("outlook.workbook", "contributions.workbook"), _sample_years_ahead(0)),
     "outlook.row": _sample_years_ahead(0, key="kostnader"),
     **{
@@ -47,15 +43,11 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
         for name in ("show", "write", "propose", "enter", "workbook", "word")
     },
     **dict.fromkeys(("contributions.share_out", "contributions.ask"), _sample_years_ahead(1)),
-    **dict.fromkeys(
-        ("contributions.member", "contributions.decide", "contributions.remind"), _sample_member(0)
-    ),
+    **dict.fromkeys(("contributions.member", "contributions.decide", "contributions.remind"), _sample_member(0)),
     "contributions.letter": _sample_contribution_letters,
     "consultation.year": _sample_years_ahead(0, 1),
     **dict.fromkeys(("consultation.proposal", "consultation.annex"), _sample_years_ahead(1)),
     **dict.fromkeys(("consultation.type_answer", "consultation.send_again"), _sample_member(1)),
     # A link that has lapsed; tests/integration/finance/budget follows one from its mail.
-    **dict.fromkeys(
-        ("consultation.by_link", "consultation.proposal_by_link"), lambda _: [{"token": "x" * 43}]
-    ),
+    **dict.fromkeys(("consultation.by_link", "consultation.proposal_by_link"), lambda _: [{"token": "x" * 43}]),
 }

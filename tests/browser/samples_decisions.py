@@ -21,10 +21,7 @@ def _sample_decisions(session: Session) -> Iterator[Values]:
     """Yield each application's decision, and every § of the latest published minutes."""
     decided = select(Application).where(Application.decided_on.is_not(None))
     for application in session.scalars(decided.order_by(Application.id)):
-        yield {
-            "day": application.decided_on,
-            "place": format_paragraph_slug(application.paragraph_label),
-        }
+        yield {"day": application.decided_on, "place": format_paragraph_slug(application.paragraph_label)}
     latest = select(PublishedVersion).order_by(PublishedVersion.meeting_on.desc()).limit(1)
     for version in session.scalars(latest):
         for paragraph in version.data["paragrafer"]:

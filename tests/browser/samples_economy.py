@@ -29,10 +29,7 @@ def _sample_payment_lists(session: Session) -> list[dict[str, Any]]:
 
 def _sample_manual_payments(session: Session) -> list[dict[str, Any]]:
     rows = session.scalars(select(Payment).filter_by(request_id=None).order_by(Payment.id).limit(1))
-    return [
-        {"initiative_id": payment.initiative_id, "kind": "betalning", "entry_id": payment.id}
-        for payment in rows
-    ]
+    return [{"initiative_id": payment.initiative_id, "kind": "betalning", "entry_id": payment.id} for payment in rows]
 
 
 _MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle")

@@ -23,17 +23,11 @@ def _sample_per_goal_year(values: Callable[[GoalYear], Iterable[dict[str, Any]]]
 
 
 def _sample_examples(session: Session) -> Iterable[dict[str, Any]]:
-    return [
-        {"year": example.year, "example_id": example.id}
-        for example in session.scalars(select(GoodExample))
-    ]
+    return [{"year": example.year, "example_id": example.id} for example in session.scalars(select(GoodExample))]
 
 
 def _sample_files(session: Session) -> Iterable[dict[str, Any]]:
-    return [
-        {"year": 2017, "file_id": file_id}
-        for file_id in session.scalars(select(EquivalentsFile.id))
-    ]
+    return [{"year": 2017, "file_id": file_id} for file_id in session.scalars(select(EquivalentsFile.id))]
 
 
 def _sample_goal_of_each_kind(plan: GoalYear) -> list[dict[str, Any]]:
@@ -46,9 +40,7 @@ def _chain_samplers(*makers: Maker) -> Maker:
 
 
 _YEARS = _sample_per_goal_year(lambda _plan: [{}])
-_DOCUMENTS = _sample_per_goal_year(
-    lambda _plan: [{"name": document.value} for document in GoalDocument]
-)
+_DOCUMENTS = _sample_per_goal_year(lambda _plan: [{"name": document.value} for document in GoalDocument])
 
 BY_ENDPOINT: dict[str, Maker] = {
     "social_accounts.area": _sample_per_goal_year(lambda plan: [{}, {"area_id": plan.areas[0].id}]),
@@ -61,9 +53,7 @@ BY_ENDPOINT: dict[str, Maker] = {
     "social_documents.word": _DOCUMENTS,
     "social_documents.excel": _DOCUMENTS,
     "social_documents.public_word": lambda _session: [],  # no year is final in that demonstration
-    "social_figures.measure": _sample_per_goal_year(
-        lambda plan: [{}, {"measure_id": plan.measures[0].id}]
-    ),
+    "social_figures.measure": _sample_per_goal_year(lambda plan: [{}, {"measure_id": plan.measures[0].id}]),
     "social_figures.scb_excel": _YEARS,
     "social_figures.read_file": _YEARS,
     "social_figures.file": _sample_files,

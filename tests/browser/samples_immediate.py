@@ -18,9 +18,7 @@ Values = dict[str, Any]
 
 def _sample_immediate_paragraphs(session: Session) -> Iterator[Values]:
     """The first § of the demonstration that has a frozen version of its own, and one without."""
-    frozen_paragraph_ids = select(MinutesVersion.paragraph_id).where(
-        MinutesVersion.paragraph_id.is_not(None)
-    )
+    frozen_paragraph_ids = select(MinutesVersion.paragraph_id).where(MinutesVersion.paragraph_id.is_not(None))
     rows = (
         select(Meeting.held_on, Paragraph.number)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
@@ -28,10 +26,7 @@ def _sample_immediate_paragraphs(session: Session) -> Iterator[Values]:
         .order_by(Paragraph.id)
         .limit(1)
     )
-    for condition in (
-        Paragraph.id.in_(frozen_paragraph_ids),
-        Paragraph.id.not_in(frozen_paragraph_ids),
-    ):
+    for condition in (Paragraph.id.in_(frozen_paragraph_ids), Paragraph.id.not_in(frozen_paragraph_ids)):
         for held_on, number in session.execute(rows.where(condition)):
             yield {"day": held_on, "number": number}
 

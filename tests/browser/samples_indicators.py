@@ -15,11 +15,7 @@ Values = Iterable[dict[str, Any]]
 
 
 def _sample_year_with_results(session: Session) -> Values:
-    years = [
-        year
-        for year in queries.list_years(session)
-        if not queries.build_report(session, year).is_empty
-    ]
+    years = [year for year in queries.list_years(session) if not queries.build_report(session, year).is_empty]
     return [{"year": year} for year in years[:1]]
 
 
@@ -40,17 +36,11 @@ def _sample_public_years(session: Session) -> Values:
 
 
 def _sample_public_parts(session: Session) -> Values:
-    return [
-        {"year": year, "key": keys[0]}
-        for year, keys in queries.map_public_keys_by_year(session).items()
-    ]
+    return [{"year": year, "key": keys[0]} for year, keys in queries.map_public_keys_by_year(session).items()]
 
 
 def _sample_current_year(**choices: tuple[str, ...]) -> Callable[[Session], Values]:
-    rows = [
-        dict(zip(choices, combination, strict=True))
-        for combination in zip(*choices.values(), strict=True)
-    ]
+    rows = [dict(zip(choices, combination, strict=True)) for combination in zip(*choices.values(), strict=True)]
     return lambda _session: [{"year": clock.today().year, **arguments} for arguments in rows]
 
 
@@ -62,9 +52,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
     "indicators.publish": _sample_years,
     "indicator_figures.paste": _sample_current_year(whose=("riket", "egna")),
     "indicator_figures.sheet": _sample_current_year(whose=("riket",)),
-    "indicator_figures.type_in": _sample_current_year(
-        whose=("riket", "egna"), group=("staff", "ongoing")
-    ),
+    "indicator_figures.type_in": _sample_current_year(whose=("riket", "egna"), group=("staff", "ongoing")),
     "exports.page": _sample_current_year(name=("finsam", "scb")),
     "exports.own": _sample_current_year(name=("finsam",), key=("allotted",)),
     "exports.order": _sample_current_year(name=("scb",)),

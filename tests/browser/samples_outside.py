@@ -9,11 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Passkey
-from app.decisions.per_capsulam.models import (
-    PerCapsulamDecision,
-    PerCapsulamPaper,
-    PerCapsulamVoter,
-)
+from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper, PerCapsulamVoter
 
 Values = dict[str, Any]
 

@@ -13,10 +13,7 @@ from app.site.web_register.queries import list_years
 
 
 def _sample_record_requests(session: Session) -> Iterable[dict[str, Any]]:
-    return [
-        {"record_request_id": request_id}
-        for request_id in session.scalars(select(RecordRequest.id))
-    ]
+    return [{"record_request_id": request_id} for request_id in session.scalars(select(RecordRequest.id))]
 
 
 def _sample_years(session: Session) -> Iterable[dict[str, Any]]:
@@ -28,10 +25,7 @@ def _sample_record_kinds(_session: Session) -> Iterable[dict[str, Any]]:
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
-    **{
-        f"record_requests.{view}": _sample_record_requests
-        for view in ("show", "answer", "decide", "appeal")
-    },
+    **{f"record_requests.{view}": _sample_record_requests for view in ("show", "answer", "decide", "appeal")},
     **{f"web_register.{view}": _sample_years for view in ("show", "review", "export")},
     **{f"retention.{view}": _sample_record_kinds for view in ("edit_term", "dispose")},
     "retention.document": lambda _session: [{"retention_document": "dokumenthanteringsplan"}],

@@ -39,9 +39,7 @@ def _sample_signing_pages(session: Session) -> Iterator[Values]:
 
 def _sample_scans(session: Session) -> Iterator[Values]:
     for version, values in _iter_frozen_versions(session):
-        signer_query = select(Attestation.person_id).where(
-            Attestation.minutes_version_id == version.id
-        )
+        signer_query = select(Attestation.person_id).where(Attestation.minutes_version_id == version.id)
         person_id = session.scalars(signer_query.order_by(Attestation.id)).first()
         yield {**values, "person_id": person_id or 999999}
 

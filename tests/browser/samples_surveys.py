@@ -30,14 +30,8 @@ def _sample_answer_codes(session: Session) -> Iterable[dict[str, Any]]:
 
 
 BY_ENDPOINT: dict[str, Maker] = {
-    **{
-        f"surveys.{page}": _sample_surveys()
-        for page in ("survey", "details", "remove", "language", "new_link")
-    },
-    **{
-        f"surveys.{page}": _sample_surveys(key="ongoing")
-        for page in ("group", "preview", "edit_group")
-    },
+    **{f"surveys.{page}": _sample_surveys() for page in ("survey", "details", "remove", "language", "new_link")},
+    **{f"surveys.{page}": _sample_surveys(key="ongoing") for page in ("group", "preview", "edit_group")},
     **{f"surveys.{page}": _sample_surveys(link=True) for page in ("link", "paper", "tally_sheet")},
     "surveys.step": _sample_surveys(name="stang"),
     "surveys.question": _sample_surveys(key="ongoing", name="1.ongoing"),

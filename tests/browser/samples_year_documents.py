@@ -33,9 +33,7 @@ _PAGES = """read word workbook new_section discard annexes checks freeze reopen 
 on_paper excuse correct send audit discharges public_file cover new_annex"""
 _SECTIONS = _sample_per_document(lambda document: [{"section_id": document.sections[-1].id}])
 
-_AUDITS = _sample_per_document(
-    lambda document: [{"file_id": report.file_id} for report in document.audits[:1]]
-)
+_AUDITS = _sample_per_document(lambda document: [{"file_id": report.file_id} for report in document.audits[:1]])
 
 BY_ENDPOINT: dict[str, Maker] = {
     **{f"annual_report.{page}": _sample_per_document(lambda _one: [{}]) for page in _PAGES.split()},
@@ -47,9 +45,7 @@ BY_ENDPOINT: dict[str, Maker] = {
         lambda document: [{"picture_id": row.id} for row in document.pictures[:1]]
     ),
     "annual_report.initiative": _sample_per_document(
-        lambda document: [
-            {"initiative_id": int(key)} for key in list(document.initiative_reviews)[:1]
-        ]
+        lambda document: [{"initiative_id": int(key)} for key in list(document.initiative_reviews)[:1]]
     ),
     "annual_report.remove_audit": _AUDITS,
     "annual_report.publish_audit": _AUDITS,

@@ -66,9 +66,7 @@ def list_local_copies(visitor):
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_two_people_who_write_the_same_paragraph_see_both_texts(
-    open_house, at_the_meeting, scripts
-):
+def test_two_people_who_write_the_same_paragraph_see_both_texts(open_house, at_the_meeting, scripts):
     house = open_house(load_meeting_in_session, scripts=scripts)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
@@ -91,9 +89,7 @@ def test_two_people_who_write_the_same_paragraph_see_both_texts(
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
 
 
-def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_events(
-    open_house, at_the_meeting
-):
+def test_ones_own_text_can_replace_the_other_and_the_other_is_still_in_the_events(open_house, at_the_meeting):
     house = open_house(load_meeting_in_session)
     helena, jonas = house.visitor("helena"), house.visitor("jonas")
     for visitor in (helena, jonas):
@@ -247,9 +243,7 @@ def test_file_whose_content_does_not_match_its_extension_is_rejected(open_house,
 
 
 @pytest.mark.parametrize("scripts", [True, False], ids=["with scripts", "without scripts"])
-def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(
-    open_house, clock, tmp_path, scripts
-):
+def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(open_house, clock, tmp_path, scripts):
     clock.stop("2017-02-13T09:00")
     helena = open_house(load_planned_meeting, scripts=scripts).visitor("helena")
     large = tmp_path / "arsredovisning.pdf"
@@ -281,10 +275,7 @@ def test_nobody_attests_twice(open_house, clock):
     ingrid.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     second_tab = acts.Visitor(ingrid.context.new_page(), house.look)
     second_tab.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
-    for page, next_heading in (
-        (ingrid, "Protokoll från den"),
-        (second_tab, "Justering av protokollet"),
-    ):
+    for page, next_heading in ((ingrid, "Protokoll från den"), (second_tab, "Justering av protokollet")):
         page.confirm()
         page.press(re.compile("^Justera protokollet §"), next_heading)
 

@@ -57,10 +57,7 @@ def build_people_docx(board, group=()):
         if people:
             document.add_heading(heading)
             table = document.add_table(0, len(column_names) + 1)
-            for row in (
-                (*column_names, "E-post"),
-                *((*person, build_email_address(person[0])) for person in people),
-            ):
+            for row in ((*column_names, "E-post"), *((*person, build_email_address(person[0])) for person in people)):
                 for cell, text in zip(table.add_row().cells, row, strict=True):
                     cell.text = text
     content = io.BytesIO()
@@ -188,9 +185,9 @@ def import_people(director, counter, board, group=()):
     counter.choose_file(director.field("Filer"), "Personer.docx", build_people_docx(board, group))
     director.press("Förhandsgranska")
     if group:
-        director.page.locator(".understood").get_by_label("Uppdrag").locator(
-            "visible=true"
-        ).first.select_option(label="Gruppmedlem")
+        director.page.locator(".understood").get_by_label("Uppdrag").locator("visible=true").first.select_option(
+            label="Gruppmedlem"
+        )
         with director.turning():
             director.page.get_by_role("button", name="Använd för övriga rader").last.click()
     director.press("Spara allt", "Importen är sparad")
@@ -343,10 +340,7 @@ def lock_minutes(director):
 
 def sign(signer, klubba):
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
-    signer.fill(
-        "Kod från autentiseringsappen",
-        strong.compute_totp_code(secret, compute_totp_counter(klubba.now())),
-    )
+    signer.fill("Kod från autentiseringsappen", strong.compute_totp_code(secret, compute_totp_counter(klubba.now())))
     signer.press("Justera protokollet §§ 1–13", "reservkoder")
 
 

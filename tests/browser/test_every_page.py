@@ -36,9 +36,7 @@ addresses = cache(samples.list_sample_urls)  # nobody changes the demonstration
 
 def test_every_route_has_sample_values(demonstration):
     missing = [
-        route.rule
-        for route in samples.list_get_routes(demonstration.app)
-        if samples.find_sampler(route) is None
+        route.rule for route in samples.list_get_routes(demonstration.app) if samples.find_sampler(route) is None
     ]
 
     assert not missing, f"add sample values to {samples.__name__} for {missing}"
@@ -108,9 +106,7 @@ def iter_distinct_pages(app: Flask, client: HtmlClient, part: str) -> Iterator[F
 
 
 @pytest.mark.parametrize(("role", "part"), CASES)
-def test_every_page_is_accessible_and_fits(
-    demonstration, chromium, clock, looks_with_scripts, role, part
-):
+def test_every_page_is_accessible_and_fits(demonstration, chromium, clock, looks_with_scripts, role, part):
     clock.stop(loaded.TODAY)
     app = demonstration.app
     client = create_signed_in_client(app, ROLES[role])

@@ -91,9 +91,7 @@ def test_response_is_closed_when_the_browser_disconnects():
         assert app.closed.wait(10)
 
 
-def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(
-    live_server, open_page, enter, axe
-):
+def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_server, open_page, enter, axe):
     page = open_page(live_server(make_association), width=320)
     enter(page, Role.DIRECTOR)
     page.goto("/diarium")

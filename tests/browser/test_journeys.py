@@ -17,13 +17,7 @@ from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts
-from tests.browser.meetings.test_reading import (
-    PAGE,
-    READY,
-    get_user,
-    load_board_with_papers,
-    wait_until_true,
-)
+from tests.browser.meetings.test_reading import PAGE, READY, get_user, load_board_with_papers, wait_until_true
 from tests.browser.test_every_page import create_signed_in_client
 from tests.factories import cycle
 from tests.factories.people import create_world
@@ -125,18 +119,14 @@ def fill_authenticator_code(page: Page, secret: str) -> None:
 
 
 @pytest.fixture
-def guest(
-    demonstration: Any, open_page: Any, clock: Any
-) -> Callable[..., tuple[Page, PageHistory]]:
+def guest(demonstration: Any, open_page: Any, clock: Any) -> Callable[..., tuple[Page, PageHistory]]:
     """``guest("margareta")`` gives a page of the demonstration, as somebody or as anybody."""
     clock.stop(loaded.TODAY)
 
     def open_as(key: str = "") -> tuple[Page, PageHistory]:
         page: Page = open_page(demonstration.address)
         if key:
-            acts.copy_session_cookie(
-                create_signed_in_client(demonstration.app, key), demonstration.app, page.context
-            )
+            acts.copy_session_cookie(create_signed_in_client(demonstration.app, key), demonstration.app, page.context)
         return page, PageHistory(page)
 
     return open_as
@@ -166,9 +156,7 @@ def test_rejected_applicant_sees_the_reasons_and_how_to_appeal(guest: Any) -> No
     page.goto("/ansokningar")
     refused = page.get_by_role("row").filter(has_text="Avslagen")
     refused.get_by_role("link").first.click()
-    rejection_heading = page.get_by_role(
-        "heading", name="Styrelsen har beslutat att avslå er ansökan"
-    )
+    rejection_heading = page.get_by_role("heading", name="Styrelsen har beslutat att avslå er ansökan")
     expect(rejection_heading).to_be_visible()
     pages_before = len(history.pages)
     page.get_by_role("link", name="Läs hur man överklagar").click()

@@ -49,11 +49,7 @@ FAULTS = [
     ('<label for="a">A</label><input id="a">', '<label for="b">A</label><input id="a">', "label"),
     ('<input aria-label="Ort">', '<input aria-label="">', "label"),
     ('<input aria-labelledby="h">', '<input aria-labelledby="borta">', "label"),
-    (
-        '<input aria-label="A" autocomplete="tel">',
-        '<input aria-label="A" autocomplete="t">',
-        "auto",
-    ),
+    ('<input aria-label="A" autocomplete="tel">', '<input aria-label="A" autocomplete="t">', "auto"),
     ('<p lang="fi">Hei</p>', '<p lang="finska">Hei</p>', "valid-lang"),
     ("<h2>Ett</h2><h3>Två</h3>", "<h3>Två</h3><h2>Ett</h2>", "heading-order"),
     (NAV.format("År") + NAV.format("Organ"), NAV.format("År") * 2, "landmark-unique"),
@@ -66,9 +62,7 @@ FAULTS = [
 ]
 
 
-@pytest.mark.parametrize(
-    ("sound", "fault", "axe_rule"), FAULTS, ids=[axe_rule for *_, axe_rule in FAULTS]
-)
+@pytest.mark.parametrize(("sound", "fault", "axe_rule"), FAULTS, ids=[axe_rule for *_, axe_rule in FAULTS])
 def test_a_fault_on_a_page_like_one_that_has_passed_is_found(look, sound, fault, axe_rule):
     look("diarium/1", sound)
 

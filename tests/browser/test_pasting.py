@@ -123,9 +123,7 @@ def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
         {"stycke": "Post\tVem\nLön och OB\tAda", "tabell": {"rubrikrad": True}},
         {"stycke": "A\tB", "tabell": {"rubrikrad": False}},
     ]
-    expect(status).to_contain_text(
-        "kommentarer, dold text, bilder och överstruken text (”600 000”)"
-    )
+    expect(status).to_contain_text("kommentarer, dold text, bilder och överstruken text (”600 000”)")
     get_host(page).get_by_role("textbox").blur()
     expect_saved(page, app)
 
@@ -190,10 +188,7 @@ def test_lists_links_and_tables_are_written_by_keyboard(page, app, axe):
     expect(host.locator(":focus")).to_have_count(0)
 
     assert read_blocks(page) == [
-        {
-            "stycke": "- 5*2*3 finsam.se",
-            "utseende": [{"fran": 8, "till": 17, "lank": "https://finsam.se"}],
-        },
+        {"stycke": "- 5*2*3 finsam.se", "utseende": [{"fran": 8, "till": 17, "lank": "https://finsam.se"}]},
         {"punkt": "Ett", "nummer": 1, "bokstav": True},
         {"punkt": "Två", "nummer": 2, "bokstav": True},
         {"stycke": "Post\tKr\t\n\t\t", "tabell": {"rubrikrad": False}},

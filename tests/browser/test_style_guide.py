@@ -16,19 +16,7 @@ from tests.support import browser
 from tests.support.demonstration import create_empty_database
 
 PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
-ERRORS = (
-    "400",
-    "400_elsewhere",
-    "401_lapsed",
-    "403",
-    "404",
-    "409",
-    "413",
-    "422",
-    "429",
-    "500",
-    "503",
-)
+ERRORS = ("400", "400_elsewhere", "401_lapsed", "403", "404", "409", "413", "422", "429", "500", "503")
 
 
 def add_association(app):
@@ -36,9 +24,7 @@ def add_association(app):
     with app.app_context(), db.new_session() as session, db.committing(session):
         session.add(
             Association(
-                name="Samordningsförbundet Skellefteå–Norsjö",
-                organisation_number="222000-1883",
-                town="Skellefteå",
+                name="Samordningsförbundet Skellefteå–Norsjö", organisation_number="222000-1883", town="Skellefteå"
             )
         )
 
@@ -101,9 +87,7 @@ def test_the_menu_opens_on_a_narrow_screen_without_scripts(guide, open_page):
     page.get_by_role("button", name="Visa alla paragrafer").click()
 
     expect(listed).to_be_visible()
-    expect(listed.get_by_role("link", name=re.compile("§ 9"))).to_have_attribute(
-        "aria-current", "page"
-    )
+    expect(listed.get_by_role("link", name=re.compile("§ 9"))).to_have_attribute("aria-current", "page")
 
 
 def test_focus_goes_to_the_error_summary_and_on_to_the_field(guide, open_page):
@@ -256,10 +240,7 @@ def test_without_net_the_text_stays_in_the_browser_and_is_saved_when_it_is_back(
 
 def test_text_that_was_never_saved_is_offered_back(guide, open_page):
     page = open_page(guide)
-    page.route(
-        "**/stilguide/",
-        lambda route: route.abort() if route.request.method == "POST" else route.continue_(),
-    )
+    page.route("**/stilguide/", lambda route: route.abort() if route.request.method == "POST" else route.continue_())
     visit(page, guide)
     append_to_heading(page, " före strömavbrottet")
     expect(locate_save_state(page)).to_have_text("Ingen kontakt – sparat på den här enheten")
@@ -280,8 +261,7 @@ def test_text_that_was_never_saved_is_offered_back(guide, open_page):
 def test_att_satser_that_were_never_saved_come_back_too(guide, open_page):
     page = open_page(guide)
     page.route(
-        "**/stilguide/protokoll",
-        lambda route: route.abort() if route.request.method == "POST" else route.continue_(),
+        "**/stilguide/protokoll", lambda route: route.abort() if route.request.method == "POST" else route.continue_()
     )
     visit(page, guide + "protokoll")
     page.get_by_role("button", name="Lägg till en att-sats").click()
@@ -318,11 +298,7 @@ def test_a_lapsed_login_keeps_the_text_and_says_what_to_do(guide, open_page):
     visit(page, guide)
     page.route(
         "**/stilguide/",
-        lambda route: (
-            route.fulfill(status=401, body="{}")
-            if route.request.method == "POST"
-            else route.continue_()
-        ),
+        lambda route: route.fulfill(status=401, body="{}") if route.request.method == "POST" else route.continue_(),
     )
 
     append_to_heading(page, " efter pausen")

@@ -61,10 +61,7 @@ def create_application(
 ) -> Application:
     """Make an application with its answers, its case, submission and decision as the state asks."""
     section_answers = full_answers() if answers is None else answers
-    initiative_answers, budget = (
-        section_answers.get("initiative", {}),
-        read_budget(section_answers.get("budget")),
-    )
+    initiative_answers, budget = (section_answers.get("initiative", {}), read_budget(section_answers.get("budget")))
     organisation = section_answers.get("organisation", {})
     application = Application(
         form_version=LATEST_FORM,
@@ -73,9 +70,7 @@ def create_application(
         organisation=organisation.get("name", ""),
         organisation_number=organisation.get("organisation_number", ""),
         kind=ApplicationKind(initiative_answers.get("kind", ApplicationKind.NEW)),
-        direction=InitiativeDirection(initiative_answers["direction"])
-        if initiative_answers.get("direction")
-        else None,
+        direction=InitiativeDirection(initiative_answers["direction"]) if initiative_answers.get("direction") else None,
         starts_on=_parse_date(initiative_answers.get("starts_on")),
         ends_on=_parse_date(initiative_answers.get("ends_on")),
         applied_ore=budget.total_applied,
@@ -99,17 +94,11 @@ def _parse_date(text: str | None) -> date | None:
     return date.fromisoformat(text) if text else None
 
 
-def _add_answers(
-    session: Session, application: Application, section_answers: dict[str, dict[str, Any]]
-) -> None:
+def _add_answers(session: Session, application: Application, section_answers: dict[str, dict[str, Any]]) -> None:
     for key, content in section_answers.items():
         session.add(
             ApplicationSection(
-                application_id=application.id,
-                key=key,
-                content=content,
-                saved_at=clock.now(),
-                saved_by="Sökande",
+                application_id=application.id, key=key, content=content, saved_at=clock.now(), saved_by="Sökande"
             )
         )
     for year, ore in read_budget(section_answers.get("budget")).applied.items():
@@ -133,10 +122,7 @@ def _add_collaborator(session: Session, application: Application, person: Person
 
 
 def _submit(
-    session: Session,
-    application: Application,
-    section_answers: dict[str, dict[str, Any]],
-    actor: Actor | None,
+    session: Session, application: Application, section_answers: dict[str, dict[str, Any]], actor: Actor | None
 ) -> None:
     case = register.open_case(
         session,
@@ -175,9 +161,7 @@ def _submit(
 
 def _map_applied_ore_by_year(session: Session, application: Application) -> dict[int, int]:
     rows = session.execute(
-        select(AppliedYear.year, AppliedYear.ore).where(
-            AppliedYear.application_id == application.id
-        )
+        select(AppliedYear.year, AppliedYear.ore).where(AppliedYear.application_id == application.id)
     )
     return {row.year: row.ore for row in rows}
 
@@ -233,18 +217,12 @@ def _decide(
     for stage in (Stage.PROPOSAL, Stage.DECISION):
         session.add(
             ApplicationDecision(
-                lines=[
-                    GrantLine(year=year, position=0, text="Medfinansiering", ore=ore)
-                    for year, ore in lines
-                    if ore
-                ],
+                lines=[GrantLine(year=year, position=0, text="Medfinansiering", ore=ore) for year, ore in lines if ore],
                 application_id=application.id,
                 round=1,
                 stage=stage,
                 kind=kinds[outcome],
-                reasons="Insatsen ryms inte i ramen."
-                if outcome is ApplicationOutcome.REJECTED
-                else "",
+                reasons="Insatsen ryms inte i ramen." if outcome is ApplicationOutcome.REJECTED else "",
                 record_id=record.id if stage is Stage.DECISION else None,
                 written_at=clock.now(),
                 written_by="Kansliet",

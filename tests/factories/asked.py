@@ -33,12 +33,7 @@ def create_document_request(session: Session, version: MinutesVersion) -> Signin
     sealing.request_pdf(session, source=version.file_version, sealed=False)
     people = [signer.person_id for signer in version.waiting]
     request = _create_request(
-        session,
-        version,
-        method=AttestationMethod.UPLOADED,
-        state=SigningState.STARTED,
-        person_id=None,
-        people=people,
+        session, version, method=AttestationMethod.UPLOADED, state=SigningState.STARTED, person_id=None, people=people
     )
     session.commit()
     return request

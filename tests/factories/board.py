@@ -38,11 +38,7 @@ def create_ready_application(session: Session, world: World, **values: Any) -> A
 
 
 def propose(
-    session: Session,
-    world: World,
-    application: Application,
-    kind: DecisionKind = DecisionKind.GRANT,
-    **values: Any,
+    session: Session, world: World, application: Application, kind: DecisionKind = DecisionKind.GRANT, **values: Any
 ) -> None:
     """Write the office's proposal."""
     row = queries.find_proposal(session, application.id)
@@ -79,8 +75,7 @@ def summon_and_open(session: Session, world: World, meeting: Meeting) -> Meeting
     send_summons(session, world, meeting)
     open_meeting(session, actor=actor, meeting=meeting)
     attendance_ids = {
-        attendee.person_id: attendee.id
-        for attendee in cycle.load_minutes_facts(session, meeting).attendees
+        attendee.person_id: attendee.id for attendee in cycle.load_minutes_facts(session, meeting).attendees
     }
     set_duties(
         session,
@@ -97,10 +92,7 @@ def summon_and_open(session: Session, world: World, meeting: Meeting) -> Meeting
 
 
 def build_ruling(
-    session: Session,
-    application: Application,
-    kind: DecisionKind = DecisionKind.GRANT,
-    **values: Any,
+    session: Session, application: Application, kind: DecisionKind = DecisionKind.GRANT, **values: Any
 ) -> MatterRuling:
     """Return a checked ruling as a § or a motion holds it."""
     checked = proposals.validate_proposed_ruling(session, application, Ruling(kind, **values))
@@ -108,17 +100,11 @@ def build_ruling(
 
 
 def enter_ruling(
-    session: Session,
-    world: World,
-    application: Application,
-    kind: DecisionKind = DecisionKind.GRANT,
-    **values: Any,
+    session: Session, world: World, application: Application, kind: DecisionKind = DecisionKind.GRANT, **values: Any
 ) -> Decision:
     """Enter the ruling in the open § about the application."""
     treatment = next(
-        candidate
-        for candidate in list_open_treatments(session, application.case_id)
-        if candidate.paragraph
+        candidate for candidate in list_open_treatments(session, application.case_id) if candidate.paragraph
     )
     return set_ruling(
         session,

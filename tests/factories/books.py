@@ -39,9 +39,7 @@ def printed_rows(name: str) -> dict[str, list[int]]:
     return json.loads((DATA / "rows.json").read_text())[name]
 
 
-def build_rows_from_outcomes(
-    years: list[BookOutcome], notes: dict[str, str]
-) -> dict[str, list[int]]:
+def build_rows_from_outcomes(years: list[BookOutcome], notes: dict[str, str]) -> dict[str, list[int]]:
     """Build the rows of ``printed_rows`` from outcomes; ``notes`` maps notes to line keys."""
     rows: dict[str, list[int]] = {}
     for year in years:
@@ -50,8 +48,7 @@ def build_rows_from_outcomes(
             "balance_sheet.assets": year.assets,
             "balance_sheet.cash": total(StatementSection.CASH),
             "balance_sheet.equity": year.equity,
-            "balance_sheet.equity_and_liabilities": year.equity
-            + total(StatementSection.LIABILITIES),
+            "balance_sheet.equity_and_liabilities": year.equity + total(StatementSection.LIABILITIES),
             "balance_sheet.equity_brought": year.lines["equity_brought"],
             "balance_sheet.liabilities": total(StatementSection.LIABILITIES),
             "balance_sheet.receivables": total(StatementSection.RECEIVABLES),
@@ -60,8 +57,7 @@ def build_rows_from_outcomes(
             "income_statement.fin_cost": -total(StatementSection.FIN_COST),
             "income_statement.fin_income": total(StatementSection.FIN_INCOME),
             "income_statement.income": total(StatementSection.INCOME),
-            "income_statement.operating_result": total(StatementSection.INCOME)
-            - total(StatementSection.COST),
+            "income_statement.operating_result": total(StatementSection.INCOME) - total(StatementSection.COST),
             "income_statement.result": year.result,
         }
         for name, ore in year_rows.items():
@@ -70,12 +66,8 @@ def build_rows_from_outcomes(
     return rows | {
         "cash_flow.change": [end(StatementSection.CASH) - start(StatementSection.CASH)],
         "cash_flow.closing": [end(StatementSection.CASH)],
-        "cash_flow.liabilities": [
-            end(StatementSection.LIABILITIES) - start(StatementSection.LIABILITIES)
-        ],
+        "cash_flow.liabilities": [end(StatementSection.LIABILITIES) - start(StatementSection.LIABILITIES)],
         "cash_flow.opening": [start(StatementSection.CASH)],
-        "cash_flow.receivables": [
-            start(StatementSection.RECEIVABLES) - end(StatementSection.RECEIVABLES)
-        ],
+        "cash_flow.receivables": [start(StatementSection.RECEIVABLES) - end(StatementSection.RECEIVABLES)],
         "cash_flow.result": [years[0].result],
     }

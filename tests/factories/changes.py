@@ -12,10 +12,7 @@ from sqlalchemy import select, text
 from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
-from app.funding.applications.domain import (
-    ApplicationEvent,
-    DecisionKind,
-)
+from app.funding.applications.domain import ApplicationEvent, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.initiatives import queries, services
@@ -69,9 +66,7 @@ def create_agreed_application(session):
     with time.frozen_at(time.now() + timedelta(days=9)):
         agreement = agreement_services.begin_agreement(session, **service_args)
         terms = replace(agreement_services.read_terms(agreement), our_signatory="Maj Ek")
-        agreement_services.save_agreement(
-            session, version=agreement.version_id, terms=terms, **service_args
-        )
+        agreement_services.save_agreement(session, version=agreement.version_id, terms=terms, **service_args)
         agreement_services.offer_agreement(session, **service_args)
         paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
         agreement_services.sign_agreement(session, signed_on=time.today(), **paper, **service_args)
@@ -83,9 +78,7 @@ class Story:
 
     signatories = MappingProxyType({"our_signatory": "Maj Ek"})
 
-    def __init__(
-        self, session, clock, new_client, sign_in, begun=create_agreed_application, day="2017-02-24"
-    ):
+    def __init__(self, session, clock, new_client, sign_in, begun=create_agreed_application, day="2017-02-24"):
         self.session, self.clock, self.sign_in = session, clock, sign_in
         self.world, self.user, self.first = begun(session)
         self.actor = cycle.office(self.world)
@@ -115,13 +108,8 @@ class Story:
     def write(self, topic, amounts=None, **change_answers) -> Application:
         """Draft a change application as the owner, through the form pages."""
         self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
-        application = self.session.scalars(
-            select(Application).order_by(Application.id.desc())
-        ).first()
-        parts = {
-            "change": {"reason": "Rekryteringen tog tid.", **change_answers},
-            "amounts": amounts,
-        }
+        application = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
+        parts = {"change": {"reason": "Rekryteringen tog tid.", **change_answers}, "amounts": amounts}
         for key, new_values in parts.items():
             if new_values:
                 address = f"/ansokningar/{application.id}/del/{key}"
@@ -136,9 +124,7 @@ class Story:
 
     def send(self, application) -> Application:
         """Submit the application and advance it until it is ready for the board."""
-        response = self.owner.post(
-            f"/ansokningar/{application.id}/skicka-in", data={"confirmed": "y"}
-        )
+        response = self.owner.post(f"/ansokningar/{application.id}/skicka-in", data={"confirmed": "y"})
         assert response.status_code == 303, response.words
         for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
             advance_application(self.session, self.actor, application, event, "gick vidare")
@@ -148,12 +134,7 @@ class Story:
         """Decide the application at a meeting and return the paragraph's clauses."""
         self.meeting = decide_at_meeting(self.session, self.world, application, kind, **values)
         self.on(self.meeting.held_on)
-        return list(
-            map(
-                collapse_whitespace,
-                board.get_case_clauses(self.session, self.meeting, application.case_id),
-            )
-        )
+        return list(map(collapse_whitespace, board.get_case_clauses(self.session, self.meeting, application.case_id)))
 
     def offer(self, application):
         """Write the application's agreement and offer it for signing."""
@@ -161,9 +142,7 @@ class Story:
         agreement = agreement_services.begin_agreement(self.session, **service_args)
         assert self.office.get(f"/ansokningar/{application.id}/overenskommelse").status_code == 200
         terms = replace(agreement_services.read_terms(agreement), **self.signatories)
-        agreement_services.save_agreement(
-            self.session, version=agreement.version_id, terms=terms, **service_args
-        )
+        agreement_services.save_agreement(self.session, version=agreement.version_id, terms=terms, **service_args)
         return agreement_services.offer_agreement(self.session, **service_args)
 
     def sign(self, application):
@@ -186,14 +165,6 @@ class Story:
         by_year = read_initiative(self.session, initiative).by_year(Measure.GRANTED)
         assert by_year == {year: amount * KR for year, amount in kronor.items()}
         assert sum_granted(self.session, initiative) == total
-        assert (
-            sum(line.ore for line in queries.list_granted_lines(self.session, initiative)) == total
-        )
-        assert (
-            sum(payment.ore for payment in queries.list_planned_payments(self.session, initiative))
-            == total
-        )
-        assert (
-            sum(grant.granted_ore for grant in open_data_queries.list_public_grants(self.session))
-            == total
-        )
+        assert sum(line.ore for line in queries.list_granted_lines(self.session, initiative)) == total
+        assert sum(payment.ore for payment in queries.list_planned_payments(self.session, initiative)) == total
+        assert sum(grant.granted_ore for grant in open_data_queries.list_public_grants(self.session)) == total

@@ -60,15 +60,9 @@ def create_summoned_meeting(session: Session, world: World, held_on: date = HELD
         clauses=["förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"],
     )
     agenda.add_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        heading="Förstudie om psykisk hälsa",
-        kind=ItemKind.INFORMATION,
+        session, actor=actor, meeting=meeting, heading="Förstudie om psykisk hälsa", kind=ItemKind.INFORMATION
     )
-    summoning.send_summons(
-        session, actor=actor, meeting=meeting, after_version=0, late_accepted=True
-    )
+    summoning.send_summons(session, actor=actor, meeting=meeting, after_version=0, late_accepted=True)
     return meeting
 
 
@@ -88,10 +82,7 @@ def open_with_duties(session: Session, world: World, meeting: Meeting) -> None:
     """Open a meeting that has been summoned, with a chair, a secretary and an attester."""
     actor, held_on = office(world), meeting.held_on
     open_meeting(session, actor=actor, meeting=meeting)
-    attendance_ids = {
-        attendee.person_id: attendee.id
-        for attendee in load_minutes_facts(session, meeting).attendees
-    }
+    attendance_ids = {attendee.person_id: attendee.id for attendee in load_minutes_facts(session, meeting).attendees}
     set_duties(
         session,
         actor=actor,
@@ -116,9 +107,7 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
     """Press save in every §, with a decision where one is asked for, and confirm its free text."""
     minutes = load_minutes_facts(session, meeting)
     for paragraph in minutes.paragraphs:
-        needs_decision = (
-            paragraph.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not paragraph.clauses
-        )
+        needs_decision = paragraph.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not paragraph.clauses
         decision = compute_decision(minutes, paragraph)
         paragraph_args = {"actor": office(world), "meeting": meeting, "paragraph_id": paragraph.id}
         writing.save_paragraph(
@@ -127,9 +116,7 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
             version=paragraph.version,
             heading=paragraph.heading,
             background=paragraph.background,
-            clauses=["godkänna förslaget"]
-            if needs_decision
-            else [clause.text for clause in decision.typed],
+            clauses=["godkänna förslaget"] if needs_decision else [clause.text for clause in decision.typed],
             notes=paragraph.notes,
             confirmed=True,
         )
@@ -143,9 +130,7 @@ def load_minutes_facts(session: Session, meeting: Meeting) -> MinutesFacts:
 
 
 @cached_factory
-def create_frozen_minutes(
-    session: Session, world: World, held_on: date = HELD
-) -> tuple[Meeting, MinutesVersion]:
+def create_frozen_minutes(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and freeze its minutes; return the meeting and the version."""
     meeting = create_closed_meeting(session, world, held_on)
     return meeting, freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
@@ -186,9 +171,7 @@ def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> Minutes
 
 
 @cached_factory
-def create_attested_minutes(
-    session: Session, world: World, held_on: date = HELD
-) -> tuple[Meeting, MinutesVersion]:
+def create_attested_minutes(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and have its minutes signed; return the meeting and the version."""
     meeting, version = create_frozen_minutes(session, world, held_on)
     sign_all(session, world, meeting, version)
@@ -205,18 +188,9 @@ def post_at_members(session: Session, world: World, meeting: Meeting) -> None:
     """Give the kommuner and the region their boards, and register the notice on each today."""
     for board in create_member_boards(session, world):
         notice_board.register_posting(
-            session,
-            actor=office(world),
-            meeting_id=meeting.id,
-            board_id=board.id,
-            posted_on=clock.today(),
+            session, actor=office(world), meeting_id=meeting.id, board_id=board.id, posted_on=clock.today()
         )
     session.flush()
 
 
-STAGES = (
-    create_summoned_meeting,
-    create_closed_meeting,
-    create_frozen_minutes,
-    create_attested_minutes,
-)
+STAGES = (create_summoned_meeting, create_closed_meeting, create_frozen_minutes, create_attested_minutes)

@@ -44,12 +44,7 @@ def record_paragraph(
     """Announce an attested §. Without a ruling it is by default one of an earlier release."""
     body, day = body or organisation.get_board(session), day or clock.today()
     record = register.register_decision(
-        session,
-        actor=None,
-        case_id=case_id,
-        meeting_on=day,
-        body_name=body.name,
-        paragraph_label=label,
+        session, actor=None, case_id=case_id, meeting_on=day, body_name=body.name, paragraph_label=label
     )
     signed = DecisionRecorded(
         case_id=case_id,
@@ -66,9 +61,7 @@ def record_paragraph(
     return signed
 
 
-def state_and_confirm(
-    session: Session, world: World, case_id: int, ruling: MatterRuling | None
-) -> None:
+def state_and_confirm(session: Session, world: World, case_id: int, ruling: MatterRuling | None) -> None:
     """Let the director state the ruling of the § that waits for one, and the chair confirm it."""
     record_id = find_matter(session, case_id).find_awaiting().record_id
     paragraph_args = {"case_id": case_id, "record_id": record_id}

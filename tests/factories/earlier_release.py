@@ -18,19 +18,13 @@ from tests.factories import cycle
 from tests.factories.people import World
 
 
-def attest_as_text(
-    session: Session, world: World, meeting: Meeting, case_id: int, clauses: Sequence[str] = ()
-) -> None:
+def attest_as_text(session: Session, world: World, meeting: Meeting, case_id: int, clauses: Sequence[str] = ()) -> None:
     """Close an open meeting and sign it, with other ``clauses`` or those that the § has."""
     cycle.read_every_decision(session, world, meeting)
     close_meeting(session, actor=cycle.office(world), meeting=meeting, closed_at=time(14))
-    paragraph = session.scalars(
-        select(Paragraph).filter_by(meeting_id=meeting.id, case_id=case_id)
-    ).one()
+    paragraph = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id, case_id=case_id)).one()
     paragraph.draft = paragraph.ruling = paragraph.agenda_item.ruling = None
     if clauses:
         write_clauses(paragraph, clauses)
-    with mock.patch.object(
-        freezing, "list_freezing_problems", return_value=[]
-    ):  # their lock only warned
+    with mock.patch.object(freezing, "list_freezing_problems", return_value=[]):  # their lock only warned
         cycle.freeze_and_sign(session, world, meeting)

@@ -53,9 +53,7 @@ def create_financed_initiative(session: Session, world: World) -> tuple[Initiati
             services.read_terms(agreement),
             budget=read_budget({"periods": ["2017"], "costs": costs}),
             reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
-            payments=tuple(
-                PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))
-            ),
+            payments=tuple(PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))),
             owner_signatory="Gunvor Hedlund",
             our_signatory="Maj Ek",
         )

@@ -47,15 +47,7 @@ from app.meetings.minutes.domain.terms import (
     Ruling,
     StatementKind,
 )
-from app.meetings.minutes.services import (
-    attendance,
-    changes,
-    deliberating,
-    freezing,
-    outcomes,
-    rulings,
-    writing,
-)
+from app.meetings.minutes.services import attendance, changes, deliberating, freezing, outcomes, rulings, writing
 from app.meetings.minutes.services.attendance import ModeMark, RosterMark
 from app.meetings.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
 from tests.factories.cycle import office
@@ -74,31 +66,15 @@ ITEMS: tuple[tuple[str, ItemKind, tuple[str, ...]], ...] = (
         ItemKind.DECISION,
         ("förlänga insatsen Språnget till och med den 31 december 2017",),
     ),
-    (
-        "Budget för grundutbildningen",
-        ItemKind.DECISION,
-        ("anslå 120 000 kr till grundutbildningen 2017",),
-    ),
-    (
-        "Ansökan om Växthuset",
-        ItemKind.DECISION,
-        ("bevilja Växthuset medfinansiering med högst 300 000 kr för 2017",),
-    ),
-    (
-        "Val av representant i länsnätverket",
-        ItemKind.ELECTION,
-        ("välja en representant i länsnätverket för 2017",),
-    ),
+    ("Budget för grundutbildningen", ItemKind.DECISION, ("anslå 120 000 kr till grundutbildningen 2017",)),
+    ("Ansökan om Växthuset", ItemKind.DECISION, ("bevilja Växthuset medfinansiering med högst 300 000 kr för 2017",)),
+    ("Val av representant i länsnätverket", ItemKind.ELECTION, ("välja en representant i länsnätverket för 2017",)),
     (
         "Yttrande över regionens rapport",
         ItemKind.DECISION,
         ("avge kansliets förslag till yttrande som förbundets eget",),
     ),
-    (
-        "Ny lokal för kansliet",
-        ItemKind.DECISION,
-        ("ge förbundschefen i uppdrag att säga upp kansliets lokal",),
-    ),
+    ("Ny lokal för kansliet", ItemKind.DECISION, ("ge förbundschefen i uppdrag att säga upp kansliets lokal",)),
 )
 
 
@@ -114,9 +90,7 @@ class MeetingScript:
 
     def at(self, heading: str) -> int:
         """Return the id of the § with a heading."""
-        return next(
-            paragraph.id for paragraph in self.facts.paragraphs if paragraph.heading == heading
-        )
+        return next(paragraph.id for paragraph in self.facts.paragraphs if paragraph.heading == heading)
 
     @property
     def facts(self) -> MinutesFacts:
@@ -170,9 +144,7 @@ def plan_meeting(session: Session, world: World) -> MeetingScript:
         place="Kansliet, Storgatan 1, Älvby",
     )
     for heading, kind, clauses in ITEMS:
-        agenda.add_item(
-            session, actor=actor, meeting=meeting, heading=heading, kind=kind, clauses=clauses
-        )
+        agenda.add_item(session, actor=actor, meeting=meeting, heading=heading, kind=kind, clauses=clauses)
     return MeetingScript(session, world, meeting, actor)
 
 
@@ -297,9 +269,7 @@ def record_budget_item(play: MeetingScript) -> None:
     play.do(adjourn, paragraph_id=paragraph_id, **adjourned)
 
 
-def record_proposition(
-    play: MeetingScript, paragraph_id: int, winner: Option, loser: Option
-) -> None:
+def record_proposition(play: MeetingScript, paragraph_id: int, winner: Option, loser: Option) -> None:
     proposition = PropositionFacts(0, winner=winner, loser=loser)
     play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
@@ -331,18 +301,13 @@ def record_application_item(play: MeetingScript) -> None:
     """Two ballots in one §; in the second a yes is for rejection. One abstains, one stays out."""
     paragraph_id, rows = play.at(ITEMS[2][0]), play.rows
     referral_motion = MotionFacts(
-        0,
-        MotionKind.REFERRAL_BACK,
-        (rows["Ann"],),
-        ending=Ending(Outcome.REFERRED_BACK, "budgeten ska förtydligas"),
+        0, MotionKind.REFERRAL_BACK, (rows["Ann"],), ending=Ending(Outcome.REFERRED_BACK, "budgeten ska förtydligas")
     )
     saved = play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=referral_motion)
     referral = Option(OptionKind.MOTION, saved.id)
     rejection = MotionFacts(0, MotionKind.REJECTION, (rows["Kent"],))
     play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=rejection)
-    play.do(
-        deliberating.set_not_taking_part, paragraph_id=paragraph_id, attendance_ids=[rows["Mia"]]
-    )
+    play.do(deliberating.set_not_taking_part, paragraph_id=paragraph_id, attendance_ids=[rows["Mia"]])
     record_proposition(play, paragraph_id, TODAY, referral)
     first_votes = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
     record_ballot(play, paragraph_id, first_votes, yes=TODAY, no=referral)
@@ -389,20 +354,13 @@ def record_opinion_item(play: MeetingScript) -> None:
 def record_premises_item(play: MeetingScript) -> None:
     """The matter is tabled until the meeting in June."""
     paragraph_id = play.at(ITEMS[5][0])
-    play.do(
-        outcomes.set_outcome,
-        paragraph_id=paragraph_id,
-        outcome=Outcome.TABLED,
-        until=date(2017, 6, 16),
-    )
+    play.do(outcomes.set_outcome, paragraph_id=paragraph_id, outcome=Outcome.TABLED, until=date(2017, 6, 16))
 
 
 def record_dissent_reasons(play: MeetingScript) -> None:
     """Add the dissenter's written reasons before the attestation."""
     paragraph_id = play.at(ITEMS[1][0])
-    paragraph = next(
-        candidate for candidate in play.facts.paragraphs if candidate.id == paragraph_id
-    )
+    paragraph = next(candidate for candidate in play.facts.paragraphs if candidate.id == paragraph_id)
     dissent = paragraph.deliberation.dissents[0]
     play.do(
         deliberating.save_dissent,

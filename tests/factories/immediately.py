@@ -31,10 +31,7 @@ def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting,
     """Hold the meeting and declare its § attested at once."""
     meeting = cycle.create_closed_meeting(session, world)
     freezing.declare_immediate(
-        session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        paragraph_id=get_case_paragraph(session, meeting).id,
+        session, actor=cycle.office(world), meeting=meeting, paragraph_id=get_case_paragraph(session, meeting).id
     )
     return meeting, get_case_paragraph(session, meeting)
 
@@ -43,9 +40,7 @@ def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting,
 def create_frozen_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and freeze its immediately attested § separately."""
     meeting, paragraph = create_immediate_paragraph(session, world)
-    version = freezing.freeze_immediate(
-        session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
     return meeting, version
 
 

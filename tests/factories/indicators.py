@@ -32,9 +32,7 @@ def closed_survey(
         session, actor=actor, year=year, title=title, groups=catalogue.GROUPS, questions=questions
     )
     links = {
-        name: services.create_invitation(
-            session, actor=actor, survey=survey, group="ongoing", name=name, asked=30
-        )
+        name: services.create_invitation(session, actor=actor, survey=survey, group="ongoing", name=name, asked=30)
         for name in initiatives
     }
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)

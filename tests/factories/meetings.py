@@ -50,10 +50,7 @@ def create_meeting(session: Session, world: World, **values: Any) -> Meeting:
 def create_seed_meeting(session: Session, world: World) -> Meeting:
     """Plan the meeting of 2017-02-24: thirteen items, eight annexes, 600 000 kr in item 6."""
     return seed_summons.plan_meeting(
-        session,
-        actor=director(world),
-        body_id=world.board.id,
-        convener_id=world.director.person_id,
+        session, actor=director(world), body_id=world.board.id, convener_id=world.director.person_id
     )
 
 

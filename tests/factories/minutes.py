@@ -48,13 +48,8 @@ class SeedMeeting:
 
     def attendee(self, key: str) -> int:
         """Return the id on the roster of one of the seed's people."""
-        person_id, attendances = (
-            self.cast.people[key].id,
-            writing.list_attendances(self.session, self.meeting.id),
-        )
-        return next(
-            attendance.id for attendance in attendances if attendance.person_id == person_id
-        )
+        person_id, attendances = (self.cast.people[key].id, writing.list_attendances(self.session, self.meeting.id))
+        return next(attendance.id for attendance in attendances if attendance.person_id == person_id)
 
     def paragraph(self, number: int) -> int:
         """Return the id of a § by its (preliminary) number."""
@@ -97,9 +92,7 @@ def mark_present(seed: SeedMeeting, key: str, **values: Any) -> None:
     attendance.set_attendance(seed.session, actor=seed.actor, meeting=seed.meeting, marks=marks)
 
 
-def add_change(
-    seed: SeedMeeting, key: str, kind: ChangeKind, first_number: int, **values: Any
-) -> None:
+def add_change(seed: SeedMeeting, key: str, kind: ChangeKind, first_number: int, **values: Any) -> None:
     """Add an attendance change that starts at a paragraph number."""
     if "last" in values:
         values["to_paragraph_id"] = seed.paragraph(values.pop("last"))

@@ -20,9 +20,7 @@ from tests.support.kept import cached_factory
 
 DATA = Path(__file__).parents[1] / "data" / "moving_in"
 START = "/forbundet/flytta-in"
-KIND_OF_FOLDER = dict(
-    zip("12345", ["people", "minutes", "register", "initiatives", "calendar"], strict=True)
-)
+KIND_OF_FOLDER = dict(zip("12345", ["people", "minutes", "register", "initiatives", "calendar"], strict=True))
 BOARD_LIST = DATA / "1-personer-och-platser" / "Styrelsen 2023-2026.xlsx"
 MEMBERS = {
     "Arbetsförmedlingen": PartyType.STATE_AF,
@@ -36,9 +34,7 @@ MEMBERS = {
 @cached_factory
 def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
-    people.create_association(
-        session, name="Samordningsförbundet Björkådalen", town="Björkå", shows_first_steps=True
-    )
+    people.create_association(session, name="Samordningsförbundet Björkådalen", town="Björkå", shows_first_steps=True)
     for name, party in MEMBERS.items():
         people.create_member(session, name, party)
     people.create_body(session)
@@ -60,11 +56,7 @@ def upload_for_import(client: HtmlClient, *files: Path | tuple, kind="people", t
     by_kind = {}
     for file in files:
         if isinstance(file, Path):
-            name, content, *file_kind = (
-                file.name,
-                file.read_bytes(),
-                KIND_OF_FOLDER[file.parent.name[0]],
-            )
+            name, content, *file_kind = (file.name, file.read_bytes(), KIND_OF_FOLDER[file.parent.name[0]])
         else:
             name, content, *file_kind = file
         by_kind.setdefault(file_kind[0] if file_kind else kind, []).append((BytesIO(content), name))

@@ -72,9 +72,7 @@ def slides(*texts: str) -> bytes:
     order = "".join(f'<sldId r:id="r{n}"/>' for n in numbers)
     links = "".join(f'<Relationship Id="r{n}" Target="slides/slide{n}.xml"/>' for n in numbers)
     with zipfile.ZipFile(stream, "w") as archive:
-        archive.writestr(
-            "ppt/presentation.xml", f'<p xmlns:r="{namespace}"><sldIdLst>{order}</sldIdLst></p>'
-        )
+        archive.writestr("ppt/presentation.xml", f'<p xmlns:r="{namespace}"><sldIdLst>{order}</sldIdLst></p>')
         archive.writestr("ppt/_rels/presentation.xml.rels", f"<all>{links}</all>")
         for number, text in zip(numbers, texts, strict=True):
             archive.writestr(f"ppt/slides/slide{number}.xml", f"<s><p><r><t>{text}</t></r></p></s>")

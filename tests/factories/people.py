@@ -11,13 +11,7 @@ from app.association.accounts.domain import sort_key
 from app.association.accounts.models import Person, User
 from app.association.accounts.services import strong
 from app.association.organisation.domain import BodyKind, PartyType
-from app.association.organisation.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    Seat,
-)
+from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from tests.support.kept import cached_factory
@@ -44,9 +38,7 @@ def create_association(session: Session, **values: object) -> Association:
     return association
 
 
-def create_member(
-    session: Session, name: str, party_type: PartyType = PartyType.MUNICIPALITY
-) -> MemberOrganisation:
+def create_member(session: Session, name: str, party_type: PartyType = PartyType.MUNICIPALITY) -> MemberOrganisation:
     """Make a member organisation, last in lists."""
     member = MemberOrganisation(name=name, party_type=party_type, position=next_position(session))
     session.add(member)
@@ -62,9 +54,7 @@ def create_body(session: Session, name: str = "Styrelsen", kind: BodyKind = Body
     return body
 
 
-def create_notice_board(
-    session: Session, name: str = "Digital anslagstavla", *, digital: bool = True
-) -> NoticeBoard:
+def create_notice_board(session: Session, name: str = "Digital anslagstavla", *, digital: bool = True) -> NoticeBoard:
     """Make a notice board."""
     place = "Förbundets webbplats" if digital else "Kansliets entré"
     board = NoticeBoard(name=name, place=place, digital=digital)
@@ -87,9 +77,7 @@ def _build_person(name: str, **values: object) -> Person:
     return Person(given_name=given_name, family_name=family_name, sort_key=key, **values)
 
 
-def create_login(
-    session: Session, person: Person, *, email: str = "", password: str | None = PASSWORD
-) -> User:
+def create_login(session: Session, person: Person, *, email: str = "", password: str | None = PASSWORD) -> User:
     """Give a person a login with ``PASSWORD`` (hashed once per run), or one without a password."""
     user = _build_user(person, email, password)
     session.add(user)
@@ -165,9 +153,7 @@ class World:
     def actor(self, user: User, *roles: Role) -> Actor:
         """Return an actor for the user; board roles are held in the board."""
         board_roles = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE}
-        return actor_for(
-            user, *((role, self.board.id if role in board_roles else None) for role in roles)
-        )
+        return actor_for(user, *((role, self.board.id if role in board_roles else None) for role in roles))
 
 
 MEMBERS = (
@@ -216,17 +202,8 @@ def create_world(session: Session, *, logins: bool = True) -> World:
     last_day = date(2019, 3, 31)
     for names, seat_roles in ((REGULARS, roles), (SUBSTITUTES, (Role.SUBSTITUTE,) * 5)):
         world.board_users += [
-            add_seated_user(
-                name,
-                role,
-                board,
-                member_organisation=member,
-                order_of_call=order,
-                valid_to=last_day,
-            )
-            for order, (name, role, member) in enumerate(
-                zip(names, seat_roles, members, strict=True), start=1
-            )
+            add_seated_user(name, role, board, member_organisation=member, order_of_call=order, valid_to=last_day)
+            for order, (name, role, member) in enumerate(zip(names, seat_roles, members, strict=True), start=1)
         ]
     world.group_users = [
         add_seated_user(f"Gun Gruppman{letter}", Role.MEMBER, group, member_organisation=member)

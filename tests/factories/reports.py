@@ -10,12 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.devtools.demo.reporting import invented
-from app.funding.agreements.domain import (
-    AgreementState,
-    SignedAgreement,
-    SignedBy,
-    build_default_reports,
-)
+from app.funding.agreements.domain import AgreementState, SignedAgreement, SignedBy, build_default_reports
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.tailoring import Rhythm
@@ -43,11 +38,7 @@ def create_initiative(
     first, last = date(year, 1, 1), date(year + 1, 6, 30)
     head |= {"name": name, "starts_on": str(first), "ends_on": str(last)}
     application = create_application(
-        session,
-        actor=actor,
-        applicant=owner,
-        state=ApplicationState.DECIDED,
-        answers=full_answers(initiative=head),
+        session, actor=actor, applicant=owner, state=ApplicationState.DECIDED, answers=full_answers(initiative=head)
     )
     amounts = {str(year): 10_000_000, str(year + 1): 10_000_000}
     agreement = Agreement(
@@ -87,15 +78,9 @@ def send_report(
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
     if used is not None:
         answers |= {name: used.get((line.text, line.year), 0) for name, line in sheet.lines.items()}
-    service_args: dict[str, Any] = {
-        "actor": actor,
-        "initiative": initiative,
-        "number": schedule.owed.number,
-    }
+    service_args: dict[str, Any] = {"actor": actor, "initiative": initiative, "number": schedule.owed.number}
     draft = schedule.rows.get(schedule.owed.number)
-    report = services.save_report(
-        session, version=draft.version_id if draft else 0, answers=answers, **service_args
-    )
+    report = services.save_report(session, version=draft.version_id if draft else 0, answers=answers, **service_args)
     services.send_report(session, version=report.version_id, **service_args)
     if accept:
         services.accept_report(session, version=report.version_id, **service_args)

@@ -29,10 +29,7 @@ LINES = all_lines(
 
 def build_outcome(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
     """Return books with kronor on some lines."""
-    line_posts = (
-        AccountPost(f"{n}", key, LINES[key], value * KR)
-        for n, (key, value) in enumerate(kronor.items())
-    )
+    line_posts = (AccountPost(f"{n}", key, LINES[key], value * KR) for n, (key, value) in enumerate(kronor.items()))
     return BookOutcome(year, date(year, month, 31), 1, False, (*line_posts, *posts), opening)
 
 
@@ -57,11 +54,7 @@ def build_initiative_post(number, kronor) -> AccountPost:
 def build_tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
     books = accounts.Books(now, before, LINES)
     numbered = notes.build_notes(books)
-    statements = (
-        accounts.build_income_statement,
-        accounts.build_balance_sheet,
-        accounts.build_cash_flow,
-    )
+    statements = (accounts.build_income_statement, accounts.build_balance_sheet, accounts.build_cash_flow)
     parts = [
         *([operations.build_overview_table(years)] if years else []),
         operations.build_operating_table(books, budget, forecast),
@@ -71,11 +64,7 @@ def build_tables(now, before=None, *, budget=None, forecast=None, years=()) -> l
         balance_requirement.build_table(books),
         operations.build_costs_chart(books, budget, forecast),
     ]
-    return [
-        part.table if isinstance(part, Chart) else part
-        for part in parts
-        if not isinstance(part, str)
-    ]
+    return [part.table if isinstance(part, Chart) else part for part in parts if not isinstance(part, str)]
 
 
 def override_cells(source_tables, figures) -> list[Table]:
@@ -87,15 +76,11 @@ def override_cells(source_tables, figures) -> list[Table]:
         return replace(old, value=figures[name, place] * (KR if old.unit is Unit.ORE else 1))
 
     def override_row(table, row):
-        cells = (
-            cell(f"{table.key}.{row.key}", *indexed_cell) for indexed_cell in enumerate(row.cells)
-        )
+        cells = (cell(f"{table.key}.{row.key}", *indexed_cell) for indexed_cell in enumerate(row.cells))
         return replace(row, cells=tuple(cells))
 
     return [
-        replace(
-            source_table, rows=tuple(override_row(source_table, row) for row in source_table.rows)
-        )
+        replace(source_table, rows=tuple(override_row(source_table, row) for row in source_table.rows))
         for source_table in source_tables
     ]
 
@@ -108,9 +93,4 @@ def get_row_texts(all_tables, name) -> list[str]:
     """Return the texts of one row."""
     key, _, row = name.partition(".")
     table = next(candidate for candidate in all_tables if candidate.key == key)
-    return [
-        replace_nbsp(cell.text)
-        for table_row in table.rows
-        if table_row.key == row
-        for cell in table_row.cells
-    ]
+    return [replace_nbsp(cell.text) for table_row in table.rows if table_row.key == row for cell in table_row.cells]

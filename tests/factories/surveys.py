@@ -16,29 +16,18 @@ QUESTIONS = domain.filter_group_questions("ongoing", catalogue.QUESTIONS)
 FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]
 
 
-def create_draft_survey(
-    session: Session, actor: Actor, year: int = 2017, **link: Any
-) -> SurveyInvitation:
+def create_draft_survey(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
     """Return the participants' link of a draft with the national questions."""
     survey = services.create_survey(
-        session,
-        actor=actor,
-        year=year,
-        title=f"Enkät {year}",
-        groups=catalogue.GROUPS,
-        questions=catalogue.QUESTIONS,
+        session, actor=actor, year=year, title=f"Enkät {year}", groups=catalogue.GROUPS, questions=catalogue.QUESTIONS
     )
     return services.create_invitation(session, actor=actor, survey=survey, group="ongoing", **link)
 
 
-def create_open_survey(
-    session: Session, actor: Actor, year: int = 2017, **link: Any
-) -> SurveyInvitation:
+def create_open_survey(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
     """Create and open a survey with the national questions; return the participants' link."""
     invitation = create_draft_survey(session, actor, year, **link)
-    services.transition_survey(
-        session, actor=actor, survey=invitation.survey, event=SurveyEvent.OPEN
-    )
+    services.transition_survey(session, actor=actor, survey=invitation.survey, event=SurveyEvent.OPEN)
     return invitation
 
 
@@ -46,11 +35,7 @@ def close_survey(session: Session, actor: Actor, link: SurveyInvitation) -> Answ
     """Close the link's survey and return the answers received through the link."""
     services.transition_survey(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
     (survey,) = queries.load_counted_surveys(session, link.survey.year)
-    return next(
-        answered
-        for answered in survey.links
-        if (answered.group, answered.name) == (link.group, link.name)
-    )
+    return next(answered for answered in survey.links if (answered.group, answered.name) == (link.group, link.name))
 
 
 def build_link_path(link: SurveyInvitation) -> str:

@@ -45,33 +45,19 @@ def import_books(
 ) -> None:
     """Read in a year's books and use them."""
     actor = office(world)
-    imported_book = books.add_book(
-        session, actor=actor, upload=books.parse_upload("bok.se", sie(year, **amounts))
-    )
+    imported_book = books.add_book(session, actor=actor, upload=books.parse_upload("bok.se", sie(year, **amounts)))
     period = books.Period(date(year, month, day), AccountChart.BAS, imported_book.dimension)
-    books.confirm_period(
-        session, actor=actor, book=imported_book, version=imported_book.version_id, period=period
-    )
+    books.confirm_period(session, actor=actor, book=imported_book, version=imported_book.version_id, period=period)
     places = book_queries.suggest_placements(session, imported_book)
-    books.place_accounts(
-        session, actor=actor, book=imported_book, version=imported_book.version_id, places=places
-    )
+    books.place_accounts(session, actor=actor, book=imported_book, version=imported_book.version_id, places=places)
     books.use_book(session, actor=actor, book=imported_book, version=imported_book.version_id)
 
 
-def write_section(
-    session: Session, world: World, document: YearDocument, key: str, text: str
-) -> None:
+def write_section(session: Session, world: World, document: YearDocument, key: str, text: str) -> None:
     """Write the section with a key."""
     candidate = next(section for section in document.sections if section.key == key)
-    section_args = {
-        "document_id": document.id,
-        "section_id": candidate.id,
-        "version": candidate.version_id,
-    }
-    writing.save_section(
-        session, actor=office(world), **section_args, heading=candidate.heading, text=text
-    )
+    section_args = {"document_id": document.id, "section_id": candidate.id, "version": candidate.version_id}
+    writing.save_section(session, actor=office(world), **section_args, heading=candidate.heading, text=text)
 
 
 def create_written_document(
@@ -81,9 +67,7 @@ def create_written_document(
     document = writing.create_document(session, actor=office(world), kind=kind, year=year)
     for section in outline.OUTLINES[kind]:
         if section.required:
-            write_section(
-                session, world, document, section.key, f"Om {section.heading.lower()} {{{{ar}}}}."
-            )
+            write_section(session, world, document, section.key, f"Om {section.heading.lower()} {{{{ar}}}}.")
     return document
 
 
@@ -100,14 +84,10 @@ def create_frozen_report(session: Session, world: World) -> YearDocument:
 def place_on_agenda(session: Session, world: World, document: YearDocument) -> None:
     """Put a proposal on the agenda of a meeting of today."""
     meeting = meetings.create_meeting(session, world, held_on=clock.today())
-    adopting.place_on_agenda(
-        session, actor=office(world), document_id=document.id, meeting_id=meeting.id
-    )
+    adopting.place_on_agenda(session, actor=office(world), document_id=document.id, meeting_id=meeting.id)
 
 
-def decide(
-    session: Session, document: YearDocument, verdict: Verdict = Verdict.ADOPT, **paragraph: Any
-) -> None:
+def decide(session: Session, document: YearDocument, verdict: Verdict = Verdict.ADOPT, **paragraph: Any) -> None:
     """Let an attested § of today rule on the file that is frozen now."""
     ruling = decisions.build_ruling(session, document.case_id, verdict)
     decisions.record_paragraph(session, document.case_id, ruling=ruling, **paragraph)
@@ -124,13 +104,9 @@ def create_adopted_report(session: Session, world: World) -> YearDocument:
 
 def sign_on_paper(session: Session, world: World, document: YearDocument, part: slice) -> None:
     """Register paper signatures for a slice of the awaited signers."""
-    person_ids = [
-        signer.person_id for signer in queries.list_awaited_signers(session, document)[part]
-    ]
+    person_ids = [signer.person_id for signer in queries.list_awaited_signers(session, document)[part]]
     document_args = {"actor": office(world), "document_id": document.id}
-    signing.sign_on_paper(
-        session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN
-    )
+    signing.sign_on_paper(session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN)
 
 
 @cached_factory

@@ -50,9 +50,7 @@ def run(database: str, kills: int, seed: int) -> list[str]:
         engine = create_engine(first.environment["DATABASE_URL"])
         descendants.adopt_orphans(adopt=True)
         try:
-            works, killed = _work_and_kill(
-                first, _find_meeting_days(engine), kills, random.Random(seed)
-            )
+            works, killed = _work_and_kill(first, _find_meeting_days(engine), kills, random.Random(seed))
             findings = [
                 *proof.finish_work(first, engine),
                 *proof.check_database(first, engine, works),
@@ -119,8 +117,7 @@ def _find_meeting_days(engine: Engine) -> Places:
     query = text("SELECT held_on FROM meeting WHERE state = :state")
     with engine.connect() as connection:
         day_by_state = {
-            state: str(connection.scalars(query, {"state": state}).one())
-            for state in ("in_session", "frozen")
+            state: str(connection.scalars(query, {"state": state}).one()) for state in ("in_session", "frozen")
         }
     return Places(**day_by_state)
 

@@ -63,9 +63,7 @@ class Browser:
         with self.opener.open(urljoin(self.address, path), timeout=60) as response:
             return response.read()
 
-    def ask(
-        self, url: str, data: bytes | None = None, headers: dict[str, str] | None = None
-    ) -> FormResponse:
+    def ask(self, url: str, data: bytes | None = None, headers: dict[str, str] | None = None) -> FormResponse:
         """Send a request; raise UnclearError if the connection breaks."""
         request = Request(urljoin(self.address, url), data, headers or {})
         try:

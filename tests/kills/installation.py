@@ -77,9 +77,7 @@ class Installation:
             "worker": (*FLASK, "worker", "--pause", self.worker_pause),
             "backup": (*FLASK, "backup", str(self.backups / str(time.monotonic_ns()))),
         }[name]
-        self.processes[name] = Process(
-            *command, env=self._environment_now(), stdout=self.log, stderr=self.log
-        )
+        self.processes[name] = Process(*command, env=self._environment_now(), stdout=self.log, stderr=self.log)
 
     def finish_backup(self) -> None:
         """Let the backup that is under way come to its end."""
@@ -133,9 +131,7 @@ class Installation:
         deadline = time.monotonic() + LIBREOFFICE_PATIENCE
         while time.monotonic() < deadline:
             worker_children = descendants.iter_running(self.processes["worker"].pid)
-            if pids := [
-                pid for pid, name in worker_children if name.startswith(("soffice", "oosplash"))
-            ]:
+            if pids := [pid for pid, name in worker_children if name.startswith(("soffice", "oosplash"))]:
                 return pids
             time.sleep(0.1)
         return []

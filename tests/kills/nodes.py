@@ -50,9 +50,7 @@ class Node(Installation):
         wrapper, gate = self.home / "office" / "program" / "soffice", self.home / "gate"
         wrapper.parent.mkdir(parents=True)
         (self.home / "office" / "share").symlink_to(real.parent.parent / "share")
-        wrapper.write_text(
-            f'#!/bin/sh\nwhile [ -e "{gate}" ]; do sleep 0.2; done\nexec "{real}" "$@"\n'
-        )
+        wrapper.write_text(f'#!/bin/sh\nwhile [ -e "{gate}" ]; do sleep 0.2; done\nexec "{real}" "$@"\n')
         wrapper.chmod(0o755)
         self.environment["PATH"] = f"{wrapper.parent}{os.pathsep}{self.environment['PATH']}"
         gate.touch()
@@ -85,9 +83,7 @@ class Uploads:
         title = f"uppladdning {next(self._numbers)}"
         content = self.sent[title] = os.urandom(200_000)
         with suppress(UnclearError, HTTPException):
-            response = browser.send(
-                "/diarium/1/ny-handling", content=title, counterpart="Norsjö kommun", file=content
-            )
+            response = browser.send("/diarium/1/ny-handling", content=title, counterpart="Norsjö kommun", file=content)
             self.statuses[response.status] += 1
             if response.saved:
                 self.saved.append(title)

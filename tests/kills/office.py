@@ -88,10 +88,7 @@ class Office:
     def __init__(self, address: str, places: Places) -> None:
         self.works = {name: Work(name) for name in TASKS}
         self._closing = Event()
-        self._threads = [
-            Thread(target=self._run_user, args=(address, places, work))
-            for work in self.works.values()
-        ]
+        self._threads = [Thread(target=self._run_user, args=(address, places, work)) for work in self.works.values()]
         for thread in self._threads:
             thread.start()
 

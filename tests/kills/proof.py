@@ -41,10 +41,7 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
         time.sleep(0.2)
         with engine.connect() as connection:
             unfinished_count = sum(
-                connection.scalar(
-                    select(func.count()).select_from(table).where(table.c.finished_at.is_(None))
-                )
-                or 0
+                connection.scalar(select(func.count()).select_from(table).where(table.c.finished_at.is_(None))) or 0
                 for table in leased
             )
     installation.stop("worker")
@@ -52,18 +49,12 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
         yield f"{unfinished_count} PDFs were not made within {PATIENCE} s"
 
 
-def check_database(
-    installation: Installation, engine: Engine, works: Mapping[str, Work]
-) -> list[str]:
+def check_database(installation: Installation, engine: Engine, works: Mapping[str, Work]) -> list[str]:
     """Compare confirmed saves with what is stored, and verify the audit log."""
     with engine.connect() as connection:
         findings = [
             *(finding for name in SERIES for finding in _check_numbering(connection, name)),
-            *(
-                finding
-                for name in STORED
-                for finding in _check_stored_once(connection, works[name])
-            ),
+            *(finding for name in STORED for finding in _check_stored_once(connection, works[name])),
             *_check_last_text(connection, works["text"]),
             *_check_failed_jobs(connection),
         ]

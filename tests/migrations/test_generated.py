@@ -59,10 +59,7 @@ follows_id, nickname FROM minutes_version
 WHERE NOT checked AND printed_on IS NOT NULL AND printed_at IS NOT NULL"""
 CHANGES = (
     ('    __tablename__ = "minutes_version"\n', rf"\g<0>{COLUMNS}"),
-    (
-        r'UniqueConstraint\("id", "sha256"\),',
-        r'\g<0> enum_check("read_by", terms.SignerRole),',
-    ),
+    (r'UniqueConstraint\("id", "sha256"\),', r'\g<0> enum_check("read_by", terms.SignerRole),'),
     ("from sqlalchemy.orm import", r"from typing import Any\n\g<0>"),
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),
     (r"clock: Mapped\[time \| None\]", "clock: Mapped[time]"),
@@ -127,9 +124,7 @@ def filled(request: pytest.FixtureRequest, stored: Path, tmp_path: Path) -> Iter
     else:
         address = create_postgresql("filled")
         engine = make_engine(address)
-        backup_database.restore(
-            engine, stored / "backup-postgresql" / backup_database.DUMP_FILENAME
-        )
+        backup_database.restore(engine, stored / "backup-postgresql" / backup_database.DUMP_FILENAME)
         command.upgrade(alembic_config(address), "head")
     yield engine
     engine.dispose()
@@ -138,9 +133,7 @@ def filled(request: pytest.FixtureRequest, stored: Path, tmp_path: Path) -> Iter
 def columns_of(engine: Engine) -> dict[str, list[str]]:
     """List the columns of every table, but for those that the change fills and renames."""
     reflected = inspect(engine).get_multi_columns()
-    columns = {
-        table: [column["name"] for column in reflected[None, table]] for _, table in reflected
-    }
+    columns = {table: [column["name"] for column in reflected[None, table]] for _, table in reflected}
     columns["attendance_change"].remove("clock")
     columns["paragraph"].remove("case_id")
     del columns["alembic_version"]
@@ -149,9 +142,7 @@ def columns_of(engine: Engine) -> dict[str, list[str]]:
 
 def rows(engine: Engine, columns: dict[str, list[str]]) -> dict[str, list[str]]:
     """Return every row of these columns."""
-    column_sql_by_table = {
-        table: ", ".join(f'"{name}"' for name in names) for table, names in columns.items()
-    }
+    column_sql_by_table = {table: ", ".join(f'"{name}"' for name in names) for table, names in columns.items()}
     with engine.connect() as connection:
         return {
             table: sorted(map(repr, connection.execute(text(f"SELECT {names} FROM {table}"))))
@@ -190,9 +181,7 @@ def schema_of_models(copy: Path, engine: Engine, tmp_path: Path) -> list[str]:
     return models_schema
 
 
-def test_a_generated_migration_keeps_rows_triggers_and_children(
-    changed: Path, filled: Engine, tmp_path: Path
-):
+def test_a_generated_migration_keeps_rows_triggers_and_children(changed: Path, filled: Engine, tmp_path: Path):
     config = alembic_config(filled.url.render_as_string(hide_password=False))
     config.set_main_option("script_location", str(changed / "migrations"))
     columns = columns_of(filled)
@@ -280,9 +269,7 @@ def test_risks_list_data_loss_and_new_unique_constraints():
         ops.DropTableOp("envelope"),
     ]
 
-    assert list(
-        list_risks(ops.MigrationScript("002", ops.UpgradeOps(steps), ops.DowngradeOps()))
-    ) == [
+    assert list(list_risks(ops.MigrationScript("002", ops.UpgradeOps(steps), ops.DowngradeOps()))) == [
         "letter.heading goes, with what stands in it.",
         '  If it only has a new name, begin anew with renamed="letter.heading:NEW_NAME".',
         "letter (name) must differ: rows that are alike stop the upgrade.",

@@ -53,9 +53,7 @@ def rows_of(engine: Engine) -> dict[str, int]:
         return backup_database.count_rows(connection)
 
 
-def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_way_down(
-    empty: str, engine: Engine
-):
+def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_way_down(empty: str, engine: Engine):
     before = schema_of(engine)
 
     command.upgrade(alembic_config(empty), "head")
@@ -114,9 +112,7 @@ def test_another_pinned_head_is_refused(copied: Path):
 def test_a_migration_that_is_not_pinned_and_one_beside_another_are_refused(copied: Path):
     head = (copied / ".current-alembic-head").read_text().strip()
     for revision in ("901", "902"):
-        (copied / "versions" / f"{revision}.py").write_text(
-            f"revision, down_revision = {revision!r}, {head!r}\n"
-        )
+        (copied / "versions" / f"{revision}.py").write_text(f"revision, down_revision = {revision!r}, {head!r}\n")
 
     assert other_heads(copied) == [head, "901", "902"]
 
@@ -125,9 +121,7 @@ def test_released_first_migration_is_unchanged():
     first = (ROOT / "migrations/versions/001_the_first_schema.py").read_bytes()
 
     assert hashlib.sha256(first).hexdigest() == FIRST
-    process = subprocess.run(
-        ["make", "first-migration"], cwd=ROOT, check=False, capture_output=True, text=True
-    )
+    process = subprocess.run(["make", "first-migration"], cwd=ROOT, check=False, capture_output=True, text=True)
     assert process.returncode != 0
     assert "001 is released" in process.stderr
 

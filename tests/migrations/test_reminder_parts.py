@@ -39,9 +39,7 @@ def test_a_stop_goes_on_applying_to_the_report_that_is_owed(tmp_path):
                 connection.exec_driver_sql(ADD_REPORT, (initiative_id, number, state))
         with Operations.context(MigrationContext.configure(connection)):
             ScriptDirectory.from_config(config).get_revision("076").module.upgrade()
-        stops = connection.exec_driver_sql(
-            "SELECT subject_type, subject_id, part FROM stopped_reminder"
-        ).all()
+        stops = connection.exec_driver_sql("SELECT subject_type, subject_id, part FROM stopped_reminder").all()
     engine.dispose()
 
     assert set(stops) == {

@@ -67,9 +67,7 @@ def list_links(page: Page, prefix: str) -> list[str]:
 
 
 def submit(client: HtmlClient, path: str, action: str | None = None, **values: Any) -> None:
-    response = client.post(
-        action or path, data=client.get(path, follow_redirects=True).form(action) | values
-    )
+    response = client.post(action or path, data=client.get(path, follow_redirects=True).form(action) | values)
     assert response.status_code in {302, 303}, response.words
 
 
@@ -103,9 +101,7 @@ class Installation:
     def assert_found(self, *expected: tuple[str, str, str]) -> list[str]:
         """Check (§, invariant, kind) of every finding, and return the tasks: one for each §."""
         findings, tasks = self.audit(), self.list_tasks()
-        assert [
-            (finding["paragraph"], finding["invariant"], finding["kind"]) for finding in findings
-        ] == list(expected)
+        assert [(finding["paragraph"], finding["invariant"], finding["kind"]) for finding in findings] == list(expected)
         assert sorted(tasks) == sorted(list_links(self.office.get(FINDINGS), f"{FINDINGS}/"))
         assert len(tasks) == len({finding["paragraph"] for finding in findings})
         return list_links(self.office.get(FINDINGS), f"{FINDINGS}/")
@@ -126,9 +122,7 @@ class Installation:
         scan, path = io.BytesIO(), f"{MEETING}/justering"
         Image.new("RGB", (600, 850), "white").save(scan, "PNG")
         page = self.office.get(path)
-        form = next(
-            f for f in page.tree.iter("form") if f.find(".//*[@name='papper-file']") is not None
-        )
+        form = next(f for f in page.tree.iter("form") if f.find(".//*[@name='papper-file']") is not None)
         signers = [box.get("value") for box in form.iterfind(".//*[@name='papper-person_ids']")]
         values = {
             "papper-person_ids": signers,
@@ -146,11 +140,7 @@ class Installation:
         """Return (place, code) for what keeps the minutes from being locked."""
         with self.app.app_context(), db.new_session(read_only=True) as session:
             problems = freezing.list_freezing_problems(session, minutes.load_minutes(session, 12))
-        return {
-            (problem.position, problem.code)
-            for problem in problems
-            if problem.weight is Severity.ERROR
-        }
+        return {(problem.position, problem.code) for problem in problems if problem.weight is Severity.ERROR}
 
 
 @pytest.fixture(scope="module")
@@ -184,9 +174,7 @@ def open_upgraded(stored: Path, name: str, home: Path, now: datetime) -> Iterato
 @pytest.fixture
 def upgrade(stored: Path, tmp_path: Path) -> Iterator[Callable[..., Installation]]:
     with ExitStack() as stack:
-        yield lambda name, now=LATER: stack.enter_context(
-            open_upgraded(stored, name, tmp_path, now)
-        )
+        yield lambda name, now=LATER: stack.enter_context(open_upgraded(stored, name, tmp_path, now))
 
 
 def test_a_lower_amount_in_an_added_clause_cuts_the_grant(upgrade):
@@ -280,9 +268,7 @@ def test_a_lower_amount_in_an_added_clause_cuts_the_grant(upgrade):
         ),
     ],
 )
-def test_a_wrong_decision_gets_a_new_ruling(
-    upgrade, name, expected_findings, verdict, terms, grant
-):
+def test_a_wrong_decision_gets_a_new_ruling(upgrade, name, expected_findings, verdict, terms, grant):
     site = upgrade(name)
     tasks = site.assert_found(*expected_findings)
     assert site.query(GRANT) != [grant]
@@ -356,9 +342,7 @@ def test_the_worker_finds_a_changed_assignment_and_the_office_ends_it(upgrade):
     submit(site.office, assignment, text="Uppdraget är ordförandens.", reported_on="2027-03-03")
     submit(site.office, task, note="Ordföranden har uppdraget.")
 
-    assert site.query("SELECT reported_by FROM commission WHERE paragraph_id = 113") == [
-        ("Helena Rosvall",)
-    ]
+    assert site.query("SELECT reported_by FROM commission WHERE paragraph_id = 113") == [("Helena Rosvall",)]
     site.assert_settled()
 
 
@@ -433,10 +417,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
     *_, last_part = site.office.get(f"{sixth}/utfall").tree.iterfind(".//input[@name='part']")
     submit(site.office, f"{sixth}/utfall", outcome="tabled", part=last_part.get("value"))
     submit(site.office, fifth, ruling_verdict="adopt")  # the stated amounts are filled in
-    for part, table, field in (
-        ("proposition", "proposition", "finding"),
-        ("omrostning", "ballot", "sides"),
-    ):
+    for part, table, field in (("proposition", "proposition", "finding"), ("omrostning", "ballot", "sides")):
         ((row_id,),) = site.query(f"SELECT id FROM {table} WHERE paragraph_id = 112")
         path = f"{fifth}/{part}/{row_id}"
         choices = site.office.get(path).tree.iterfind(f".//input[@name='{field}']")
@@ -452,9 +433,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
         ("teckna överenskommelse med huvudmannen",)
     ]
     assert site.query("SELECT count(*) FROM decision_clause WHERE paragraph_id = 112") == [(3,)]
-    assert site.query("SELECT reason FROM waiting_matter WHERE source = 'paragraph:113'") == [
-        ("tabled",)
-    ]
+    assert site.query("SELECT reason FROM waiting_matter WHERE source = 'paragraph:113'") == [("tabled",)]
     site.assert_settled()
 
 

@@ -22,12 +22,7 @@ ANNEX = "Sammanträdesplan för nästa år"  # also an item's heading, and annex
 RECORD = "Förlängning av insatsen Lugn start"  # also the heading of its case
 # A scanned application, an annex of a summons, and (release 2) the evidence of a payment request.
 FILENAMES = ("ansokan.pdf", "sammanträdesplan-för-nästa-år.pdf", "Kostnader.csv")
-PHRASES = (
-    "i Norsjö, så som den kom in",
-    f"bilagan ”{ANNEX}",
-    f"Bilaga 2, {ANNEX}",
-    f"-1: {RECORD}",
-)
+PHRASES = ("i Norsjö, så som den kom in", f"bilagan ”{ANNEX}", f"Bilaga 2, {ANNEX}", f"-1: {RECORD}")
 
 
 @pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)])
@@ -40,13 +35,8 @@ def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp
             places = {"audit_entry.sentence", "file_version.data", "word files"}
             assert places <= traces.find_traces(*FILENAMES, *PHRASES)
             with db.new_transaction() as session:
-                service_args = {
-                    "actor": people.actor_of(session, session.get_one(User, 1)),
-                    "ground": GROUND,
-                }
-                links = (
-                    select(RecordFile).join(FileVersion).where(FileVersion.filename.in_(FILENAMES))
-                )
+                service_args = {"actor": people.actor_of(session, session.get_one(User, 1)), "ground": GROUND}
+                links = select(RecordFile).join(FileVersion).where(FileVersion.filename.in_(FILENAMES))
                 while link := session.scalar(links):
                     file = {"record_id": link.record_id, "file_version_id": link.file_version_id}
                     services.erase_file(session, **file, **service_args)

@@ -54,9 +54,7 @@ def session(db_session, clock):
     members, bodies = set(), {"Styrelsen"}
     for name in ("meeting-2016-11-18.json", "application.json"):
         document = json.loads(written(name))
-        members |= {
-            attendance["member_organisation"] for attendance in document.get("attendance", ())
-        }
+        members |= {attendance["member_organisation"] for attendance in document.get("attendance", ())}
         for group in document.get("preparations", ()):
             bodies |= {group["body"], group["meeting"]["body"]}
             members |= {opinion["member_organisation"] for opinion in group["opinions"]}
@@ -71,9 +69,7 @@ def session(db_session, clock):
 
 def counted(session, expected: dict[str, int]) -> dict[str, int]:
     tables = Base.metadata.tables
-    return {
-        name: session.scalar(select(func.count()).select_from(tables[name])) for name in expected
-    }
+    return {name: session.scalar(select(func.count()).select_from(tables[name])) for name in expected}
 
 
 def test_a_meeting_of_release_1_is_stored_and_written_as_it_was(session):
@@ -85,9 +81,7 @@ def test_a_meeting_of_release_1_is_stored_and_written_as_it_was(session):
     assert counted(session, MEETING) == MEETING
     assert minutes.export_meeting(session, date(2016, 11, 18)) == content
     assert set(session.scalars(select(Paragraph.series))) == {f"{board(session)}:2016"}
-    assert set(session.scalars(select(Attestation.sha256))) == set(
-        session.scalars(select(MinutesVersion.sha256))
-    )
+    assert set(session.scalars(select(Attestation.sha256))) == set(session.scalars(select(MinutesVersion.sha256)))
 
 
 def board(session) -> int:
@@ -108,22 +102,15 @@ def test_file_without_a_version_is_read_as_version_1(session):
     document = json.loads(written("application.json"))
     del document["version"]
 
-    application = applications.import_application(
-        session, actor=None, content=json.dumps(document).encode()
-    )
+    application = applications.import_application(session, actor=None, content=json.dumps(document).encode())
 
-    assert (
-        json.loads(applications.export_application(session, application.case.number))["version"]
-        == 1
-    )
+    assert json.loads(applications.export_application(session, application.case.number))["version"] == 1
 
 
 def keys(root_schema: Json, subschema: Json, place: str = "$") -> Iterator[tuple[str, bool]]:
     """Yield (path, is required) for every key that a JSON schema describes."""
     if "$ref" in subschema:
-        yield from keys(
-            root_schema, root_schema["$defs"][subschema["$ref"].rpartition("/")[2]], place
-        )
+        yield from keys(root_schema, root_schema["$defs"][subschema["$ref"].rpartition("/")[2]], place)
     for alternative in subschema.get("anyOf", ()):
         yield from keys(root_schema, alternative, place)
     if "items" in subschema:
@@ -166,9 +153,7 @@ def advice(form: Format, release_schema: Json, following: int) -> Iterator[str]:
 @pytest.mark.parametrize("release", releases.ALL, ids=lambda path: path.name.partition(".")[0])
 @pytest.mark.parametrize("form", [MEETING_FILE, APPLICATION_FILE], ids=lambda form: form.key)
 def test_file_formats_are_compatible_with_every_release(app, release, form):
-    schemas = {
-        archive: json.loads(written(f"{form.key}.schema.json", archive)) for archive in releases.ALL
-    }
+    schemas = {archive: json.loads(written(f"{form.key}.schema.json", archive)) for archive in releases.ALL}
     following = max(map(newest, schemas.values())) + 1
 
     assert "\n".join(advice(form, schemas[release], following)) == ""

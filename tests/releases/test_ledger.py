@@ -40,8 +40,7 @@ def read_thousands(app, *arguments):
     activities = json.loads(run(app, "ledger", *arguments, "--json").stdout)["activities"]
     return {
         activity["name"]: " ".join(
-            "–" if activity[measure] is None else f"{activity[measure] / 100_000:g}"
-            for measure in Measure
+            "–" if activity[measure] is None else f"{activity[measure] / 100_000:g}" for measure in Measure
         )
         for activity in activities
     }

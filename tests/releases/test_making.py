@@ -19,9 +19,7 @@ def checkout(tmp_path: Path) -> Path:
     """A checkout with what a release changes in it: this one's version and its log."""
     (tmp_path / "app").mkdir()
     shutil.copy(ROOT / "app/__init__.py", tmp_path / "app")
-    (tmp_path / "CHANGELOG.md").write_text(
-        "# Changes\n\nFirst words.\n\n## 0.9.0\n\nOld.\n", "utf-8"
-    )
+    (tmp_path / "CHANGELOG.md").write_text("# Changes\n\nFirst words.\n\n## 0.9.0\n\nOld.\n", "utf-8")
     (tmp_path / "changelog.d").mkdir()
     (tmp_path / "changelog.d/b.md").write_text("Ändra **b**.\n", "utf-8")
     (tmp_path / "changelog.d/a.md").write_text("\n## Not a release\n\n", "utf-8")
@@ -32,8 +30,7 @@ def test_gather_prepends_changelog_entries_and_sets_the_version(checkout: Path):
     release.gather(checkout, "99.0.0", date(2017, 2, 15))
 
     assert (checkout / "CHANGELOG.md").read_text("utf-8") == (
-        "# Changes\n\nFirst words.\n\n## 99.0.0, 2017-02-15\n\n"
-        "## Not a release\n\nÄndra **b**.\n\n## 0.9.0\n\nOld.\n"
+        "# Changes\n\nFirst words.\n\n## 99.0.0, 2017-02-15\n\n## Not a release\n\nÄndra **b**.\n\n## 0.9.0\n\nOld.\n"
     )
     assert list((checkout / "changelog.d").iterdir()) == []
     old_source = (ROOT / "app/__init__.py").read_text("utf-8")

@@ -171,9 +171,7 @@ def test_every_released_command_still_takes_its_flags_and_arguments(release, pro
         arguments = [p for p in get_command(name).params if isinstance(p, click.Argument)]
         demanded = [p.name for p in get_command(name).params if p.required and p not in arguments]
 
-        assert {o: f for o, f in options.items() if o in released["options"]} == released[
-            "options"
-        ], name
+        assert {o: f for o, f in options.items() if o in released["options"]} == released["options"], name
         assert len(arguments) >= len(released["arguments"]), name
         assert not any(p.required for p in arguments[len(released["arguments"]) :]), name
         assert set(demanded) <= {o.lstrip("-") for o in released["options"]} | {"day"}, name
@@ -218,9 +216,7 @@ def test_every_secret_is_still_read_from_a_file(name, tmp_path):
 
 def test_every_released_template_field_is_still_there(release):
     for name, released in release["templates"].items():
-        fields = {
-            path: type(entry).__name__ for path, entry in KINDS[name].vocabulary.paths.items()
-        }
+        fields = {path: type(entry).__name__ for path, entry in KINDS[name].vocabulary.paths.items()}
         assert {path: fields.get(path) for path in released["fields"]} == released["fields"], name
         assert KINDS[name].template == PurePosixPath(released["template"])
         assert (TEMPLATES / released["template"]).exists()

@@ -55,9 +55,7 @@ def unpacked(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
 
 
 @pytest.fixture(params=WAYS)
-def restored(
-    request: pytest.FixtureRequest, unpacked: Path, tmp_path: Path
-) -> Iterator[tuple[Flask, backup.Manifest]]:
+def restored(request: pytest.FixtureRequest, unpacked: Path, tmp_path: Path) -> Iterator[tuple[Flask, backup.Manifest]]:
     """Today's program on the backup of a release, at the moment when that was taken."""
     taken_on, kind = request.param
     copy = unpacked / f"backup-{taken_on}"
@@ -68,9 +66,7 @@ def restored(
         # A release's SECRET_KEY is not kept, so its authenticator apps are the one thing lost.
         marked = re.findall(r"^(STOPP|VARNING|FEL) +(\w+)", cli_result.output, re.MULTILINE)
         assert (cli_result.exit_code, marked) == (0, [("STOPP", "Kodappar")]), cli_result.output
-        assert cli_result.output.strip().endswith(
-            "Allt annat är som det lämnades."
-        )  # also the seal
+        assert cli_result.output.strip().endswith("Allt annat är som det lämnades.")  # also the seal
         manifest = backup.read_manifest(copy)
         with clock.frozen_at(datetime.fromisoformat(manifest.taken_at)):
             yield app, manifest
@@ -81,10 +77,7 @@ def everybody(app: Flask) -> list[tuple[Actor, FlaskClient]]:
     with app.app_context(), Session(db.engine()) as session:
         users = session.scalars(select(User).order_by(User.id)).all()
         clients = [app.test_client() for _ in users]
-        return [
-            (people.sign_in(session, client, user), client)
-            for user, client in zip(users, clients, strict=True)
-        ]
+        return [(people.sign_in(session, client, user), client) for user, client in zip(users, clients, strict=True)]
 
 
 def assert_release_1_is_not_misread(session: Session) -> None:
@@ -145,16 +138,13 @@ def assert_paragraphs_have_their_records(session: Session) -> None:
     assert len(signed) >= 10
     assert {record.id: record.content for record in records} == {
         signed_paragraph.record_id: (
-            f"Beslut {signed_paragraph.paragraph_label}, "
-            f"{signed_paragraph.body_name} {signed_paragraph.meeting_on:%F}"
+            f"Beslut {signed_paragraph.paragraph_label}, {signed_paragraph.body_name} {signed_paragraph.meeting_on:%F}"
         )
         for signed_paragraph in signed
     }
 
 
-def test_backup_of_every_release_restores_completely(
-    restored: tuple[Flask, backup.Manifest], unpacked: Path
-):
+def test_backup_of_every_release_restores_completely(restored: tuple[Flask, backup.Manifest], unpacked: Path):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         row_counts = backup_database.count_rows(connection)
@@ -176,14 +166,10 @@ def test_backup_of_every_release_restores_completely(
         responses = opened(app)
         assert [path for path, response in responses.items() if response.status_code >= 500] == []
         ok_responses = [response for response in responses.values() if response.status_code == 200]
-        assert (
-            len(ok_responses) > len(responses) / 2
-        )  # the others are of another state, or taken down
+        assert len(ok_responses) > len(responses) / 2  # the others are of another state, or taken down
         documents = [response for response in ok_responses if response.mimetype == WORD]
         assert len(documents) > 50
-        assert all(
-            Document(io.BytesIO(response.data)).element.body is not None for response in documents
-        )
+        assert all(Document(io.BytesIO(response.data)).element.body is not None for response in documents)
 
 
 def opened(app: Flask) -> dict[str, TestResponse]:
@@ -194,16 +180,12 @@ def opened(app: Flask) -> dict[str, TestResponse]:
         missing = False
         for actor, client in signed_in:
             # What is not there for the office can only be an applicant's own.
-            if actor and (
-                not permission.allows(actor) or (missing and not is_applicant(actor, None))
-            ):
+            if actor and (not permission.allows(actor) or (missing and not is_applicant(actor, None))):
                 continue
             with client.get(address.path) as response:
                 response.get_data()  # and let the file go that it may come from
             responses[address.path] = response
-            if not 400 <= response.status_code < 500 and "/logga-in" not in (
-                response.location or ""
-            ):
+            if not 400 <= response.status_code < 500 and "/logga-in" not in (response.location or ""):
                 break
             missing |= response.status_code in {404, 410} and is_office(actor, None)
     return responses
@@ -221,9 +203,7 @@ def lost(old: Any, new: Any, place: str = "") -> Iterator[str]:
         yield f"{place}: {old!r} became {new!r}"
 
 
-def test_export_files_of_every_release_import_without_loss(
-    unpacked: Path, app: Flask, db_session: Session
-):
+def test_export_files_of_every_release_import_without_loss(unpacked: Path, app: Flask, db_session: Session):
     with closing(sqlite3.connect(unpacked / "backup-sqlite/database.sqlite3")) as stored:
         bodies = stored.execute("SELECT name, kind FROM body").fetchall()
         members = stored.execute("SELECT name, party_type, position FROM member_organisation")

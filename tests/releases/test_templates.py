@@ -60,10 +60,7 @@ def parse_warnings(output: str) -> dict[str, list[str]]:
 
 def test_every_delivered_template_has_its_checksum_recorded():
     """Or an unchanged template of this version would later be imported as the office's own."""
-    templates = [
-        (str(kind.template), (services.TEMPLATES / kind.template).read_bytes())
-        for kind in KINDS.values()
-    ]
+    templates = [(str(kind.template), (services.TEMPLATES / kind.template).read_bytes()) for kind in KINDS.values()]
     for path in ARCHIVES:
         with zipfile.ZipFile(path) as archive:
             templates += [(n, archive.read(n)) for n in archive.namelist() if n.endswith(".docx")]
@@ -111,9 +108,7 @@ def test_an_import_overwrites_nothing_and_takes_the_rest(shared_app, home: Path,
 
 
 @pytest.mark.parametrize("content", [b"", b"ingen mall"])
-def test_a_template_that_would_stop_the_server_is_not_imported(
-    shared_app, home: Path, checkout: Path, content: bytes
-):
+def test_a_template_that_would_stop_the_server_is_not_imported(shared_app, home: Path, checkout: Path, content: bytes):
     (checkout / "docs_templates" / PROTOKOLL.template).write_bytes(content)
 
     imported = run(shared_app, "documents", "import", checkout)

@@ -98,18 +98,14 @@ def test_an_upgrade_copies_first_and_only_when_it_migrates(installation: Flask, 
         f"En kopia av databasen före uppgraderingen finns i {copy}",
         f"Databasen har uppgraderats från schema 001 till {schema.head_revision()}.",
     ]
-    assert second.stdout == (
-        f"Databasen har redan schema {schema.head_revision()}. Ingen uppgradering behövs.\n"
-    )
+    assert second.stdout == (f"Databasen har redan schema {schema.head_revision()}. Ingen uppgradering behövs.\n")
     assert list_copies(database) == [COPY_NAME]
     assert (revision_of(copy), revision_of(database)) == ("001", schema.head_revision())
     assert scalar(copy, "SELECT name FROM association") == "Bara i loggfilen"
     assert copy.stat().st_mode & 0o777 == 0o600
 
 
-def test_the_rollback_of_the_guide_gives_back_the_original(
-    installation: Flask, database: Path, release_1: Path
-):
+def test_the_rollback_of_the_guide_gives_back_the_original(installation: Flask, database: Path, release_1: Path):
     files = installation.extensions["settings"].storage_dir
     shutil.copytree(release_1 / "backup-sqlite" / "files", files, dirs_exist_ok=True)
     original = dump(database)

@@ -49,14 +49,10 @@ def test_version_is_printed_without_loading_the_application(environment):
 
 def test_the_help_lists_every_command_as_the_command_describes_itself(environment, make_app):
     commands = make_app().cli.commands
-    listed = run_klubba(
-        {**environment, "SMTP_PORT": "post"}, "--help"
-    ).stdout  # refused, if it is read
+    listed = run_klubba({**environment, "SMTP_PORT": "post"}, "--help").stdout  # refused, if it is read
 
     assert {
-        name: command.get_short_help_str(limit=200)
-        for name, command in commands.items()
-        if not command.hidden
+        name: command.get_short_help_str(limit=200) for name, command in commands.items() if not command.hidden
     } == SUMMARIES, "Bring app/command/summaries.py up to date."
     for name in {*commands, "run", "web", "routes", "shell"}:
         assert f"\n  {name} " in listed
@@ -69,8 +65,7 @@ def test_invalid_setting_gives_a_one_line_error(environment):
 
         assert process.returncode == 1
         assert process.stderr == (
-            "Error: SMTP_PORT=post är ingen port. Skriv SMTP_PORT=587, eller ett annat tal från 1 "
-            "till 65535.\n"
+            "Error: SMTP_PORT=post är ingen port. Skriv SMTP_PORT=587, eller ett annat tal från 1 till 65535.\n"
         )
 
 
@@ -115,10 +110,7 @@ def test_a_port_that_is_taken_is_refused_with_what_to_do(monkeypatch):
         ]
 
     for cli_result in cli_results:
-        assert (cli_result.exit_code, f"Porten {port} är upptagen" in cli_result.stderr) == (
-            1,
-            True,
-        )
+        assert (cli_result.exit_code, f"Porten {port} är upptagen" in cli_result.stderr) == (1, True)
 
 
 @pytest.mark.slow
@@ -131,11 +123,7 @@ def test_an_empty_association_starts_from_any_folder_and_stops_whole(environment
         socket.create_server(("127.0.0.1", 0)) as proxy,
         subprocess.Popen(
             [*KLUBBA, "run", "--empty"],
-            env={
-                **environment,
-                "PORT": str(port),
-                "http_proxy": f"http://127.0.0.1:{proxy.getsockname()[1]}",
-            },
+            env={**environment, "PORT": str(port), "http_proxy": f"http://127.0.0.1:{proxy.getsockname()[1]}"},
             cwd=tmp_path,
             stdout=subprocess.PIPE,
             text=True,

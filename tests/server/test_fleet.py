@@ -223,9 +223,7 @@ def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):
     engine.dispose()
 
     def klubba(*words):
-        return processes.run(
-            processes.KLUBBA, *words, env={"PATH": os.environ["PATH"], **fleet.env}
-        )
+        return processes.run(processes.KLUBBA, *words, env={"PATH": os.environ["PATH"], **fleet.env})
 
     def list_up():
         lines = klubba("fleet", "list", "--prometheus").stdout

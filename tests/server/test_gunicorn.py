@@ -67,9 +67,7 @@ def test_a_killed_web_process_is_replaced(server):
     assert before not in list_child_pids(server.process.pid)
 
 
-def test_rule_k20_server_records_the_board_even_when_its_own_url_is_unreachable(
-    app, db_session, clock, public_address
-):
+def test_rule_k20_server_records_the_board_even_when_its_own_url_is_unreachable(app, db_session, clock, public_address):
     clock.stop(cycle.AFTERNOON)
     cycle.create_attested_minutes(db_session, create_world(db_session))
     db_session.commit()
@@ -79,9 +77,7 @@ def test_rule_k20_server_records_the_board_even_when_its_own_url_is_unreachable(
         values = {"KLUBBA_URL": address, "KLUBBA_CLOCK": cycle.AFTERNOON.isoformat()}
         with gunicorn.running(app.extensions["settings"], **values):
             deadline = time.monotonic() + 60
-            while not (
-                last_seen_times := db_session.scalars(select(BoardWatch.last_seen_at)).all()
-            ):
+            while not (last_seen_times := db_session.scalars(select(BoardWatch.last_seen_at)).all()):
                 assert time.monotonic() < deadline, "nothing was noted"
                 db_session.rollback()
                 time.sleep(0.1)

@@ -17,10 +17,7 @@ import trustme
 from app.config import ROOT
 from tests.support import gunicorn, people
 
-pytestmark = [
-    pytest.mark.slow,
-    pytest.mark.nginx,
-]
+pytestmark = [pytest.mark.slow, pytest.mark.nginx]
 NAME = "klubba.example"
 FRAME = """
 pid {folder}/pid; error_log {folder}/log; daemon off; worker_processes 1;
@@ -106,9 +103,7 @@ def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path
     token = re.search(r'name="csrf_token" value="([^"]+)"', page)[1]
     origin = f"https://{NAME}:{secure}"
     form = {"Content-Type": "application/x-www-form-urlencoded", "Cookie": cookie}
-    _, answer = send_request(
-        "POST", f"csrf_token={token}&email=a@b.example&password=x", **form, Origin=origin
-    )
+    _, answer = send_request("POST", f"csrf_token={token}&email=a@b.example&password=x", **form, Origin=origin)
 
     assert "Strict-Transport-Security" in first.headers
     assert "för gammal" not in answer

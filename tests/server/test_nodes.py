@@ -129,9 +129,7 @@ def kill_during_upload_and_signing(cluster, uploads, uploader, signer):
     files = S3Storage(cluster.bucket)
     stored = len(files.list_names())
 
-    upload, signing = cluster.kill_during(
-        cluster.a, lambda: uploads.upload(uploader), lambda: cluster.sign(signer)
-    )
+    upload, signing = cluster.kill_during(cluster.a, lambda: uploads.upload(uploader), lambda: cluster.sign(signer))
 
     upload.result()
     assert isinstance(signing.exception(), UnclearError)
@@ -190,9 +188,7 @@ def assert_stored_once(cluster, uploads, browser):
         assert browser.download(path) == uploads.sent[row.content]
 
 
-def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
-    cluster, signers, tmp_path, record_property
-):
+def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(cluster, signers, tmp_path, record_property):
     a, b = cluster.a, cluster.b
     a.start("web")
     start(b, "web")
@@ -201,9 +197,7 @@ def test_nothing_saved_is_lost_or_doubled_when_nodes_and_the_primary_fall(
     to_a = cluster.log_in(director, form_from=b, sent_to=a)
     to_b = cluster.log_in(director, form_from=a, sent_to=b)
     uploads = Uploads([to_a, to_b])
-    *first_signers, last_signer = (
-        cluster.log_in(email, form_from=b, sent_to=a) for email in signers
-    )
+    *first_signers, last_signer = (cluster.log_in(email, form_from=b, sent_to=a) for email in signers)
     for signer in first_signers:
         assert cluster.sign(signer).saved
 

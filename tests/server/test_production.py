@@ -26,10 +26,7 @@ def read_unit_commands(unit: str, folder) -> dict[str, list[str]]:
     """Return what a unit starts, with the program of this environment and copies in a folder."""
     text = (FILES / unit).read_text("utf-8").replace("%%", "%").replace("$$", "$")
     text = text.replace("/opt/klubba/bin/klubba", PROGRAM).replace("/mnt/copies", str(folder))
-    return {
-        name: shlex.split(line)
-        for name, line in re.findall(r"^(Exec\w+)=(.+)$", text, re.MULTILINE)
-    }
+    return {name: shlex.split(line) for name, line in re.findall(r"^(Exec\w+)=(.+)$", text, re.MULTILINE)}
 
 
 def resolve_program(words: list[str]) -> tuple[object, ...]:
@@ -71,19 +68,11 @@ def test_web_worker_and_nightly_copy_run_as_the_units_say(environment, tmp_path)
         assert process.returncode == 0, process.stderr
         return process.stdout
 
-    web, worker = (
-        read_unit_commands(f"klubba-{name}.service", tmp_path) for name in ("web", "worker")
-    )
+    web, worker = (read_unit_commands(f"klubba-{name}.service", tmp_path) for name in ("web", "worker"))
     run_command(web["ExecStartPre"])
     log = tmp_path / "log"
     running = [
-        processes.Process(
-            *resolve_program(unit["ExecStart"]),
-            env=environment,
-            cwd=tmp_path,
-            stdout=log,
-            stderr=log,
-        )
+        processes.Process(*resolve_program(unit["ExecStart"]), env=environment, cwd=tmp_path, stdout=log, stderr=log)
         for unit in (web, worker)
     ]
     try:
@@ -101,9 +90,7 @@ def test_web_worker_and_nightly_copy_run_as_the_units_say(environment, tmp_path)
     backup_folder = next(tmp_path.glob("klubba-2*"))
     database.create_postgresql("klubba_production")  # an empty one in its place
     restore = [*shlex.split(PROGRAM), "restore", str(backup_folder), "--verify"]
-    assert "Allt är som det lämnades" in run_command(
-        restore, KLUBBA_HOME=str(tmp_path / "new machine")
-    )
+    assert "Allt är som det lämnades" in run_command(restore, KLUBBA_HOME=str(tmp_path / "new machine"))
 
 
 def wait_for(url: str, running: list[processes.Process]) -> None:
@@ -134,9 +121,7 @@ def test_systemd_understands_the_units(tmp_path):
         (tmp_path / path.name).write_text(text.replace("User=klubba", "User=root"))
 
     units = [str(path) for path in sorted(tmp_path.iterdir())]
-    process = subprocess.run(
-        ["systemd-analyze", "verify", *units], capture_output=True, text=True, check=False
-    )
+    process = subprocess.run(["systemd-analyze", "verify", *units], capture_output=True, text=True, check=False)
 
     assert len(units) == 4
     assert (process.returncode, process.stderr) == (0, "")

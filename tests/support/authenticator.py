@@ -27,9 +27,7 @@ class Authenticator:
 
     origin: str
     host: str
-    key: ec.EllipticCurvePrivateKey = field(
-        default_factory=lambda: ec.generate_private_key(ec.SECP256R1())
-    )
+    key: ec.EllipticCurvePrivateKey = field(default_factory=lambda: ec.generate_private_key(ec.SECP256R1()))
     credential_id: bytes = field(default_factory=lambda: secrets.token_bytes(16))
     used: int = 0
 
@@ -49,17 +47,11 @@ class Authenticator:
         client_data = self._client_data("webauthn.get", options)
         data = self._build_authenticator_data(_PRESENT)
         signed = self.key.sign(data + hashlib.sha256(client_data).digest(), ec.ECDSA(SHA256()))
-        return self._build_credential_json(
-            clientDataJSON=client_data, authenticatorData=data, signature=signed
-        )
+        return self._build_credential_json(clientDataJSON=client_data, authenticatorData=data, signature=signed)
 
     def _client_data(self, kind: str, options: str) -> bytes:
         parsed_options = json.loads(options)
-        client_data = {
-            "type": kind,
-            "challenge": parsed_options["challenge"],
-            "origin": self.origin,
-        }
+        client_data = {"type": kind, "challenge": parsed_options["challenge"], "origin": self.origin}
         return json.dumps(client_data).encode()
 
     def _build_authenticator_data(self, flags: int) -> bytes:
@@ -69,7 +61,5 @@ class Authenticator:
     def _build_credential_json(self, **response: bytes) -> str:
         encoded_id = encode_base64url(self.credential_id)
         credential: dict[str, Any] = {"id": encoded_id, "rawId": encoded_id, "type": "public-key"}
-        credential["response"] = {
-            name: encode_base64url(content) for name, content in response.items()
-        }
+        credential["response"] = {name: encode_base64url(content) for name, content in response.items()}
         return json.dumps(credential)

@@ -37,12 +37,7 @@ def install_demo(app: Flask, file: Path, files: Path) -> None:
 
 
 def _load(app: Flask, file: Path) -> None:
-    with (
-        clock.frozen_at(TODAY),
-        app.app_context(),
-        db.new_session() as session,
-        db.committing(session),
-    ):
+    with clock.frozen_at(TODAY), app.app_context(), db.new_session() as session, db.committing(session):
         loading.load(session)
     app.extensions["engine"].dispose()
     with closing(sqlite3.connect(file)) as connection:

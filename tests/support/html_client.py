@@ -24,9 +24,7 @@ from werkzeug.test import TestResponse
 from tests.support import page_lint
 
 _SERVER_ERROR = 500
-_WHOLE_DATE = re.compile(
-    r'<span class="nowrap">([\d-]{10})</span>'
-)  # reads as part of its sentence
+_WHOLE_DATE = re.compile(r'<span class="nowrap">([\d-]{10})</span>')  # reads as part of its sentence
 _CHANGING = re.compile(r'\d+|(?<=name="csrf_token" value=")[^"]*')
 
 
@@ -82,9 +80,7 @@ class Page(TestResponse):
                 return form_values(form)
             for button in form.iter("button") if action else ():
                 if button.get("formaction") == action:
-                    pressed = (
-                        {button.get("name"): button.get("value")} if button.get("name") else {}
-                    )
+                    pressed = {button.get("name"): button.get("value")} if button.get("name") else {}
                     return form_values(form) | pressed
         raise AssertionError(f"no form {action or ''} on {self.request.path}")
 
@@ -185,9 +181,7 @@ class HtmlClient(FlaskClient):
         if page in faultless:
             return
         problems = page_lint.list_problems(
-            response.text,
-            resolves=build_route_resolver(self.application),
-            foreign_words=self.foreign_words,
+            response.text, resolves=build_route_resolver(self.application), foreign_words=self.foreign_words
         )
         assert not problems, f"{response.request.path}:\n  " + "\n  ".join(problems)
         faultless.add(page)

@@ -163,9 +163,7 @@ def cached_factory(make: Callable[P, R]) -> Callable[P, R]:
     return wrapper
 
 
-def _compute_cache_key(
-    session: Session, name: str, args: Any, kwargs: Any
-) -> tuple[bytes | None, Named]:
+def _compute_cache_key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | None, Named]:
     """Return the cache key (None if uncacheable) and the rows that the arguments refer to."""
     if _history.written is None or session.get_bind() is not _history.engine:
         return None, {}
@@ -176,9 +174,7 @@ def _compute_cache_key(
         moment = moment.replace(hour=0, minute=0, second=0, microsecond=0)
     try:
         address = current_app.extensions["settings"].base_url  # decides whether a notice counts
-        pickled_args, named = _pickle_with_row_keys(
-            session, (name, moment, address, args, sorted(kwargs.items()))
-        )
+        pickled_args, named = _pickle_with_row_keys(session, (name, moment, address, args, sorted(kwargs.items())))
     except (TypeError, AttributeError, pickle.PicklingError):
         return None, {}
     return _history.written + pickled_args, named
@@ -243,9 +239,7 @@ def _load_return_value(session: Session, copy: _CacheEntry, argument_rows: Named
     rows_by_key = {
         (kind, inspect(row).identity): row
         for kind in {**argument_rows, **copy.named}
-        for row in _load_rows_with_parents(
-            session, kind, argument_rows.get(kind, set()) | copy.named.get(kind, set())
-        )
+        for row in _load_rows_with_parents(session, kind, argument_rows.get(kind, set()) | copy.named.get(kind, set()))
     }
 
     class Unpickler(pickle.Unpickler):
@@ -271,12 +265,7 @@ def _load_rows_with_parents(session: Session, kind: type[Any], keys: set[Any]) -
         session.scalars(
             select(kind)
             .where(mapper.primary_key[0].in_([key[0] for key in keys]))
-            .options(
-                *(
-                    joinedload(getattr(kind, relationship.key))
-                    for relationship in parent_relationships
-                )
-            )
+            .options(*(joinedload(getattr(kind, relationship.key)) for relationship in parent_relationships))
         ).unique()
     )
 
@@ -288,15 +277,12 @@ def _snapshot_database(session: Session) -> Any:
         return Snapshot.take(raw)
     copied = {}
     with raw.cursor() as cursor:
-        filled = " UNION ALL ".join(
-            f"(SELECT '{t}' FROM {t} LIMIT 1)" for t in Base.metadata.tables
-        )
+        filled = " UNION ALL ".join(f"(SELECT '{t}' FROM {t} LIMIT 1)" for t in Base.metadata.tables)
         for (table,) in cursor.execute(filled).fetchall():
             with cursor.copy(f"COPY {table} TO STDOUT (FORMAT binary)") as copy:
                 copied[table] = b"".join(copy)
         cursor.execute(
-            "SELECT sequencename, last_value FROM pg_sequences "
-            "WHERE schemaname = 'public' AND last_value IS NOT NULL"
+            "SELECT sequencename, last_value FROM pg_sequences WHERE schemaname = 'public' AND last_value IS NOT NULL"
         )
         return copied, cursor.fetchall()
 

@@ -32,10 +32,7 @@ def to_docx_bytes(document) -> bytes:
 def replace_in_part(content: bytes, part: str, old: bytes, new: bytes) -> bytes:
     """The file with something else in one of its parts."""
     stream = BytesIO()
-    with (
-        zipfile.ZipFile(BytesIO(content)) as before,
-        zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as after,
-    ):
+    with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as after:
         assert old in before.read(part)
         for name in before.namelist():
             blob = before.read(name)

@@ -45,17 +45,10 @@ def read_measures(response, year, label):
     for table in _read_tables(response):
         rows = ([_plain(cell) for cell in row] for row in table)
         head = next((row for row in rows if any(row[1:])), [])
-        columns = {
-            column_index: headings[cell]
-            for column_index, cell in enumerate(head)
-            if cell in headings
-        }
+        columns = {column_index: headings[cell] for column_index, cell in enumerate(head) if cell in headings}
         for row in rows:
             if row[0] == label:
-                yield from (
-                    (measure, _read_ore(row[column_index]))
-                    for column_index, measure in columns.items()
-                )
+                yield from ((measure, _read_ore(row[column_index])) for column_index, measure in columns.items())
 
 
 def list_places(initiative, year):

@@ -110,9 +110,7 @@ def _check_ids(root: Element) -> Iterator[str]:
 
 def _check_labels(root: Element) -> Iterator[str]:
     named = {e.get("for") for e in root.iter("label") if text_of(e)}
-    wrapped = {
-        inner for e in root.iter("label") if text_of(e) for inner in e.iter() if inner is not e
-    }
+    wrapped = {inner for e in root.iter("label") if text_of(e) for inner in e.iter() if inner is not e}
     for element in root.iter():
         if element.tag not in {"input", "select", "textarea"}:
             continue
@@ -177,9 +175,7 @@ def _check_inline_code(root: Element) -> Iterator[str]:
 
 
 def _check_images_and_tables(root: Element) -> Iterator[str]:
-    yield from (
-        f"the picture {i.get('src')} has no alt" for i in root.iter("img") if "alt" not in i.attrib
-    )
+    yield from (f"the picture {i.get('src')} has no alt" for i in root.iter("img") if "alt" not in i.attrib)
     for table in root.iter("table"):
         caption = table.find("caption")
         if caption is None or not text_of(caption):
@@ -188,10 +184,7 @@ def _check_images_and_tables(root: Element) -> Iterator[str]:
 
 def _check_wording(root: Element, *, foreign_words: bool) -> Iterator[str]:
     translated = {
-        text
-        for element in root.iter()
-        if element.get("lang", "sv") != "sv"
-        for text in _iter_visible_texts(element)
+        text for element in root.iter() if element.get("lang", "sv") != "sv" for text in _iter_visible_texts(element)
     }
     for text in _iter_visible_texts(root):
         if _NONE.search(text):

@@ -33,9 +33,7 @@ def make_association(session: Session) -> Association:
 
 def make_person(session: Session, given_name: str = "Åsa", family_name: str = "Öberg") -> Person:
     """Make a person without a login."""
-    person = Person(
-        given_name=given_name, family_name=family_name, sort_key=sort_key(family_name, given_name)
-    )
+    person = Person(given_name=given_name, family_name=family_name, sort_key=sort_key(family_name, given_name))
     session.add(person)
     session.flush()
     return person
@@ -75,9 +73,7 @@ def make_member(session: Session, name: str, party_type: PartyType) -> MemberOrg
     return member
 
 
-def make_seat(
-    session: Session, person: Person, role: Role, body: Body | None = None, **values: object
-) -> Seat:
+def make_seat(session: Session, person: Person, role: Role, body: Body | None = None, **values: object) -> Seat:
     """Give a person a seat; the board (or a preparatory group) when the role needs a body."""
     if body is None and role in IN_BODY:
         preparatory = role is Role.MEMBER

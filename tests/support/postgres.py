@@ -76,9 +76,7 @@ def clear_run_directory() -> None:
         return
     folder = Path(os.environ[RUN_DIRECTORY])
     if (folder / "port").exists():
-        run_as_postgres(
-            find_program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop"
-        )
+        run_as_postgres(find_program("pg_ctl"), "-D", str(folder / "cluster"), "-m", "immediate", "stop")
     shutil.rmtree(folder, ignore_errors=True)
     del os.environ[RUN_DIRECTORY]
 
@@ -112,9 +110,7 @@ def run_as_postgres(*command: str | None) -> None:
     # PostgreSQL refuses to run as root.
     prefix = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []
     arguments = [*prefix, *(part for part in command if part)]
-    process = subprocess.run(
-        arguments, check=False, cwd="/", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
-    )
+    process = subprocess.run(arguments, check=False, cwd="/", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
     if process.returncode:
         time.sleep(0.1)
         raise RuntimeError(f"{arguments}: {process.stderr.decode()}")

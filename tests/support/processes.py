@@ -42,9 +42,7 @@ class Process:
         stderr: Path | None = None,
     ) -> None:
         self.args = (program, *args)
-        self._fork = _forks.Process(
-            target=_run_in_fork, args=(program, args, dict(env), cwd, (stdout, stderr))
-        )
+        self._fork = _forks.Process(target=_run_in_fork, args=(program, args, dict(env), cwd, (stdout, stderr)))
         self._fork.start()
         assert self._fork.pid is not None
         self.pid = self._fork.pid
@@ -90,11 +88,7 @@ def run(program: Program, *args: Any, **options: Any) -> CompletedProcess[str]:
 
 
 def _run_in_fork(
-    program: Program,
-    args: tuple[Any, ...],
-    env: dict[str, str],
-    cwd: Path,
-    outputs: tuple[Path | None, ...],
+    program: Program, args: tuple[Any, ...], env: dict[str, str], cwd: Path, outputs: tuple[Path | None, ...]
 ) -> None:
     os.setsid()
     os.chdir(cwd)

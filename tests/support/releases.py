@@ -5,10 +5,7 @@ from __future__ import annotations
 import tarfile
 from pathlib import Path
 
-ALL = sorted(
-    (Path(__file__).parents[1] / "releases").glob("*.tar.xz"),
-    key=lambda p: int(p.name.split(".")[0]),
-)
+ALL = sorted((Path(__file__).parents[1] / "releases").glob("*.tar.xz"), key=lambda p: int(p.name.split(".")[0]))
 
 
 def unpack(release: Path, folder: Path) -> Path:

@@ -36,9 +36,7 @@ def dump(connection: Connection) -> list[str]:
             lines += [_normalize_arrays(str(row[0])) for row in connection.execute(text(query))]
     else:
         for kind, name, sql in connection.execute(text(_SQLITE)):
-            lines += (
-                _split_table_definition(name, sql) if kind == "table" else [_normalize_sql(sql)]
-            )
+            lines += _split_table_definition(name, sql) if kind == "table" else [_normalize_sql(sql)]
     return sorted(line for line in lines if _ALEMBIC not in line)
 
 

@@ -7,11 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.models import Totp, User
-from app.association.accounts.services.strong import (
-    compute_totp_code,
-    decrypt_secret,
-    encrypt_secret,
-)
+from app.association.accounts.services.strong import compute_totp_code, decrypt_secret, encrypt_secret
 from app.kernel.core import clock
 
 SECRET = "KLUBBAPROVETKLUBBAPROVETKLUBBA22"
@@ -23,9 +19,7 @@ def enrol(session: Session, user: User | int, secret: str = SECRET) -> Totp:
     totp = session.scalar(select(Totp).where(Totp.user_id == user_id))
     if totp is None:
         now = clock.now()
-        totp = Totp(
-            user_id=user_id, secret=encrypt_secret(secret), created_at=now, confirmed_at=now
-        )
+        totp = Totp(user_id=user_id, secret=encrypt_secret(secret), created_at=now, confirmed_at=now)
         session.add(totp)
         session.flush()
     return totp

@@ -55,9 +55,7 @@ class Authority:
         self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         usage = _build_key_usage(key_cert_sign=True, crl_sign=True)
         builder = _builder(self.name, self.name, self.key.public_key(), FROM, TO)
-        builder = builder.add_extension(
-            x509.BasicConstraints(ca=True, path_length=0), critical=True
-        )
+        builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
         self.certificate = builder.add_extension(usage, critical=True).sign(self.key, SHA256())
 
     def pem(self) -> bytes:
@@ -151,13 +149,8 @@ class RemoteService:
             **changed,
         }
         content = json.dumps(payload).encode()
-        service_signature = create_detached_signature(
-            seal or self.seal, hashlib.sha256(content).digest()
-        )
-        return {
-            "response": b64encode(content).decode(),
-            "signature": b64encode(service_signature).decode(),
-        }
+        service_signature = create_detached_signature(seal or self.seal, hashlib.sha256(content).digest())
+        return {"response": b64encode(content).decode(), "signature": b64encode(service_signature).decode()}
 
 
 def small_pdf(text: str = "Protokoll") -> bytes:
@@ -191,9 +184,7 @@ class UploadService:
             metadata = signers.PdfSignatureMetadata(field_name=f"Underskrift{number}")
             writer = IncrementalPdfFileWriter(BytesIO(pdf))
             signer = self.people.signer(name, **values)
-            signed_stream = _run_in_thread(
-                partial(signers.sign_pdf, writer, metadata, signer=signer)
-            )
+            signed_stream = _run_in_thread(partial(signers.sign_pdf, writer, metadata, signer=signer))
             pdf = signed_stream.getvalue()
         document["signed"], document["status"] = pdf, "signed"
 
@@ -225,9 +216,7 @@ class UploadService:
         if method == "PUT":
             payload = json.loads(body)
             document = self.documents.setdefault(reference, {**payload, "status": "waiting"})
-            links = [
-                {"id": s["id"], "link": f"{self.address}/s/{s['id']}"} for s in document["signers"]
-            ]
+            links = [{"id": s["id"], "link": f"{self.address}/s/{s['id']}"} for s in document["signers"]]
             return 200, json.dumps({"signers": links}).encode()
         document = self.documents[reference]
         if rest == "signed":

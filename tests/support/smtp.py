@@ -49,9 +49,7 @@ class Postbox:
     login: tuple[bytes, bytes] = (b"klubba", b"hemligt")
     logins: list[tuple[bytes, bytes]] = field(default_factory=list)
 
-    async def handle_MAIL(
-        self, _server: Any, _session: Any, envelope: Any, address: str, options: Any
-    ) -> str:
+    async def handle_MAIL(self, _server: Any, _session: Any, envelope: Any, address: str, options: Any) -> str:
         """Take a sender, unless told to refuse it."""
         if address in self.refuses:
             return self.refuses[address]
@@ -59,9 +57,7 @@ class Postbox:
         envelope.mail_options.extend(options)
         return "250 OK"
 
-    async def handle_RCPT(
-        self, _server: Any, _session: Any, envelope: Any, address: str, _options: Any
-    ) -> str:
+    async def handle_RCPT(self, _server: Any, _session: Any, envelope: Any, address: str, _options: Any) -> str:
         """Take a recipient, unless told to refuse it."""
         self.asked.set()
         if self.hold_recipient is not None:
@@ -78,9 +74,7 @@ class Postbox:
     async def auth_XOAUTH2(self, server: Any, args: list[str]) -> AuthResult:
         """Let in who shows one of the tokens for the one mailbox (Microsoft's XOAUTH2)."""
         auth_string = b64decode(args[1]).decode()
-        if auth_string in {
-            f"user=klubba@klubba.se\x01auth=Bearer {token}\x01\x01" for token in self.tokens
-        }:
+        if auth_string in {f"user=klubba@klubba.se\x01auth=Bearer {token}\x01\x01" for token in self.tokens}:
             return AuthResult(success=True)
         await server.challenge_auth("eyJzdGF0dXMiOiI0MDEifQ==", encode_to_b64=False)
         return AuthResult(success=False, handled=False)
@@ -101,9 +95,7 @@ class Postbox:
             server.transport.abort()
         return self.answer
 
-    def check_login(
-        self, _server: Any, _session: Any, _envelope: Any, _mechanism: str, credentials: Any
-    ) -> AuthResult:
+    def check_login(self, _server: Any, _session: Any, _envelope: Any, _mechanism: str, credentials: Any) -> AuthResult:
         """Record the login attempt, and accept only the configured credentials."""
         self.logins.append((credentials.login, credentials.password))
         return AuthResult(success=self.logins[-1] == self.login, handled=False)
@@ -151,9 +143,7 @@ def silent_server() -> Iterator[int]:
         yield int(listening.getsockname()[1])
 
 
-def build_smtp_settings(
-    app: Flask, box: Postbox, security: str = "starttls", **values: Any
-) -> Settings:
+def build_smtp_settings(app: Flask, box: Postbox, security: str = "starttls", **values: Any) -> Settings:
     """Return the application's settings with this server for its mail."""
     return replace(
         app.extensions["settings"],

@@ -70,9 +70,7 @@ class Pair:
 
     def _start(self, cluster: Path, port: int) -> None:
         log = str(cluster.with_suffix(".log"))
-        run_as_postgres(
-            find_program("pg_ctl"), "-D", str(cluster), "-l", log, f"-o-p {port}", "start"
-        )
+        run_as_postgres(find_program("pg_ctl"), "-D", str(cluster), "-l", log, f"-o-p {port}", "start")
 
     def _stop(self, cluster: Path) -> None:
         run_as_postgres(find_program("pg_ctl"), "-D", str(cluster), "-m", "immediate", "stop")

@@ -48,9 +48,7 @@ def _hide_programs(folder: Path) -> None:
     """Replace PATH with a folder of links to everything on it except ``PROGRAMS``."""
     hidden = {name for names in PROGRAMS.values() for name in names}
     programs = {
-        path.name: path.absolute()
-        for directory in reversed(os.get_exec_path())
-        for path in Path(directory).glob("*")
+        path.name: path.absolute() for directory in reversed(os.get_exec_path()) for path in Path(directory).glob("*")
     }
     folder.mkdir()
     for name in programs.keys() - hidden:

@@ -37,10 +37,7 @@ def running_token_server(box: Postbox) -> Iterator[TokenServer]:
         def do_POST(self) -> None:
             """Issue a token if the client secret is correct."""
             length = int(self.headers["Content-Length"])
-            form = {
-                name: field_value
-                for name, (field_value,) in parse_qs(self.rfile.read(length).decode()).items()
-            }
+            form = {name: field_value for name, (field_value,) in parse_qs(self.rfile.read(length).decode()).items()}
             office.asked.append(form)
             if office.refusal or form["client_secret"] != SECRET:
                 description = office.refusal or "AADSTS7000215: Invalid client secret provided."

@@ -53,9 +53,7 @@ def assert_erased(*words: str) -> None:
 def _search(words: tuple[str, ...], contents: list[tuple[str, bytes]]) -> set[str]:
     # As typed, as the search index has them, and as JSON escapes them.
     spellings = {
-        spelling.encode().lower()
-        for word in words
-        for spelling in (word, word.lower(), json.dumps(word)[1:-1])
+        spelling.encode().lower() for word in words for spelling in (word, word.lower(), json.dumps(word)[1:-1])
     }
     lowered = ((place, content.lower()) for place, content in contents)
     return {place for place, content in lowered if any(word in content for word in spellings)}
@@ -65,9 +63,7 @@ def _read_columns() -> Iterator[tuple[str, bytes]]:
     with db.new_session(read_only=True) as session:
         for table in db.Base.metadata.sorted_tables:
             columns = list(table.columns)
-            statement = select(
-                *(c if isinstance(c.type, LargeBinary) else cast(c, Text) for c in columns)
-            )
+            statement = select(*(c if isinstance(c.type, LargeBinary) else cast(c, Text) for c in columns))
             rows = session.execute(statement).all()
             for column, values in zip(columns, zip(*rows, strict=True), strict=False):
                 parts = (v if isinstance(v, bytes) else str(v).encode() for v in values)
@@ -78,10 +74,7 @@ def _read_sqlite_files() -> Iterator[tuple[str, bytes]]:
     if file := db.sqlite_path(db.engine()):
         for path in sorted(file.parent.glob(f"{file.name}*")):
             # Closing a database file in this process would drop SQLite's locks on it.
-            yield (
-                path.name.replace(file.name, "sqlite"),
-                subprocess.check_output(["/bin/cat", path]),
-            )
+            yield (path.name.replace(file.name, "sqlite"), subprocess.check_output(["/bin/cat", path]))
 
 
 def _read(folder: Path) -> Iterator[tuple[str, bytes]]:

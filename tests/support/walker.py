@@ -106,9 +106,7 @@ class Walker:
     ``weights`` gives each person's share of the steps, by the part of the e-mail before the @.
     """
 
-    def __init__(
-        self, app: Flask, seed: int, weights: Mapping[str, int], checks: Sequence[Check] = ()
-    ) -> None:
+    def __init__(self, app: Flask, seed: int, weights: Mapping[str, int], checks: Sequence[Check] = ()) -> None:
         self._app, self._weights, self._checks = app, weights, checks
         self._random = random.Random(seed)
         self._urls = app.url_map.bind("localhost")
@@ -181,11 +179,7 @@ class Walker:
     def _fill_in(self, form: Element) -> dict[str, Any]:
         """Return the prefilled values: as they are, with plausible changes, or with a bad one."""
         values = form_values(form)
-        controls = [
-            control
-            for control in form.iter()
-            if control.get("name") and "disabled" not in control.attrib
-        ]
+        controls = [control for control in form.iter() if control.get("name") and "disabled" not in control.attrib]
         buttons = [control for control in form.iter("button") if control.get("type") != "button"]
         inputs = [c for c in controls if c.tag != "button" and c.get("type") != "hidden"]
         manner = self._random.choice(("prefilled", "plausible", "plausible", "bad", "bad"))
@@ -222,9 +216,7 @@ class Walker:
             return f"person{self._random.randrange(50)}@klubba.example"
         return choose(_NUMBERS if "numeric" in hints or "decimal" in hints else _TEXTS)
 
-    def _request(
-        self, visitor: _Visitor, method: str, address: str, values: dict[str, Any] | None = None
-    ) -> int:
+    def _request(self, visitor: _Visitor, method: str, address: str, values: dict[str, Any] | None = None) -> int:
         """Send a request, follow its redirects, and return the status of the first answer."""
         sent = {name: value for name, value in (values or {}).items() if name != "csrf_token"}
         description = f"{visitor.name}: {method} {address} {sent or ''}"

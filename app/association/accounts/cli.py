@@ -45,9 +45,7 @@ def _transaction_for_person(email: str) -> Iterator[tuple[Session, queries.Perso
     addresses = {email.strip().lower()} - {""}
     with db.transaction() as session:
         people = queries.list_people(session)
-        person = next(
-            (row for row in people if addresses & {row.email.lower(), row.login_email}), None
-        )
+        person = next((row for row in people if addresses & {row.email.lower(), row.login_email}), None)
         if person is None:
             raise click.ClickException(f"Ingen i personregistret har adressen {email}.")
         try:

@@ -81,9 +81,7 @@ class InvitationForm(forms.Form):
         "Välj ett lösenord.",
         description="Minst 12 tecken. Några ord efter varandra är lätta att minnas.",
     )
-    again = forms.RequiredPasswordField(
-        "Samma lösenord en gång till", "Skriv lösenordet en gång till."
-    )
+    again = forms.RequiredPasswordField("Samma lösenord en gång till", "Skriv lösenordet en gång till.")
 
     def validate_again(self, field: forms.RequiredPasswordField) -> None:
         """Refuse two passwords that differ."""
@@ -94,9 +92,7 @@ class InvitationForm(forms.Form):
 class PasswordForm(InvitationForm):
     """A change of one's own password."""
 
-    present = forms.RequiredPasswordField(
-        "Ditt nuvarande lösenord", "Fyll i ditt nuvarande lösenord."
-    )
+    present = forms.RequiredPasswordField("Ditt nuvarande lösenord", "Fyll i ditt nuvarande lösenord.")
 
 
 class InviteForm(forms.Form):
@@ -114,9 +110,7 @@ class PersonForm(forms.EditForm):
 
     given_name = forms.TextField("Förnamn", "Fyll i förnamnet.", limit=100)
     family_name = forms.TextField("Efternamn", "Fyll i efternamnet.", limit=100)
-    title = forms.TextField(
-        "Titel", limit=100, description="Till exempel rektor eller kommunalråd."
-    )
+    title = forms.TextField("Titel", limit=100, description="Till exempel rektor eller kommunalråd.")
     organisation = forms.TextField("Arbetsplats", limit=200)
     email = forms.EmailField("E-postadress")
     telephone = forms.TextField("Telefon", limit=50, widget=TelInput())

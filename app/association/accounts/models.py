@@ -210,9 +210,7 @@ class PasskeyChallenge(Base):
     __tablename__ = "passkey_challenge"
     __table_args__ = (
         enum_check("purpose", Purpose),
-        CheckConstraint(
-            "(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"
-        ),
+        CheckConstraint("(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -276,9 +274,7 @@ class OutsideAttempt(Base):
     __tablename__ = "outside_attempt"
     __table_args__ = (
         enum_check("purpose", AttemptPurpose),
-        CheckConstraint(
-            "(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"
-        ),
+        CheckConstraint("(purpose = 'sign') = (length(bound_to) = 64)", name="signing_is_about_bytes"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

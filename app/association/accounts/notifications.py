@@ -59,9 +59,7 @@ def queue_password_reset(session: Session, invitation: Invitation, token: str) -
 
 def queue_factors_reset(session: Session, user: User, *, by: str) -> None:
     email = render_email(
-        "association/accounts/email/factors_reset.txt",
-        association=queries.get_sender_name(session),
-        editor=by,
+        "association/accounts/email/factors_reset.txt", association=queries.get_sender_name(session), editor=by
     )
     _queue(session, email, user)
 
@@ -108,8 +106,6 @@ def queue_identity_unlinked(session: Session, identity: OutsideIdentity, *, by: 
 def queue_no_password(session: Session, user: User, providers: list[str]) -> None:
     """Queue an e-mail saying that the login has no password, naming its providers."""
     email = render_email(
-        "association/accounts/email/no_password.txt",
-        association=queries.get_sender_name(session),
-        providers=providers,
+        "association/accounts/email/no_password.txt", association=queries.get_sender_name(session), providers=providers
     )
     _queue(session, email, user)

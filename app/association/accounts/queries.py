@@ -155,9 +155,7 @@ def list_people(session: Session) -> list[PersonRow]:
 
 def get_person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
-    return db.or_404(
-        db.fetch_first(session, PersonRow, _select_people().where(Person.id == person_id))
-    )
+    return db.or_404(db.fetch_first(session, PersonRow, _select_people().where(Person.id == person_id)))
 
 
 def get_person_entity(session: Session, person_id: int) -> Person:
@@ -176,9 +174,7 @@ def map_former_names(session: Session, since: datetime) -> dict[int, str]:
     fields_by_person: dict[int, dict[str, str]] = {}
     for person, details in edits:
         current_fields = {"given_name": person.given_name, "family_name": person.family_name}
-        fields_by_person[person.id] = fields_by_person.get(person.id, current_fields) | details.get(
-            "before", {}
-        )
+        fields_by_person[person.id] = fields_by_person.get(person.id, current_fields) | details.get("before", {})
     return {
         person_id: f"{fields['given_name']} {fields['family_name']}".strip()
         for person_id, fields in fields_by_person.items()
@@ -205,17 +201,13 @@ def get_user(session: Session, user_id: int) -> User:
 def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
     """Return a token's session; None if unknown, expired, revoked or its login is closed."""
     statement = _select_open_session(
-        token_hash=domain.hash_token(token),
-        opened_after=now - domain.ABSOLUTE_LIFE,
-        seen_after=now - domain.IDLE_LIFE,
+        token_hash=domain.hash_token(token), opened_after=now - domain.ABSOLUTE_LIFE, seen_after=now - domain.IDLE_LIFE
     )
     return db.fetch_first(session, OpenSession, statement)
 
 
 @prepared
-def _select_open_session(
-    *, token_hash: str, opened_after: datetime, seen_after: datetime
-) -> Statement:
+def _select_open_session(*, token_hash: str, opened_after: datetime, seen_after: datetime) -> Statement:
     return (
         select(
             LoginSession.id,
@@ -240,9 +232,7 @@ def _select_open_session(
 
 def find_user_id_by_token(session: Session, token: str) -> int | None:
     """Return the id of the user a session token belongs to, even if it has expired."""
-    return session.scalar(
-        select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token))
-    )
+    return session.scalar(select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token)))
 
 
 def list_open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
@@ -253,9 +243,7 @@ def list_open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequ
     return session.scalars(statement.order_by(*latest_first)).all()
 
 
-def _build_open_conditions(
-    opened_after: datetime, seen_after: datetime
-) -> tuple[ColumnElement[bool], ...]:
+def _build_open_conditions(opened_after: datetime, seen_after: datetime) -> tuple[ColumnElement[bool], ...]:
     """Build SQL conditions for unrevoked sessions opened and used after these moments."""
     row = LoginSession
     return row.revoked_at.is_(None), row.created_at > opened_after, row.last_seen_at > seen_after
@@ -344,15 +332,11 @@ class SecondFactors:
 def load_second_factors(session: Session, user_id: int) -> SecondFactors:
     """Return a login's second factors, passkeys in the order they were added."""
     totp = session.scalar(select(Totp).where(Totp.user_id == user_id))
-    passkeys = session.scalars(
-        select(Passkey).where(Passkey.user_id == user_id).order_by(Passkey.id)
-    ).all()
+    passkeys = session.scalars(select(Passkey).where(Passkey.user_id == user_id).order_by(Passkey.id)).all()
     unused_code_count = select(func.count(models.RecoveryCode.id)).where(
         models.RecoveryCode.user_id == user_id, models.RecoveryCode.used_at.is_(None)
     )
-    factors = SecondFactors(
-        totp, passkeys, session.scalar(unused_code_count) or 0, list_eids(session, user_id)
-    )
+    factors = SecondFactors(totp, passkeys, session.scalar(unused_code_count) or 0, list_eids(session, user_id))
     if factors.eids and not (factors.enrolled and get_user(session, user_id).password_hash):
         return replace(factors, is_eid_only=True)
     return factors
@@ -365,9 +349,7 @@ def has_second_factor(session: Session, user_id: int) -> bool:
     return bool(session.scalar(select(totp.exists() | passkey.exists())))
 
 
-def list_interventions(
-    session: Session, user: User, actions: tuple[str, ...], *, since: datetime
-) -> list[AuditEntry]:
+def list_interventions(session: Session, user: User, actions: tuple[str, ...], *, since: datetime) -> list[AuditEntry]:
     """List the latest audit entry for each action that others took on a user's login.
 
     These are the actions that could let them log in as the user: a reset of second factors, a
@@ -455,6 +437,4 @@ def list_waiting_bindings(session: Session) -> Sequence[OutsideIdentity]:
 
 
 def list_log_entries(session: Session, action: str) -> Sequence[AuditEntry]:
-    return session.scalars(
-        select(AuditEntry).filter_by(action=action).order_by(AuditEntry.id)
-    ).all()
+    return session.scalars(select(AuditEntry).filter_by(action=action).order_by(AuditEntry.id)).all()

@@ -31,13 +31,7 @@ def init_app(app: Flask) -> None:
     secret_check.checks.subscribe(strong.check_authenticator_apps)
     _init_outside_logins(app)
     menu.add_item(
-        app,
-        menu.USER_MENU,
-        "Mitt konto",
-        "accounts.account",
-        order=71,
-        permission=OWN_ACCOUNT,
-        covers=("accounts.",),
+        app, menu.USER_MENU, "Mitt konto", "accounts.account", order=71, permission=OWN_ACCOUNT, covers=("accounts.",)
     )
 
 

@@ -40,8 +40,6 @@ def map_people_by_email(session: Session, addresses: Iterable[str]) -> dict[str,
     """Map each lower-cased address to the (id, name) of its holder in the register."""
     lowered_addresses = {address.lower() for address in addresses}
     # Lowered in Python too: SQLite leaves Å as it is.
-    has_address = or_(
-        Person.email.in_(lowered_addresses), func.lower(Person.email).in_(lowered_addresses)
-    )
+    has_address = or_(Person.email.in_(lowered_addresses), func.lower(Person.email).in_(lowered_addresses))
     rows = session.scalars(select(Person).where(has_address).order_by(Person.id.desc()))
     return {person.email.lower(): (person.id, person.name) for person in rows}

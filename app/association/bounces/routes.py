@@ -28,14 +28,9 @@ def index() -> ViewResponse:
     people = queries.map_people_by_email(session, (message.recipient for message in messages))
     rows = []
     for message in messages:
-        address_url = next(
-            filter(None, (subscriber(session, message) for subscriber in services.addressed_at)),
-            None,
-        )
+        address_url = next(filter(None, (subscriber(session, message) for subscriber in services.addressed_at)), None)
         person = people.get(message.recipient.lower())
-        rows.append(
-            {"letter": message, "told": get_status(message), "person": person, "at": address_url}
-        )
+        rows.append({"letter": message, "told": get_status(message), "person": person, "at": address_url})
     total = queries.count_undelivered(session)
     return render_template("association/bounces/index.html", rows=rows, number=total)
 

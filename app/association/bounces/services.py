@@ -36,7 +36,5 @@ def dismiss_email(session: Session, *, actor: Actor | None, message_id: int) -> 
     """
     message = queries.lock_message(session, message_id)
     if outbox.dismiss(message):
-        sentence = (
-            f"registrerade att meddelandet ”{message.heading}” till {message.recipient} inte behövs"
-        )
+        sentence = f"registrerade att meddelandet ”{message.heading}” till {message.recipient} inte behövs"
         _record_audit(session, actor, message, "set_aside", sentence)

@@ -71,8 +71,7 @@ class Seat(Base):
         enum_check("role", Role),
         CheckConstraint("valid_to IS NULL OR valid_to >= valid_from", name="ends_after_start"),
         CheckConstraint(
-            "(body_id IS NOT NULL) = "
-            "(role IN ('chair', 'vice_chair', 'regular', 'substitute', 'member'))",
+            "(body_id IS NOT NULL) = (role IN ('chair', 'vice_chair', 'regular', 'substitute', 'member'))",
             name="body_roles_have_body",
         ),
         Index(None, "person_id", "valid_from"),

@@ -16,14 +16,7 @@ from app.association.accounts.models import Person, User
 from app.association.organisation import domain, models
 from app.association.organisation.domain import BodyKind, BodyPattern, Charter, PartyType
 from app.association.organisation.domain.seats import SeatFacts
-from app.association.organisation.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    Seat,
-    Setting,
-)
+from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.core.features import Feature
@@ -111,9 +104,7 @@ def find_association(session: Session) -> Association | None:
 
 def find_page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return db.memoize(
-        session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head())
-    )
+    return db.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head()))
 
 
 def get_hidden_features(session: Session) -> frozenset[Feature]:
@@ -146,9 +137,7 @@ def get_association(session: Session) -> Association:
     return get_row(session, Association, 1)
 
 
-def _not_ended_before(
-    last_day: InstrumentedAttribute[date | None], day: date | None
-) -> ColumnElement[bool]:
+def _not_ended_before(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
     """Build the SQL condition "has not ended before the day"; always true without a day."""
     return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
 
@@ -156,9 +145,7 @@ def _not_ended_before(
 def list_members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
     """Return the members in list order; with a day, those that had not left before it."""
     statement = select(MemberOrganisation).where(_not_ended_before(MemberOrganisation.left_on, day))
-    return session.scalars(
-        statement.order_by(MemberOrganisation.position, MemberOrganisation.id)
-    ).all()
+    return session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id)).all()
 
 
 def list_bodies(session: Session, day: date | None = None) -> Sequence[Body]:
@@ -169,9 +156,7 @@ def list_bodies(session: Session, day: date | None = None) -> Sequence[Body]:
 
 
 def find_preparatory_group(session: Session, day: date) -> Body | None:
-    return next(
-        (body for body in list_bodies(session, day) if body.kind is BodyKind.PREPARATORY), None
-    )
+    return next((body for body in list_bodies(session, day) if body.kind is BodyKind.PREPARATORY), None)
 
 
 def get_body(session: Session, body_id: int) -> Body:
@@ -186,12 +171,7 @@ def get_board(session: Session) -> Body:
 
 @cache
 def _select_board() -> Select[Body]:
-    return (
-        select(Body)
-        .where(Body.kind == BodyKind.BOARD)
-        .order_by(Body.ended_on.is_not(None), Body.id)
-        .limit(1)
-    )
+    return select(Body).where(Body.kind == BodyKind.BOARD).order_by(Body.ended_on.is_not(None), Body.id).limit(1)
 
 
 def _seat_valid_on(day: date) -> ColumnElement[bool]:
@@ -221,9 +201,7 @@ def _select_seats() -> Select[*tuple[Any, ...]]:
         .join(Person, Person.id == Seat.person_id)
         .outerjoin(Body, Body.id == Seat.body_id)
         .outerjoin(MemberOrganisation, MemberOrganisation.id == Seat.member_organisation_id)
-        .order_by(
-            case(_RANK, value=Seat.role), Seat.order_of_call, Person.sort_key, Person.id, Seat.id
-        )
+        .order_by(case(_RANK, value=Seat.role), Seat.order_of_call, Person.sort_key, Person.id, Seat.id)
     )
 
 
@@ -272,17 +250,13 @@ def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
 
 @prepared
 def _select_meeting_seats(*, day: date) -> Statement:
-    return _select_seats().where(
-        Body.kind.in_(sorted(domain.MEETS)), _not_ended_before(Body.ended_on, day)
-    )
+    return _select_seats().where(Body.kind.in_(sorted(domain.MEETS)), _not_ended_before(Body.ended_on, day))
 
 
 def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
     """Return a person's seats in presidium and committees that have not ended before a day."""
     in_committee = Body.kind.in_(sorted(domain.COMMITTEES))
-    return _fetch_seats(
-        session, Seat.person_id == person_id, in_committee, _not_ended_before(Seat.valid_to, day)
-    )
+    return _fetch_seats(session, Seat.person_id == person_id, in_committee, _not_ended_before(Seat.valid_to, day))
 
 
 def list_seats_outside_bodies(session: Session) -> list[SeatRow]:
@@ -304,9 +278,7 @@ def describe_term_gap(session: Session, person_id: int, day: date) -> str:
         return ""
     sentences = []
     if ends:
-        sentences.append(
-            _describe_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0)))
-        )
+        sentences.append(_describe_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0))))
     if starts:
         determiner = "Ditt nästa" if ends else "Ditt"
         sentences.append(_describe_term(determiner, "börjar", *min(starts, key=itemgetter(0))))
@@ -318,9 +290,7 @@ def _describe_term(determiner: str, verb: str, day: date, seat: SeatRow) -> str:
     return f"{determiner} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
 
 
-def get_person_roles(
-    session: Session, person_id: int, day: date
-) -> frozenset[tuple[Role, int | None]]:
+def get_person_roles(session: Session, person_id: int, day: date) -> frozenset[tuple[Role, int | None]]:
     """Return the person's (role, body id) pairs of a day."""
     return load_seats(session, Actor(0, person_id, ""), day).seats
 
@@ -376,9 +346,7 @@ def list_notice_boards(session: Session, day: date | None = None) -> Sequence[No
 def list_members_with_board_duty(session: Session, day: date) -> list[MemberOrganisation]:
     """Return the kommuner and regions that are members on a day (rule F7)."""
     statement = select(MemberOrganisation).where(has_board_duty(day))
-    return list(
-        session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id))
-    )
+    return list(session.scalars(statement.order_by(MemberOrganisation.position, MemberOrganisation.id)))
 
 
 def has_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElement[bool]:
@@ -399,8 +367,7 @@ def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
 @prepared
 def _select_member_boards(*, day: date) -> Statement:
     in_force = and_(
-        NoticeBoard.member_organisation_id == MemberOrganisation.id,
-        _not_ended_before(NoticeBoard.ended_on, day),
+        NoticeBoard.member_organisation_id == MemberOrganisation.id, _not_ended_before(NoticeBoard.ended_on, day)
     )
     return (
         select(
@@ -461,12 +428,8 @@ def get_charter(session: Session) -> Charter:
 def _load_charter(session: Session) -> Charter:
     """Return the default settings, overridden by the stored ones, with the bodies' § patterns."""
     stored = db.fetch_rows(session, _select_settings()).all()
-    values = {
-        row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES
-    }
-    body_patterns = [
-        BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id
-    ]
+    values = {row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES}
+    body_patterns = [BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id]
     patterns = sorted(body_patterns, key=lambda pattern: (pattern.body_id, pattern.from_year))
     return Charter(**values, paragraph_patterns=tuple(patterns))
 

@@ -15,16 +15,7 @@ from app.kernel.database import db
 from app.kernel.http import menu, ui
 from app.kernel.ops import startup
 
-_PEOPLE = (
-    "people",
-    "person",
-    "new_person",
-    "edit_person",
-    "invite",
-    "invite_all",
-    "close_user",
-    "remove_person",
-)
+_PEOPLE = ("people", "person", "new_person", "edit_person", "invite", "invite_all", "close_user", "remove_person")
 
 
 def init_app(app: Flask) -> None:

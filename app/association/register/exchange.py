@@ -22,14 +22,7 @@ from app.documents.files.domain import clean_filename
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import exchange
-from app.kernel.database.exchange import (
-    FilePart,
-    Json,
-    ListedRows,
-    Omitted,
-    Reference,
-    ValidationContext,
-)
+from app.kernel.database.exchange import FilePart, Json, ListedRows, Omitted, Reference, ValidationContext
 from app.kernel.database.exchange.transfer import Exporter, Importer
 from app.kernel.database.storage import get_storage
 from app.kernel.text.json_files import JsonProblem
@@ -46,10 +39,7 @@ _MARKED = {
 _STRUCK = Omitted("what is struck is in no file")
 _SORTED = Omitted("made from the name")
 _OWN = Omitted("told by the person where the file is read")
-_NOT_OF_PERSON = {
-    "sort_key": _SORTED,
-    "self_registered": Omitted("the office that reads the file adds the person"),
-}
+_NOT_OF_PERSON = {"sort_key": _SORTED, "self_registered": Omitted("the office that reads the file adds the person")}
 PERSON = FilePart(model=Person, omitted=_NOT_OF_PERSON)
 SOMEBODY_ROW = FilePart(model=Person, omitted={**_NOT_OF_PERSON, "telephone": _OWN, "title": _OWN})
 CASE = FilePart(
@@ -75,14 +65,10 @@ RECORD = FilePart(
         **_MARKED,
     },
 )
-VERSION = FilePart(
-    model=FileVersion, parent="document_id", omitted={"size": Omitted("the content's own")}
-)
+VERSION = FilePart(model=FileVersion, parent="document_id", omitted={"size": Omitted("the content's own")})
 _ALONE = Omitted("each file is a document of its own, with one version")
 SINGLE = FilePart(
-    model=FileVersion,
-    parent="document_id",
-    omitted={**VERSION.omitted, "number": _ALONE, "edited_by_hand": _ALONE},
+    model=FileVersion, parent="document_id", omitted={**VERSION.omitted, "number": _ALONE, "edited_by_hand": _ALONE}
 )
 
 
@@ -99,9 +85,7 @@ def serialize_row(file: Exporter, part: FilePart, row: Any) -> Json:
 def deserialize_row(part: FilePart, exported: Json) -> dict[str, Any]:
     """Convert an exported row to column values."""
     return {
-        name: exchange.deserialize_value(column, exported[name])
-        for name, column in part.columns()
-        if name in exported
+        name: exchange.deserialize_value(column, exported[name]) for name, column in part.columns() if name in exported
     }
 
 
@@ -110,8 +94,7 @@ def build_row_schema(part: FilePart, **extra_properties: Json) -> Json:
     columns = dict(part.columns())
     required = [name for name, column in columns.items() if exchange.is_required(column)]
     return exchange.object_schema(
-        {name: exchange.column_schema(column) for name, column in columns.items()}
-        | extra_properties,
+        {name: exchange.column_schema(column) for name, column in columns.items()} | extra_properties,
         [*required, *extra_properties],
     )
 
@@ -121,9 +104,7 @@ def check_duplicates(path: str, values: Iterable[Any], label: str) -> Iterator[J
     earlier_values: set[Any] = set()
     for index, value in enumerate(values):
         if value in earlier_values:
-            yield JsonProblem(
-                path.format(index), f"{label} finns redan i listan. Behåll en av dem."
-            )
+            yield JsonProblem(path.format(index), f"{label} finns redan i listan. Behåll en av dem.")
         earlier_values.add(value)
 
 
@@ -149,10 +130,7 @@ class NamedReference(Reference):
         if reference in names:
             return None
         existing_text = f" Nu finns: {', '.join(names) or 'inget'}."
-        return (
-            f"{self._what} {reference} finns inte här. Lägg till {self._add} under "
-            f"Förbundet.{existing_text}"
-        )
+        return f"{self._what} {reference} finns inte här. Lägg till {self._add} under Förbundet.{existing_text}"
 
     def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the row with this name."""
@@ -173,9 +151,7 @@ class InlinePerson(Reference):
     def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the matching person, creating one if there is none."""
         conditions = (getattr(Person, name) == reference[name] for name in self.same)
-        person_id = file.session.scalar(
-            select(Person.id).where(*conditions).order_by(Person.id).limit(1)
-        )
+        person_id = file.session.scalar(select(Person.id).where(*conditions).order_by(Person.id).limit(1))
         if person_id is not None:
             return person_id
         facts = accounts.PersonFacts(**deserialize_row(PERSON, reference))
@@ -244,9 +220,7 @@ class People(_Keyed):
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate keys and duplicate people."""
         people = document[self.name]
-        yield from check_duplicates(
-            "$.people[{}].key", [person["key"] for person in people], "nyckeln"
-        )
+        yield from check_duplicates("$.people[{}].key", [person["key"] for person in people], "nyckeln")
         identities = [tuple(person[name] for name in InlinePerson.same) for person in people]
         yield from check_duplicates("$.people[{}]", identities, "personen")
 
@@ -292,9 +266,7 @@ class Cases(_Keyed):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every case, by number."""
         cases = [file.session.get_one(Case, case_id) for case_id in set(file.referenced_ids(self))]
-        return [
-            serialize_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
-        ]
+        return [serialize_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate case numbers."""
@@ -322,11 +294,7 @@ class Files(ListedRows):
 
     def item_schema(self) -> Json:
         """Return the schema of a document."""
-        versions = {
-            "type": "array",
-            "minItems": 1,
-            "items": build_row_schema(VERSION, content=_CONTENT),
-        }
+        versions = {"type": "array", "minItems": 1, "items": build_row_schema(VERSION, content=_CONTENT)}
         fields = {"kind": WORDS, "title": TEXT, "versions": versions}
         return exchange.object_schema(fields, fields)
 
@@ -343,8 +311,7 @@ class Files(ListedRows):
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced document with its referenced versions."""
         return [
-            _serialize_document(versions[0])
-            | {"versions": [_serialize_version(file, version) for version in versions]}
+            _serialize_document(versions[0]) | {"versions": [_serialize_version(file, version) for version in versions]}
             for _, referenced in file.cache[self].values()
             for versions in [sorted(referenced, key=lambda version: version.number)]
         ]
@@ -379,15 +346,9 @@ class Files(ListedRows):
 
     def check_in_file(self, file: ValidationContext, around: Json, reference: Any) -> str | None:  # noqa: ARG002
         """Return an error if the referenced document version is not in the export."""
-        listed_versions = file.memoize(
-            self, lambda: set(_iter_version_keys(file.document[self.name]))
-        )
+        listed_versions = file.memoize(self, lambda: set(_iter_version_keys(file.document[self.name])))
         key = reference["document"], reference["version"]
-        return (
-            None
-            if key in listed_versions
-            else "väntade ett dokument och en version ur $.documents."
-        )
+        return None if key in listed_versions else "väntade ett dokument och en version ur $.documents."
 
     def import_all(self, file: Importer) -> None:
         """Store every file, keeping its original date and name."""
@@ -428,13 +389,8 @@ class SingleFiles(Files):
 
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced file."""
-        versions = [
-            file.session.get_one(FileVersion, version_id) for version_id in file.cache[self]
-        ]
-        return [
-            _serialize_document(version) | _serialize_version(file, version, SINGLE)
-            for version in versions
-        ]
+        versions = [file.session.get_one(FileVersion, version_id) for version_id in file.cache[self]]
+        return [_serialize_document(version) | _serialize_version(file, version, SINGLE) for version in versions]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for invalid files."""
@@ -496,7 +452,7 @@ SENTENCES = {
     "exchange.same_person": (
         "{name} finns två gånger i personregistret med samma e-postadress och arbetsplats. "
         "Skilj dem åt innan sammanträdet lämnas ut."
-    ),
+    )
 }
 
 BODY = NamedReference(Body, "organet", "det")

@@ -11,15 +11,7 @@ from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.kernel.core import clock
 from app.kernel.database.editing import content_version
-from app.kernel.http.forms import (
-    ConfirmForm,
-    DateField,
-    EditForm,
-    Form,
-    InlineConflictForm,
-    TextField,
-    UploadsField,
-)
+from app.kernel.http.forms import ConfirmForm, DateField, EditForm, Form, InlineConflictForm, TextField, UploadsField
 from app.kernel.text import cleaning
 
 _LATE = "late"
@@ -69,9 +61,7 @@ class CaseForm(EditForm):
         description="Skriv kort vad ärendet gäller. Ta inte med personuppgifter eller något "
         "som kan omfattas av sekretess.",
     )
-    counterpart = TextField(
-        "Avsändare eller mottagare", description="Den som ärendet rör, om någon."
-    )
+    counterpart = TextField("Avsändare eller mottagare", description="Den som ärendet rör, om någon.")
     responsible_id = SelectField("Ansvarig", coerce=_parse_optional_int)
 
     @classmethod
@@ -80,9 +70,7 @@ class CaseForm(EditForm):
         form = cls(obj=case)
         if case is not None and case.responsible is not None:
             people = {**people, case.responsible.id: case.responsible.name}
-        form.responsible_id.choices = _NOBODY | {
-            str(person_id): name for person_id, name in people.items()
-        }
+        form.responsible_id.choices = _NOBODY | {str(person_id): name for person_id, name in people.items()}
         return form
 
 
@@ -97,14 +85,12 @@ class RecordFactsForm(Form):
     dated = DateField("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
     counterpart = TextField(
         "Avsändare eller mottagare",
-        description="Vem handlingen kom från eller skickades till. "
-        "Behövs inte för en upprättad handling.",
+        description="Vem handlingen kom från eller skickades till. Behövs inte för en upprättad handling.",
     )
     content = TextField(
         "Innehåll",
         "Fyll i kort vad handlingen gäller.",
-        description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av "
-        "sekretess.",
+        description="Skriv kort vad handlingen gäller, utan uppgifter som kan omfattas av sekretess.",
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -28,13 +28,7 @@ class Case(Base):
         enum_check("state", CaseState),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
-        Index(
-            "uq_case_file_standing",
-            "number",
-            unique=True,
-            sqlite_where=_NOT_VOIDED,
-            postgresql_where=_NOT_VOIDED,
-        ),
+        Index("uq_case_file_standing", "number", unique=True, sqlite_where=_NOT_VOIDED, postgresql_where=_NOT_VOIDED),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -113,24 +107,10 @@ class RecordFile(Base):
 # Rule O7: nothing is deleted, and no number is changed; the database itself says no.
 _MARK = ("confidentiality_provision", "confidentiality_authority", "confidentiality_marked_on")
 append_only(
-    Case,
-    mutable=(
-        *_MARK,
-        "heading",
-        "counterpart",
-        "responsible_id",
-        "state",
-        "opened_on",
-        "struck_at",
-        "version_id",
-    ),
+    Case, mutable=(*_MARK, "heading", "counterpart", "responsible_id", "state", "opened_on", "struck_at", "version_id")
 )
 append_only(
     Record,
-    mutable=(
-        *_MARK,
-        *("direction", "dated", "counterpart", "content"),
-        *("struck_at", "erased_at", "is_public"),
-    ),
+    mutable=(*_MARK, *("direction", "dated", "counterpart", "content"), *("struck_at", "erased_at", "is_public")),
 )
 append_only(RecordFile)

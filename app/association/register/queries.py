@@ -102,9 +102,7 @@ class RecordRow:
     @property
     def days_late(self) -> int:
         """Return how many working days too late the record was registered (rule O1)."""
-        return (
-            0 if self.moved_in else _count_days_late(self.direction, self.dated, self.registered_at)
-        )
+        return 0 if self.moved_in else _count_days_late(self.direction, self.dated, self.registered_at)
 
 
 def _count_days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
@@ -148,20 +146,16 @@ def list_cases(
     session: Session, case_filter: CaseFilter, *conditions: ColumnElement[bool], page: int = 1
 ) -> list[CaseRow]:
     """List one page of cases, newest first, plus one extra row if there are more."""
-    statement = _select_cases(
-        case_filter.year, case_filter.state, (page - 1) * PAGE, PAGE + 1
-    ).where(*conditions, *_build_filter_conditions(session, case_filter))
+    statement = _select_cases(case_filter.year, case_filter.state, (page - 1) * PAGE, PAGE + 1).where(
+        *conditions, *_build_filter_conditions(session, case_filter)
+    )
     rows = db.fetch_rows(session, statement).mappings().all()
     ids = [row["id"] for row in rows]
     late_counts = _count_late_records(session, ids)
     latest = {
-        record.case_id: record
-        for record in db.fetch_all(session, LatestRecord, _select_latest_records(case_ids=ids))
+        record.case_id: record for record in db.fetch_all(session, LatestRecord, _select_latest_records(case_ids=ids))
     }
-    return [
-        CaseRow(**row, late=late_counts.get(row["id"], 0), latest=latest.get(row["id"]))
-        for row in rows
-    ]
+    return [CaseRow(**row, late=late_counts.get(row["id"], 0), latest=latest.get(row["id"])) for row in rows]
 
 
 def _select_latest_records(*, case_ids: Sequence[int]) -> Statement:
@@ -172,16 +166,12 @@ def _select_latest_records(*, case_ids: Sequence[int]) -> Statement:
         .limit(1)
     )
     latest_ids = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
-    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(
-        Record.id.in_(latest_ids)
-    )
+    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(Record.id.in_(latest_ids))
 
 
 def count_cases(session: Session, *conditions: ColumnElement[bool]) -> tuple[int, ...]:
     """Count the unvoided cases that match each condition, one count per condition."""
-    counts = (
-        select(func.count(Case.id)).where(condition, _CASE_NOT_VOIDED) for condition in conditions
-    )
+    counts = (select(func.count(Case.id)).where(condition, _CASE_NOT_VOIDED) for condition in conditions)
     return tuple(session.execute(select(*(count.scalar_subquery() for count in counts))).one())
 
 
@@ -190,9 +180,7 @@ def case_in_any(id_selects: Iterable[Select[Any]]) -> ColumnElement[bool]:
     return or_(false(), *map(Case.id.in_, id_selects))
 
 
-def _select_cases(
-    year: int | None, state: CaseState | None, offset: int, limit: int
-) -> Select[*tuple[Any, ...]]:
+def _select_cases(year: int | None, state: CaseState | None, offset: int, limit: int) -> Select[*tuple[Any, ...]]:
     statement = (
         select(
             Case.id,
@@ -217,21 +205,13 @@ def _select_cases(
     return statement if state is None else statement.where(Case.state == state)
 
 
-def _build_filter_conditions(
-    session: Session, case_filter: CaseFilter
-) -> Iterator[ColumnElement[bool]]:
+def _build_filter_conditions(session: Session, case_filter: CaseFilter) -> Iterator[ColumnElement[bool]]:
     """Yield a condition per search word, on cases and records, and one for lateness."""
     for word in search_terms.split_query(resolve_search_text(session, case_filter.text)):
-        in_record = text_search.contains_any_spelling(
-            session, word, Record.content, Record.counterpart
-        )
+        in_record = text_search.contains_any_spelling(session, word, Record.content, Record.counterpart)
         yield or_(
-            text_search.contains_any_spelling(
-                session, word, Case.number, Case.heading, Case.counterpart
-            ),
-            select(Record.id)
-            .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED, in_record)
-            .exists(),
+            text_search.contains_any_spelling(session, word, Case.number, Case.heading, Case.counterpart),
+            select(Record.id).where(Record.case_id == Case.id, _RECORD_NOT_VOIDED, in_record).exists(),
         )
     if case_filter.late:  # Lateness is counted in working days, which SQL cannot do.
         yield Case.id.in_(_count_late_records(session))
@@ -243,8 +223,7 @@ def resolve_search_text(session: Session, text: str) -> str:
         return text
     pattern = organisation.get_charter(session).case_pattern
     by_own_pattern, by_default_pattern = (
-        domain.normalize_search_text(candidate, text)
-        for candidate in (pattern, Charter().case_pattern)
+        domain.normalize_search_text(candidate, text) for candidate in (pattern, Charter().case_pattern)
     )
     if by_own_pattern == by_default_pattern:
         return by_own_pattern
@@ -281,12 +260,7 @@ def list_records(session: Session, case_id: int) -> list[RecordRow]:
     """Return a case's records with their files, in the order of registration; one statement."""
     rows = session.execute(
         select(
-            Record,
-            FileVersion.id,
-            FileVersion.filename,
-            FileVersion.size,
-            FileVersion.media_type,
-            FileVersion.sha256,
+            Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type, FileVersion.sha256
         )
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
@@ -302,10 +276,7 @@ def list_records(session: Session, case_id: int) -> list[RecordRow]:
 
 
 def _build_record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
-    mark = {
-        name: getattr(row, f"confidentiality_{name}")
-        for name in ("provision", "authority", "marked_on")
-    }
+    mark = {name: getattr(row, f"confidentiality_{name}") for name in ("provision", "authority", "marked_on")}
     return db.from_row(RecordRow, row, files=files, **mark)
 
 
@@ -319,9 +290,7 @@ def get_record(session: Session, *, case_id: int, serial: int) -> Record:
     return db.or_404(record)
 
 
-def get_record_file(
-    session: Session, *, case_id: int, serial: int, file_version_id: int
-) -> FileVersion:
+def get_record_file(session: Session, *, case_id: int, serial: int, file_version_id: int) -> FileVersion:
     """Return a file of one record; raises NotFound for any other file."""
     holder = get_record(session, case_id=case_id, serial=serial)
     files = () if holder.erased_at else holder.files  # another record may still hold them
@@ -330,9 +299,7 @@ def get_record_file(
 
 
 def list_unvoided_cases(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Case]:
-    return session.scalars(
-        select(Case).where(_CASE_NOT_VOIDED, *conditions).order_by(Case.id)
-    ).all()
+    return session.scalars(select(Case).where(_CASE_NOT_VOIDED, *conditions).order_by(Case.id)).all()
 
 
 def list_records_by_ids(session: Session, ids: Collection[int]) -> Sequence[Record]:
@@ -341,18 +308,14 @@ def list_records_by_ids(session: Session, ids: Collection[int]) -> Sequence[Reco
     return session.scalars(statement.options(joinedload(Record.case))).all()
 
 
-def find_case_in_use(
-    session: Session, case_ids: Collection[int], record_ids: Collection[int]
-) -> Case | None:
+def find_case_in_use(session: Session, case_ids: Collection[int], record_ids: Collection[int]) -> Case | None:
     """Return a case that blocks voiding: it has other records or is referenced."""
     others = select(Record.case_id).where(_RECORD_NOT_VOIDED, Record.id.not_in(record_ids))
     used = [others, *_select_references(Case)]
     cited = select(Record.case_id).where(
         Record.id.in_(record_ids), or_(*map(Record.id.in_, _select_references(Record)))
     )
-    cases = list_unvoided_cases(
-        session, (Case.id.in_(case_ids) & case_in_any(used)) | Case.id.in_(cited)
-    )
+    cases = list_unvoided_cases(session, (Case.id.in_(case_ids) & case_in_any(used)) | Case.id.in_(cited))
     return next(iter(cases), None)
 
 
@@ -370,8 +333,6 @@ def _select_references(model: type[Base]) -> Iterator[Select[Any]]:
 
 def list_log_entries(session: Session, *, year: int) -> Sequence[audit_log.AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
-    is_register_entry = audit_log.AuditEntry.subject_type.in_(
-        [Case.__tablename__, Record.__tablename__]
-    )
+    is_register_entry = audit_log.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
     statement = select(audit_log.AuditEntry).where(is_register_entry, *audit_log.in_year(year))
     return session.scalars(statement.order_by(audit_log.AuditEntry.id)).all()

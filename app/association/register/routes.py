@@ -11,13 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import domain, queries, services
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
-from app.association.register.forms import (
-    CaseForm,
-    CorrectRecordForm,
-    FilterForm,
-    MarkForm,
-    RecordForm,
-)
+from app.association.register.forms import CaseForm, CorrectRecordForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
 from app.documents.files import services as files
@@ -25,14 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text import sensitive
 
 pages = Blueprint("registry", __name__, url_prefix="/diarium")
@@ -55,9 +42,7 @@ def index() -> ViewResponse:
 def ongoing() -> ViewResponse:
     """List the open cases, without those of the meetings themselves."""
     deadlines = {
-        case_id: deadline
-        for answer in services.case_deadlines(db.session())
-        for case_id, deadline in answer.items()
+        case_id: deadline for answer in services.case_deadlines(db.session()) for case_id, deadline in answer.items()
     }
     return _render_case_list(CaseFilter(), "Pågående", deadlines, empty="Inga ärenden pågår")
 
@@ -80,9 +65,7 @@ def of_meetings() -> ViewResponse:
 @requires(domain.READ_REGISTER)
 def unregistered() -> ViewResponse:
     """List the cases in which something waits to be registered."""
-    return _render_case_list(
-        CaseFilter(), "Att diarieföra", empty="Ingen ansökan väntar på att registreras"
-    )
+    return _render_case_list(CaseFilter(), "Att diarieföra", empty="Ingen ansökan väntar på att registreras")
 
 
 _COUNTED = ("Pågående", "Att diarieföra")  # what there is to do; the other tabs only grow
@@ -101,10 +84,7 @@ def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
 
 
 def _render_case_list(
-    case_filter: CaseFilter,
-    tab: str = "",
-    deadlines: dict[int, CaseDeadline] | None = None,
-    **context: Any,
+    case_filter: CaseFilter, tab: str = "", deadlines: dict[int, CaseDeadline] | None = None, **context: Any
 ) -> ViewResponse:
     session, tabs = db.session(), _build_tab_conditions()
     conditions = [tabs[tab]] if tab else []
@@ -139,9 +119,7 @@ def new_case() -> ViewResponse:
         )
     ):
         return flash_and_redirect(
-            f"Ärendet har fått nummer {opened_case.number}.",
-            "registry.case",
-            case_id=opened_case.id,
+            f"Ärendet har fått nummer {opened_case.number}.", "registry.case", case_id=opened_case.id
         )
     return form.render("association/register/case_form.html", case=None)
 
@@ -220,22 +198,16 @@ def new_record(case_id: int) -> ViewResponse:
     stored_case = queries.get_case(db.session(), case_id)
     form = RecordForm.for_today()
     uploads = form.read_uploads()
-    if form.validate_on_submit() and (
-        record := form.run_for_result(_store_and_register, case_id, form, uploads)
-    ):
+    if form.validate_on_submit() and (record := form.run_for_result(_store_and_register, case_id, form, uploads)):
         message = f"Handlingen är registrerad som {stored_case.number}-{record.serial}."
         return flash_and_redirect(message, "registry.case", case_id=case_id)
-    return form.render(
-        "association/register/record_form.html", case=stored_case, files_lost=bool(uploads)
-    )
+    return form.render("association/register/record_form.html", case=stored_case, files_lost=bool(uploads))
 
 
 def _store_and_register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
-    checked = [
-        (name, content, files.detect_incoming_type(name, content)) for name, content in uploads
-    ]
+    checked = [(name, content, files.detect_incoming_type(name, content)) for name, content in uploads]
     stored = [
         files.store(
             session,
@@ -269,11 +241,7 @@ def correct_record(case_id: int, serial: int) -> ViewResponse:
         raise NotFound
     form = CorrectRecordForm.for_record(record)
     if form.validate_on_submit() and form.run_service(
-        services.correct_record,
-        actor=require_actor(),
-        case_id=case_id,
-        serial=serial,
-        facts=form.to_facts(),
+        services.correct_record, actor=require_actor(), case_id=case_id, serial=serial, facts=form.to_facts()
     ):
         message = f"Handling {record.number} är sparad."
         return flash_and_redirect(message, "registry.case", case_id=case_id)
@@ -311,23 +279,17 @@ def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
         unpublish=form.unpublish.data,
         **target,
     ):
-        return flash_and_redirect(
-            "Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id
-        )
+        return flash_and_redirect("Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id)
     answers = () if record else services.published_minutes(db.session(), case)
     published = [title for titles in answers for title in titles]
-    return form.render(
-        "association/register/mark_form.html", case=case, record=record, published=published
-    )
+    return form.render("association/register/mark_form.html", case=case, record=record, published=published)
 
 
 @pages.get(_FILE)
 @requires(domain.READ_REGISTER)
 def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     """Download a file of a record."""
-    version = queries.get_record_file(
-        db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id
-    )
+    version = queries.get_record_file(db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id)
     return download_stored(version)
 
 
@@ -336,9 +298,7 @@ def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
 def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     """Download the copy of a signed file that includes the signatures."""
     session = db.session()
-    queries.get_record_file(
-        session, case_id=case_id, serial=serial, file_version_id=file_version_id
-    )
+    queries.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     copies = services.map_signed_copies(session, [file_version_id])
     return download_stored(db.or_404(copies.get(file_version_id)))
 

@@ -51,14 +51,10 @@ matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook()
 """Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
 
 
-decisions_published: Hook[
-    [Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
-] = Hook()
+decisions_published: Hook[[Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]] = Hook()
 """Answers with where everybody reads the decisions that are published, of those asked for."""
 
-decisions_read: Hook[
-    [Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
-] = Hook()
+decisions_read: Hook[[Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]] = Hook()
 """Answers with where somebody reads decisions in the minutes, of those that she may read there."""
 
 
@@ -132,11 +128,7 @@ def load_sidebar(session: Session, case_id: int | None, actor: Actor) -> domain.
 
 _record_audit = audit_log.Recorder("registry")
 _transition = audit_log.Transitioner(domain.CASE_MACHINE)
-_LABELS = {
-    "heading": "Ärendemening",
-    "counterpart": "Avsändare eller mottagare",
-    "responsible_id": "Ansvarig",
-}
+_LABELS = {"heading": "Ärendemening", "counterpart": "Avsändare eller mottagare", "responsible_id": "Ansvarig"}
 
 
 def open_case(
@@ -167,13 +159,7 @@ def open_case(
 
 
 def adopt_case(
-    session: Session,
-    *,
-    actor: Actor | None,
-    number: str,
-    heading: str,
-    opened_on: date,
-    counterpart: str = "",
+    session: Session, *, actor: Actor | None, number: str, heading: str, opened_on: date, counterpart: str = ""
 ) -> Case:
     """Open a case with its number from another register, and continue the series after it.
 
@@ -198,9 +184,7 @@ def check_earlier_case(case: domain.EarlierCase) -> None:
         domain.check_record(facts, today=clock.today())
 
 
-def adopt_cases(
-    session: Session, *, actor: Actor | None, cases: Sequence[domain.EarlierCase]
-) -> list[Case]:
+def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[domain.EarlierCase]) -> list[Case]:
     """Open cases of another register with their records, in a few statements for them all.
 
     Raises:
@@ -213,12 +197,8 @@ def adopt_cases(
     with audit_log.batch(session):
         adopted = [_add_earlier_case(session, actor, earlier_case) for earlier_case in cases]
     record_counts = zip(adopted, (len(earlier_case.records) for earlier_case in cases), strict=True)
-    counters.start_series(
-        session, {_build_record_counter_name(case): last for case, last in record_counts if last}
-    )
-    for year, serial in dict(
-        sorted(_parse_serials(session, adopted))
-    ).items():  # the highest of each
+    counters.start_series(session, {_build_record_counter_name(case): last for case, last in record_counts if last})
+    for year, serial in dict(sorted(_parse_serials(session, adopted))).items():  # the highest of each
         counters.continue_from(session, domain.build_counter_name(year), serial)
     return adopted
 
@@ -234,9 +214,7 @@ def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.Ear
     )
     _add_case(session, actor, case)
     closed = f", där det avslutades {earlier.closed_on}" if earlier.closed_on else ""
-    _record_audit(
-        session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}"
-    )
+    _record_audit(session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}")
     if earlier.is_closed or closed:
         _transition(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
     for serial, facts in enumerate(earlier.records, start=1):
@@ -278,14 +256,7 @@ def list_case_series(session: Session, year: int) -> list[NumberSeries]:
     def format_number(serial: int) -> str:
         return domain.format_case_number(pattern, year=year, serial=serial)
 
-    return [
-        NumberSeries(
-            domain.build_counter_name(year),
-            Numbered.CASES,
-            "Nästa löpnummer för ärenden",
-            format_number,
-        )
-    ]
+    return [NumberSeries(domain.build_counter_name(year), Numbered.CASES, "Nästa löpnummer för ärenden", format_number)]
 
 
 def edit_case(
@@ -307,9 +278,7 @@ def edit_case(
     _check_heading(heading)
     case = queries.get_case(session, case_id)
     responsible = accounts.get_person(session, responsible_id).name if responsible_id else ""
-    new_values = dict(
-        zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True)
-    )
+    new_values = dict(zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True))
     old_responsible = case.responsible.name if case.responsible else ""
     old_values = dict(zip(_LABELS, (case.heading, case.counterpart, old_responsible), strict=True))
     changed = domain.diff_fields(old_values, new_values)
@@ -330,13 +299,7 @@ def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is closed already.
     """
-    _transition(
-        session,
-        actor,
-        queries.get_case(session, case_id),
-        domain.CaseEvent.CLOSE,
-        "avslutade ärendet",
-    )
+    _transition(session, actor, queries.get_case(session, case_id), domain.CaseEvent.CLOSE, "avslutade ärendet")
 
 
 def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
@@ -345,13 +308,7 @@ def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is open already.
     """
-    _transition(
-        session,
-        actor,
-        queries.get_case(session, case_id),
-        domain.CaseEvent.REOPEN,
-        "öppnade ärendet igen",
-    )
+    _transition(session, actor, queries.get_case(session, case_id), domain.CaseEvent.REOPEN, "öppnade ärendet igen")
 
 
 def register_record(
@@ -379,14 +336,7 @@ def register_record(
     today = clock.today()
     facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    record = _add_record(
-        session,
-        actor,
-        queries.get_case(session, case_id),
-        facts,
-        file_version_ids,
-        moved_in=moved_in,
-    )
+    record = _add_record(session, actor, queries.get_case(session, case_id), facts, file_version_ids, moved_in=moved_in)
     record.is_public = is_public
     return record
 
@@ -408,9 +358,7 @@ def register_document(
     is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
-    version = files.render_and_store(
-        session, kind, context, properties, actor=actor, filename=filename, after=after
-    )
+    version = files.render_and_store(session, kind, context, properties, actor=actor, filename=filename, after=after)
     register_record(
         session,
         actor=actor,
@@ -450,11 +398,7 @@ def _add_record(
     )
     session.add(record)
     sentence = f"registrerade handlingen {case.number}-{record.serial}"
-    details = {
-        "serial": record.serial,
-        "direction": record.direction,
-        "dated": record.dated.isoformat(),
-    }
+    details = {"serial": record.serial, "direction": record.direction, "dated": record.dated.isoformat()}
     _record_audit(session, actor, case, "register_record", sentence, **details)
     return record
 
@@ -487,9 +431,7 @@ def correct_record(
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"
-    _record_audit(
-        session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged
-    )
+    _record_audit(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
 
 
 def retitle_files(record: Record, old_title: str, new_title: str) -> None:
@@ -525,11 +467,7 @@ def register_decision(
 
 
 def void_imported(
-    session: Session,
-    *,
-    actor: Actor | None,
-    case_ids: Collection[int] = (),
-    record_ids: Collection[int] = (),
+    session: Session, *, actor: Actor | None, case_ids: Collection[int] = (), record_ids: Collection[int] = ()
 ) -> None:
     """Void mistakenly imported cases and records; rows stay, numbers are freed (O7).
 
@@ -560,8 +498,7 @@ def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, i
     """Return (year, serial) for the case numbers that match the own or a foreign pattern."""
     pattern = organisation.get_charter(session).case_pattern
     parsed = (
-        domain.parse_case_number(pattern, case.number)
-        or domain.parse_foreign_number(case.number, case.opened_on.year)
+        domain.parse_case_number(pattern, case.number) or domain.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases
     )
     return [(number[0], number[1]) for number in parsed if number]
@@ -599,9 +536,7 @@ def mark_case(
         unpublish_minutes(session, actor, case)
 
 
-def unmark_case(
-    session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None
-) -> None:
+def unmark_case(session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None) -> None:
     """Take the mark off a case, or its record with a serial; the log keeps it (rules O3, O4)."""
     case, marked, label = _get_mark_target(session, case_id, serial)
     if before := marked.confidentiality_provision:
@@ -611,9 +546,7 @@ def unmark_case(
         _record_audit(session, actor, case, "unmark_confidential", sentence, provision=before)
 
 
-def _get_mark_target(
-    session: Session, case_id: int, serial: int | None
-) -> tuple[Case, Case | Record, str]:
+def _get_mark_target(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:
     """Return the case, the case or record to mark, and its label for the audit log."""
     if serial is None:
         case = queries.get_case(session, case_id)

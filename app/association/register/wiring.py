@@ -22,12 +22,4 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(services.list_case_series)
     app.register_blueprint(routes.pages)
     for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
-        menu.add_item(
-            app,
-            "Diarium",
-            label,
-            endpoint,
-            order=order,
-            permission=domain.READ_REGISTER,
-            covers=covers,
-        )
+        menu.add_item(app, "Diarium", label, endpoint, order=order, permission=domain.READ_REGISTER, covers=covers)

@@ -36,6 +36,4 @@ def list_sent_reminders(session: Session, *, limit: int) -> Sequence[Reminder]:
 
 def lock_arrivals(session: Session) -> Sequence[Arrival]:
     """List the arrivals not yet e-mailed, oldest first, locked for this transaction."""
-    return session.scalars(
-        select(Arrival).order_by(Arrival.id).with_for_update(skip_locked=True)
-    ).all()
+    return session.scalars(select(Arrival).order_by(Arrival.id).with_for_update(skip_locked=True)).all()

@@ -27,11 +27,7 @@ def index() -> ViewResponse:
     return render_template(
         "association/reminders/index.html",
         states=states,
-        late=[
-            _format_key(state)
-            for state in states
-            if state.awaited.due_on < today and state.last != today
-        ],
+        late=[_format_key(state) for state in states if state.awaited.due_on < today and state.last != today],
         key_of=_format_key,
         sent=queries.list_sent_reminders(session, limit=MAX_LISTED),
         today=today,
@@ -56,10 +52,7 @@ def send() -> ViewResponse:
     if recipient_count := form.run_for_result(
         services.send_reminders, actor=require_actor(), keys=_parse_posted_keys()
     ):
-        flash(
-            f"Påminnelsen är skickad till {pluralize(recipient_count, 'en person', 'personer')}.",
-            "success",
-        )
+        flash(f"Påminnelsen är skickad till {pluralize(recipient_count, 'en person', 'personer')}.", "success")
     form.flash_errors()
     return redirect_to("reminders.index")
 
@@ -71,16 +64,9 @@ def stop() -> ViewResponse:
     should_stop = request.form.get("stoppad") == "ja"
     form = Form()
     if form.run_service(
-        services.set_reminders_stopped,
-        actor=require_actor(),
-        keys=_parse_posted_keys(),
-        should_stop=should_stop,
+        services.set_reminders_stopped, actor=require_actor(), keys=_parse_posted_keys(), should_stop=should_stop
     ):
-        message = (
-            "Inga fler påminnelser skickas automatiskt."
-            if should_stop
-            else "Påminnelserna går igen."
-        )
+        message = "Inga fler påminnelser skickas automatiskt." if should_stop else "Påminnelserna går igen."
         flash(message, "success")
     form.flash_errors()
     return redirect_to("reminders.index")

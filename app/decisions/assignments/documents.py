@@ -11,9 +11,7 @@ from app.kernel.text.swedish import capfirst, pluralize
 Context = dict[str, Value]
 
 
-def build_list_context(
-    rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date
-) -> Context:
+def build_list_context(rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date) -> Context:
     """Build the context for UPPDRAGSLISTA, leaving out commissions not yet attested."""
     attested_rows = [row for row in rows if row.stands]
     reported_rows = [row for row in attested_rows if row.reported_on is not None]
@@ -36,9 +34,7 @@ def _describe_open_count(open_rows: list[CommissionRow], today: date) -> str:
     if not open_rows:
         return "Alla uppdrag är redovisade."
     count_text = pluralize(len(open_rows), "ett uppdrag är öppet", "uppdrag är öppna")
-    late_text = (
-        f", varav {pluralize(late_count, 'ett försenat', 'försenade')}" if late_count else ""
-    )
+    late_text = f", varav {pluralize(late_count, 'ett försenat', 'försenade')}" if late_count else ""
     return capfirst(f"{count_text}{late_text}.")
 
 
@@ -52,11 +48,7 @@ def _build_open_entry(row: CommissionRow, today: date) -> Context:
 
 def _build_reported_entry(row: CommissionRow) -> Context:
     day = row.reported_on
-    return {
-        **_build_common_fields(row),
-        "redovisat": day.isoformat() if day else "",
-        "redovisning": row.report,
-    }
+    return {**_build_common_fields(row), "redovisat": day.isoformat() if day else "", "redovisning": row.report}
 
 
 def _build_common_fields(row: CommissionRow) -> Context:

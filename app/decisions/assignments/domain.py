@@ -13,17 +13,12 @@ SENTENCES = {
     "commission.no_one": "Skriv vem som får uppdraget, eller välj en person.",
     "commission.due_passed": "Ange en dag efter sammanträdet den {day}.",
     "commission.given_here": "Paragrafen ger ett uppdrag. Ta bort uppdraget först.",
-    "commission.stands": (
-        "Uppdraget står i ett justerat protokoll och kan inte tas bort. Redovisa det i stället."
-    ),
+    "commission.stands": ("Uppdraget står i ett justerat protokoll och kan inte tas bort. Redovisa det i stället."),
     "commission.waits": "Uppdraget gäller när protokollet är justerat och kan redovisas då.",
     "commission.reported": "Uppdraget är redan redovisat.",
     "commission.no_report": "Skriv vad som har gjorts.",
-    "commission.reported_early": (
-        "Uppdraget gavs den {day}. Ange den dagen eller en senare som redovisningsdag."
-    ),
-    "commission.reported_late": "Datumet ligger i framtiden. Ange den dag då uppdraget "
-    "redovisades.",
+    "commission.reported_early": ("Uppdraget gavs den {day}. Ange den dagen eller en senare som redovisningsdag."),
+    "commission.reported_late": "Datumet ligger i framtiden. Ange den dag då uppdraget redovisades.",
     "commission.no_case": "Paragrafen hör inte till något ärende. Redovisa utan att registrera.",
 }
 # A commission is queued for a meeting this long before its due date.
@@ -143,6 +138,4 @@ READ_COMMISSION = permission(
     (is_signed_in, is_assignee, is_attested),
 )
 # Report a commission, as its assignee or on the assignee's behalf.
-REPORT_COMMISSION = permission(
-    "commissions.report", is_office, (is_signed_in, is_assignee, is_attested)
-)
+REPORT_COMMISSION = permission("commissions.report", is_office, (is_signed_in, is_assignee, is_attested))

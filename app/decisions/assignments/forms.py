@@ -7,14 +7,7 @@ from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
 
 from app.association.accounts.queries import PersonRow
-from app.kernel.http.forms import (
-    DateField,
-    Form,
-    LongTextField,
-    PrintedTextField,
-    TextField,
-    coerce_id,
-)
+from app.kernel.http.forms import DateField, Form, LongTextField, PrintedTextField, TextField, coerce_id
 
 NOBODY = 0
 
@@ -24,9 +17,7 @@ class CommissionForm(Form):
 
     prevent_double_submit = True
     to_words = TextField(
-        "Uppdraget ges till",
-        limit=200,
-        description="Som det ska stå i beslutet, till exempel förbundschefen.",
+        "Uppdraget ges till", limit=200, description="Som det ska stå i beslutet, till exempel förbundschefen."
     )
     person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=coerce_id)
     what = LongTextField("Att", "Skriv vad som ska göras.", limit=2000)
@@ -36,9 +27,7 @@ class CommissionForm(Form):
     def of(cls, people: Iterable[PersonRow]) -> Self:
         """Return the form with everybody in the register to choose among."""
         form = cls()
-        form.person.choices = {str(NOBODY): "Ingen vald"} | {
-            str(person.id): person.label for person in people
-        }
+        form.person.choices = {str(NOBODY): "Ingen vald"} | {str(person.id): person.label for person in people}
         return form
 
     @property

@@ -41,7 +41,4 @@ class Commission(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
 
 
-freeze_once_set(
-    Commission,
-    *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"),
-)
+freeze_once_set(Commission, *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"))

@@ -29,9 +29,7 @@ def list_commissions(session: Session, *conditions: ColumnElement[bool]) -> list
     return _fetch_commissions(session, _select_commissions().where(*conditions))
 
 
-def _fetch_commissions(
-    session: Session, statement: db.Statement | db.BoundStatement
-) -> list[CommissionRow]:
+def _fetch_commissions(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
     rows = db.fetch_rows(session, statement).mappings()
     charter = organisation.get_charter(session)
     return [_build_row(charter, **row) for row in rows]
@@ -75,9 +73,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _build_row(
-    charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any
-) -> CommissionRow:
+def _build_row(charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any) -> CommissionRow:
     pattern = charter.get_paragraph_pattern(body_id, day.year)
     paragraph = "" if number is None else format_label(pattern, number, day.year)
     return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)

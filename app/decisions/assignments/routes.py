@@ -47,11 +47,7 @@ def index() -> ViewResponse:
     all_rows = _list_readable()
     chosen_filter = request.args.get("visa", _UNREPORTED_FILTER)
     person = request.args.get("person", "")
-    rows = [
-        row
-        for row in all_rows
-        if _matches_filter(row.state(today), chosen_filter) and person in {"", row.whom}
-    ]
+    rows = [row for row in all_rows if _matches_filter(row.state(today), chosen_filter) and person in {"", row.whom}]
     return render_template(
         "decisions/assignments/index.html",
         rows=rows,
@@ -88,9 +84,7 @@ def word() -> ViewResponse:
     association = organisation.get_association(session)
     body = organisation.get_board(session).name
     rendered = files.render_document(
-        session,
-        UPPDRAGSLISTA,
-        build_list_context(_list_readable(), association, body=body, today=today),
+        session, UPPDRAGSLISTA, build_list_context(_list_readable(), association, body=body, today=today)
     )
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
@@ -109,8 +103,7 @@ def _get_commission_or_404(commission_id: int, needed: Permission) -> Commission
 def commission(commission_id: int) -> ViewResponse:
     """Show one commission, with the form to report it."""
     return _render_commission(
-        _get_commission_or_404(commission_id, domain.READ_COMMISSION),
-        ReportForm(reported_on=clock.today()),
+        _get_commission_or_404(commission_id, domain.READ_COMMISSION), ReportForm(reported_on=clock.today())
     )
 
 
@@ -139,9 +132,7 @@ def _render_commission(row: CommissionRow, form: ReportForm) -> ViewResponse:
         reports=row.stands and row.reported_on is None and actor.may(domain.REPORT_COMMISSION, row),
         removes=not row.stands and actor.may(WRITE_MINUTES, meeting),
         sees_list=actor.may(domain.SEE_COMMISSIONS),
-        minutes_href=url_for("minutes.read", day=row.meeting_on)
-        if actor.may(READ_MINUTES, meeting)
-        else "",
+        minutes_href=url_for("minutes.read", day=row.meeting_on) if actor.may(READ_MINUTES, meeting) else "",
         entries=queries.list_history(session, row.id),
     )
 
@@ -154,14 +145,10 @@ def take_back(commission_id: int) -> ViewResponse:
     authorize(WRITE_MINUTES, agenda_queries.get_meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
         services.remove_commission(session, actor=require_actor(), commission_id=row.id)
-    return flash_and_redirect(
-        "Uppdraget är borttaget. Läs igenom beslutet.", "minutes.edit", day=row.meeting_on
-    )
+    return flash_and_redirect("Uppdraget är borttaget. Läs igenom beslutet.", "minutes.edit", day=row.meeting_on)
 
 
-@pages.route(
-    "/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=GET_POST
-)
+@pages.route("/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def give(day: date, place: int) -> ViewResponse:
     """Give a commission at a §; its att-sats is written into the decision."""
@@ -178,11 +165,7 @@ def give(day: date, place: int) -> ViewResponse:
     if form.run_on_submit(services.give_commission, meeting=meeting, paragraph_id=paragraph.id):
         message = "Uppdraget är inskrivet i beslutet."
         return flash_and_redirect(
-            message,
-            "minutes.edit",
-            day=day,
-            oppen=paragraph.place,
-            _anchor=f"rad-{paragraph.place}",
+            message, "minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}"
         )
     return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=paragraph)
 

@@ -82,9 +82,7 @@ def give_commission(
         given_by=actor.name,
     )
     session.add(commission)
-    _record_audit(
-        session, actor, commission, "given", f"skrev in uppdraget till {assignee} att {task}"
-    )
+    _record_audit(session, actor, commission, "given", f"skrev in uppdraget till {assignee} att {task}")
     return commission
 
 
@@ -150,13 +148,7 @@ def require_no_commission(session: Session, paragraph_id: int) -> None:
 
 
 def report_commission(
-    session: Session,
-    *,
-    actor: Actor,
-    commission_id: int,
-    text: str,
-    reported_on: date,
-    register: bool = False,
+    session: Session, *, actor: Actor, commission_id: int, text: str, reported_on: date, register: bool = False
 ) -> Commission:
     """Record a commission's report and queue it as information for the next meeting.
 
@@ -182,9 +174,7 @@ def report_commission(
     return commission
 
 
-def _require_valid_report(
-    row: CommissionRow, text: str, reported_on: date, *, register: bool
-) -> None:
+def _require_valid_report(row: CommissionRow, text: str, reported_on: date, *, register: bool) -> None:
     """Require an attested, unreported commission, a text, a valid date and any case."""
     if not row.stands:
         raise DomainError("commission.waits")
@@ -209,9 +199,7 @@ def _queue_report(session: Session, actor: Actor, row: CommissionRow, text: str)
         source = f"{source}:report"
         if due_matter.waits:
             reason = "Uppdraget är redovisat."
-            agenda_services.drop_matter(
-                session, actor=actor, waiting_id=due_matter.id, reason=reason
-            )
+            agenda_services.drop_matter(session, actor=actor, waiting_id=due_matter.id, reason=reason)
     background = f"{_describe_origin(row)}\n\n{text}"
     _queue_for_meeting(session, actor, row, background=background, source=source)
 
@@ -223,19 +211,10 @@ def queue_due_commissions(session: Session) -> None:
     """
     for row in queries.list_due_unqueued(session, clock.today()):
         source = queries.build_queue_source(row.id)
-        _queue_for_meeting(
-            session,
-            None,
-            row,
-            background=_describe_origin(row),
-            source=source,
-            not_before=row.due_on,
-        )
+        _queue_for_meeting(session, None, row, background=_describe_origin(row), source=source, not_before=row.due_on)
 
 
-def mark_reported_at_meeting(
-    session: Session, _actor: Actor | None, attested: AttestedMinutes
-) -> None:
+def mark_reported_at_meeting(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark commissions as reported when an attested § has taken note of them."""
     facts = minutes_queries.load_minutes(session, attested.meeting_id)
     for paragraph in facts.paragraphs:
@@ -247,18 +226,9 @@ def mark_reported_at_meeting(
             commission = queries.lock_commission(session, commission_id)
             if commission.reported_on is None:
                 day = format_day(attested.meeting_on)
-                commission.reported_on, commission.reported_by = (
-                    attested.meeting_on,
-                    capfirst(commission.to_words),
-                )
+                commission.reported_on, commission.reported_by = (attested.meeting_on, capfirst(commission.to_words))
                 commission.report = f"Redovisat på sammanträdet den {day}, {paragraph.label}."
-                _record_audit(
-                    session,
-                    None,
-                    commission,
-                    "reported",
-                    f"redovisade uppdraget att {commission.what}",
-                )
+                _record_audit(session, None, commission, "reported", f"redovisade uppdraget att {commission.what}")
     session.flush()
 
 

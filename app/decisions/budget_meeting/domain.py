@@ -11,12 +11,8 @@ from app.kernel.text.sensitive import mask_personal_numbers
 ANNOUNCE_MEETING = permission("budget_meeting.announce", is_office)
 
 SENTENCES = {
-    "budget_meeting.not_announced": (
-        "Sammanträdet tillkännages när en kallelse med budgetärendet är skickad."
-    ),
-    "budget_meeting.no_registrar": (
-        "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
-    ),
+    "budget_meeting.not_announced": ("Sammanträdet tillkännages när en kallelse med budgetärendet är skickad."),
+    "budget_meeting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),
     "budget_meeting.posted_out_of_range": "Ange ett datum senast den {last_day}.",
 }
 
@@ -43,6 +39,4 @@ def check_posted_on(posted_on: date, *, held_on: date, today: date) -> None:
     """Refuse a day that is yet to come, or that is after the meeting."""
     last_day = min(held_on, today)
     if posted_on > last_day:
-        raise DomainError(
-            "budget_meeting.posted_out_of_range", field="posted_on", last_day=last_day.isoformat()
-        )
+        raise DomainError("budget_meeting.posted_out_of_range", field="posted_on", last_day=last_day.isoformat())

@@ -12,9 +12,7 @@ _SUBJECT_TYPE = "meeting_announcement"  # about a meeting
 
 def queue_request(session: Session, *, meeting_id: int, recipient: str, notice: str) -> None:
     email = render_email(
-        "decisions/budget_meeting/email/request.txt",
-        association=organisation.get_association(session),
-        notice=notice,
+        "decisions/budget_meeting/email/request.txt", association=organisation.get_association(session), notice=notice
     )
     _queue(session, meeting_id, recipient, email)
 

@@ -25,10 +25,7 @@ def get_announced_occasion(session: Session, meeting: Meeting) -> str:
 
 def list_boards(session: Session, day: date) -> list[NoticeBoard]:
     """List the physical notice boards of the association and of members with board duty."""
-    owners = {
-        None,
-        *(member.id for member in organisation.list_members_with_board_duty(session, day)),
-    }
+    owners = {None, *(member.id for member in organisation.list_members_with_board_duty(session, day))}
     return [
         board
         for board in organisation.list_notice_boards(session, day)
@@ -52,14 +49,11 @@ def _select_unposted_meetings(*, today: date) -> db.Statement:
         select(MeetingAnnouncement.meeting_id)
         .join(NoticeBoard, NoticeBoard.id == MeetingAnnouncement.notice_board_id)
         .where(
-            MeetingAnnouncement.posted_on.is_(None),
-            NoticeBoard.ended_on.is_(None) | (NoticeBoard.ended_on >= today),
+            MeetingAnnouncement.posted_on.is_(None), NoticeBoard.ended_on.is_(None) | (NoticeBoard.ended_on >= today)
         )
     )
     return (
-        select(Meeting)
-        .where(Meeting.id.in_(unposted), Meeting.held_on >= today)
-        .order_by(Meeting.held_on, Meeting.id)
+        select(Meeting).where(Meeting.id.in_(unposted), Meeting.held_on >= today).order_by(Meeting.held_on, Meeting.id)
     )
 
 
@@ -71,8 +65,4 @@ def list_proposal_annexes(session: Session, meeting: Meeting) -> list[agenda_que
         return []
     item_ids = summons.data.get("budgetarenden", ())
     withheld = agenda_queries.compute_withheld(session, meeting, summons.data)
-    return [
-        annex
-        for annex in papers.annexes
-        if annex.item_id in item_ids and annex.sha256 not in withheld.files
-    ]
+    return [annex for annex in papers.annexes if annex.item_id in item_ids and annex.sha256 not in withheld.files]

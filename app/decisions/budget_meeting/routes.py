@@ -68,9 +68,7 @@ def proposal(day: date) -> ViewResponse:
 def proposal_file(day: date, number: int) -> ViewResponse:
     """Download one annex of the budget proposal, as sent with the summons."""
     meeting, _ = _get_public_meeting_or_404(day)
-    annexes = {
-        annex.number: annex for annex in queries.list_proposal_annexes(db.session(), meeting)
-    }
+    annexes = {annex.number: annex for annex in queries.list_proposal_annexes(db.session(), meeting)}
     annex = db.or_404(annexes.get(number))
     return download_stored(get_file_version(db.session(), annex.file_version_id))
 
@@ -109,8 +107,7 @@ def _render_announcement(day: date, invalid_forms: dict[int, PostingForm]) -> st
     meeting, occasion = _get_public_meeting_or_404(day)
     boards = queries.list_boards(session, today)
     empty_forms = {
-        board.id: PostingForm(formdata=None, prefix=f"tavla-{board.id}-", posted_on=today)
-        for board in boards
+        board.id: PostingForm(formdata=None, prefix=f"tavla-{board.id}-", posted_on=today) for board in boards
     }
     return render_template(
         "decisions/budget_meeting/announcement.html",
@@ -119,9 +116,7 @@ def _render_announcement(day: date, invalid_forms: dict[int, PostingForm]) -> st
         forms=empty_forms | invalid_forms,
         refused=invalid_forms.values(),
         announcements=queries.map_announcements_by_board(session, meeting.id),
-        without_board=[
-            row for row in organisation.list_member_boards(session, today) if row.lacks_board
-        ],
+        without_board=[row for row in organisation.list_member_boards(session, today) if row.lacks_board],
         requests={
             address: (message.created_at, outbox.get_status(message))
             for address, message in notifications.get_latest_requests(session, meeting.id).items()

@@ -68,25 +68,18 @@ def _withdraw_announcements(
 ) -> None:
     """Delete a meeting's announcements, notify the registrars and log it."""
     requested = notifications.get_latest_requests(session, meeting.id)
-    addresses = {
-        board.id: board.registrar_email for board in organisation.list_notice_boards(session)
-    }
+    addresses = {board.id: board.registrar_email for board in organisation.list_notice_boards(session)}
     for board_id, announcement in announcements.items():
         if addresses[board_id] and (not is_outside or addresses[board_id] in requested):
             notifications.queue_withdrawal(
-                session,
-                meeting_id=meeting.id,
-                recipient=addresses[board_id],
-                occasion=announcement.occasion,
+                session, meeting_id=meeting.id, recipient=addresses[board_id], occasion=announcement.occasion
             )
         session.delete(announcement)
     sentence = "återkallade tillkännagivandet om att sammanträdet är offentligt"
     _record_audit(session, actor, meeting, "withdrawn", sentence)
 
 
-def send_to_registrar(
-    session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int
-) -> None:
+def send_to_registrar(session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int) -> None:
     """Send the announcement to a board's registrar, for the first time or again."""
     board, occasion = _lock_board_and_occasion(session, meeting, board_id)
     if not board.registrar_email:
@@ -107,9 +100,7 @@ def register_posting(
     _record_audit(session, actor, meeting, "posted", sentence)
 
 
-def _lock_board_and_occasion(
-    session: Session, meeting: Meeting, board_id: int
-) -> tuple[NoticeBoard, str]:
+def _lock_board_and_occasion(session: Session, meeting: Meeting, board_id: int) -> tuple[NoticeBoard, str]:
     """Lock the meeting and return the board and occasion; raise if it is not announced."""
     agenda_queries.lock_meeting(session, meeting.id)
     occasion = queries.get_announced_occasion(session, meeting)
@@ -123,9 +114,7 @@ def _save_announcement(
     session: Session, meeting: Meeting, board: NoticeBoard, occasion: str, *, posted_on: date | None
 ) -> None:
     session.merge(
-        MeetingAnnouncement(
-            meeting_id=meeting.id, notice_board_id=board.id, occasion=occasion, posted_on=posted_on
-        )
+        MeetingAnnouncement(meeting_id=meeting.id, notice_board_id=board.id, occasion=occasion, posted_on=posted_on)
     )
 
 

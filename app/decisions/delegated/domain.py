@@ -18,10 +18,7 @@ class DecisionKind(StrEnum):
     URGENT = "urgent"  # cannot wait; it too rests on a delegation (FinsamL 10 §)
 
 
-KIND_WORDS = {
-    DecisionKind.DELEGATED: "Delegationsbeslut",
-    DecisionKind.URGENT: "Ordförandebeslut",
-}
+KIND_WORDS = {DecisionKind.DELEGATED: "Delegationsbeslut", DecisionKind.URGENT: "Ordförandebeslut"}
 KIND_HELP = {
     DecisionKind.DELEGATED: "Den som enligt delegationsordningen får besluta i ärendet.",
     DecisionKind.URGENT: "Ordföranden eller en annan ledamot, när ärendet inte kan vänta "

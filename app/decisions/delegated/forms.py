@@ -24,13 +24,9 @@ from app.kernel.http.widgets import LongSelect
 class DecisionForm(ClauseForm):
     """A decision on delegation, or the chair's urgent one."""
 
-    kind = EnumRadioField(
-        "Typ av beslut", KIND_WORDS, "Välj typ av beslut.", default=DecisionKind.DELEGATED
-    )
+    kind = EnumRadioField("Typ av beslut", KIND_WORDS, "Välj typ av beslut.", default=DecisionKind.DELEGATED)
     decided_on = DateField("Beslutsdatum", "Fyll i vilken dag beslutet fattades.")
-    decided_by_id = SelectField(
-        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id
-    )
+    decided_by_id = SelectField("Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.coerce_id)
     heading = TextField("Ärendemening", "Fyll i vad beslutet gäller.")
     ground = TextField(
         "Stöd för beslutet",
@@ -39,24 +35,16 @@ class DecisionForm(ClauseForm):
             "Också ett brådskande beslut kräver en delegation från styrelsen."
         ),
     )
-    urgency = PrintedTextField(
-        "Skäl till brådskan",
-        limit=4000,
-        description="Behövs i ett brådskande beslut.",
-    )
+    urgency = PrintedTextField("Skäl till brådskan", limit=4000, description="Behövs i ett brådskande beslut.")
     background = RichTextField("Bakgrund")
     clauses = forms.clauses_field()
-    case_id = SelectField(
-        "Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect()
-    )
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect())
 
     def offer(self, people: Iterable[PersonRow], cases: dict[str, str]) -> None:
         """Set the choices of people and cases, and mark ground and urgency as not optional."""
         self.ground.flags.optional = False
         self.urgency.flags.optional = False
-        self.decided_by_id.choices = {"0": "Välj en person"} | {
-            str(person.id): person.label for person in people
-        }
+        self.decided_by_id.choices = {"0": "Välj en person"} | {str(person.id): person.label for person in people}
         self.case_id.choices = cases
 
     def validate_decided_by_id(self, field: Any) -> None:

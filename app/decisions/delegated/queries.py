@@ -17,18 +17,12 @@ def get_decision(session: Session, decision_id: int) -> DelegatedDecision:
     return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
 
 
-def list_decisions(
-    session: Session, *, year: int, kind: DecisionKind | None = None
-) -> Sequence[DelegatedDecision]:
+def list_decisions(session: Session, *, year: int, kind: DecisionKind | None = None) -> Sequence[DelegatedDecision]:
     """Return a year's decisions, of one kind or all, the latest first."""
     statement = (
         select(DelegatedDecision)
         .where(DelegatedDecision.year == year)
-        .order_by(
-            DelegatedDecision.decided_on.desc(),
-            DelegatedDecision.kind,
-            DelegatedDecision.number.desc(),
-        )
+        .order_by(DelegatedDecision.decided_on.desc(), DelegatedDecision.kind, DelegatedDecision.number.desc())
         .options(joinedload(DelegatedDecision.case))
     )
     if kind is not None:
@@ -39,17 +33,8 @@ def list_decisions(
 def find_duplicate(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
     """Return a registered decision by the same person on the same day in the same words."""
     columns = ("kind", "decided_on", "decided_by_id", "heading", "background_words")
-    statement = select(DelegatedDecision).filter_by(
-        **{name: getattr(decision, name) for name in columns}
-    )
-    return next(
-        (
-            candidate
-            for candidate in session.scalars(statement)
-            if candidate.clauses == decision.clauses
-        ),
-        None,
-    )
+    statement = select(DelegatedDecision).filter_by(**{name: getattr(decision, name) for name in columns})
+    return next((candidate for candidate in session.scalars(statement) if candidate.clauses == decision.clauses), None)
 
 
 def list_unreported(session: Session) -> Sequence[DelegatedDecision]:

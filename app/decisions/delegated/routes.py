@@ -61,9 +61,7 @@ def new() -> ViewResponse:
     form = DecisionForm()
     form.offer(accounts.list_people(session), services.build_case_choices(session))
     if form.edit_rows_or_validate() and (
-        new_decision := form.run_for_result(
-            services.register_decision, actor=require_actor(), **form.service_kwargs
-        )
+        new_decision := form.run_for_result(services.register_decision, actor=require_actor(), **form.service_kwargs)
     ):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
@@ -102,9 +100,7 @@ def list_notification_tasks(session: Session, actor: Actor, today: date) -> list
 
 def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Map each case with a decision not yet notified to its label in the register."""
-    return {
-        pending.case_id: CaseDeadline("Ska anmälas") for pending in queries.list_unreported(session)
-    }
+    return {pending.case_id: CaseDeadline("Ska anmälas") for pending in queries.list_unreported(session)}
 
 
 def _build_task(pending: DelegatedDecision, day: date | None) -> Task:

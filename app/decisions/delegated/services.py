@@ -14,12 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import (
-    BodyKind,
-    build_letterhead,
-    format_genitive,
-    format_mid_sentence,
-)
+from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
@@ -135,9 +130,7 @@ def register_decision(
     decision.file_version_id = store_document(session, actor, DELEGATIONSBESLUT, context).id
     session.add(decision)
     session.flush()
-    _record_audit(
-        session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}"
-    )
+    _record_audit(session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}")
     summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
     register_and_queue(session, actor, decision, decided_on, summary=summary, source=domain.SOURCE)
     return decision
@@ -203,9 +196,7 @@ def store_document(
     """Render and store a decision's document, named like "Delegationsbeslut 3-2017.docx"."""
     label = context["beteckning"]
     filename = f"{label.replace('/', '-')}.docx"
-    return files.render_and_store(
-        session, kind, context, actor=actor, filename=filename, title=label
-    )
+    return files.render_and_store(session, kind, context, actor=actor, filename=filename, title=label)
 
 
 def register_and_queue(
@@ -228,15 +219,7 @@ def register_and_queue(
         content=content,
         file_version_ids=[decision.file_version_id, *papers],
     )
-    _queue_notification(
-        session,
-        actor,
-        decision.body_id,
-        content,
-        decision.case_id,
-        f"{source}{decision.id}",
-        summary,
-    )
+    _queue_notification(session, actor, decision.body_id, content, decision.case_id, f"{source}{decision.id}", summary)
 
 
 def _queue_notification(
@@ -261,9 +244,7 @@ def _queue_notification(
     )
 
 
-def queue_committee_minutes(
-    session: Session, actor: Actor | None, attested: AttestedMinutes
-) -> None:
+def queue_committee_minutes(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Queue a committee's attested minutes for notification to the board (F17/K16)."""
     if agenda_queries.get_meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
@@ -297,17 +278,12 @@ def mark_notified(
             continue
         decision = find(session, int((matter.source or "").removeprefix(source)))
         item_id = matter.agenda_item_id
-        paragraph = next(
-            (candidate for candidate in paragraphs if candidate.agenda_item_id == item_id), None
-        )
+        paragraph = next((candidate for candidate in paragraphs if candidate.agenda_item_id == item_id), None)
         if paragraph is None or not is_dealt_with(paragraph):
             agenda_services.requeue_matters(session, [matter])
         elif decision:
             decision.notified_in, decision.notified_on = paragraph.label, attested.meeting_on
-            sentence = (
-                f"registrerade att {decision.label} anmäldes i {paragraph.label} den "
-                f"{attested.meeting_on}"
-            )
+            sentence = f"registrerade att {decision.label} anmäldes i {paragraph.label} den {attested.meeting_on}"
             note(session, actor, decision, "notified", sentence)
 
 

@@ -9,18 +9,14 @@ from app.kernel.core.actor import is_auditor, is_office, permission
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
-    "dispatch.nothing_left": (
-        "Alla mottagare av paragrafen har redan fått sitt utdrag eller behöver det inte."
-    ),
+    "dispatch.nothing_left": ("Alla mottagare av paragrafen har redan fått sitt utdrag eller behöver det inte."),
     "dispatch.no_address": "Skriv e-postadressen till {name}, eller välj ett annat sätt.",
     "dispatch.not_email": "{why}",
     "dispatch.no_reason": "Skriv varför {name} inte behöver något utdrag.",
     "dispatch.not_letter": "Utdraget har skickats med e-post. Inget brev behöver postas.",
     "dispatch.already_posted": "Det är redan registrerat att brevet är postat.",
     "dispatch.posted_in_future": "Datumet ligger i framtiden. Ange den dag då brevet postades.",
-    "dispatch.posted_too_early": (
-        "Utdraget gjordes den {day}. Brevet kan inte ha postats tidigare."
-    ),
+    "dispatch.posted_too_early": ("Utdraget gjordes den {day}. Brevet kan inte ha postats tidigare."),
     "dispatch.secret": (
         "Något i utdraget behöver prövas innan det skickas med vanlig e-post. Välj brev, eller "
         "ange skäl för att ändå skicka."
@@ -40,11 +36,7 @@ class DeliveryMethod(StrEnum):
     NOT_NEEDED = "not_needed"
 
 
-WAY_WORDS = {
-    DeliveryMethod.MAIL: "E-post",
-    DeliveryMethod.LETTER: "Brev",
-    DeliveryMethod.NOT_NEEDED: "Behövs inte",
-}
+WAY_WORDS = {DeliveryMethod.MAIL: "E-post", DeliveryMethod.LETTER: "Brev", DeliveryMethod.NOT_NEEDED: "Behövs inte"}
 
 
 class DeliveryState(StrEnum):
@@ -84,9 +76,7 @@ class DeliveryFacts:
     posted_on: date | None = None
 
 
-def derive_state(
-    facts: DeliveryFacts | None, *, not_needed: str = "", by_letter: bool = False
-) -> DeliveryState:
+def derive_state(facts: DeliveryFacts | None, *, not_needed: str = "", by_letter: bool = False) -> DeliveryState:
     """Derive the delivery state; ``by_letter`` if the applicant gets a decision letter."""
     if not_needed:
         return DeliveryState.NOT_NEEDED
@@ -134,9 +124,7 @@ def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
         matches = _match_contacts(_normalize(part), all_contacts)
         if matches:
             first, *others = list(dict.fromkeys(contact.email for contact in matches))
-            return Suggestion(
-                DeliveryMethod.MAIL, first, tuple(others), note=_describe_contact(matches[0])
-            )
+            return Suggestion(DeliveryMethod.MAIL, first, tuple(others), note=_describe_contact(matches[0]))
     return Suggestion(DeliveryMethod.MAIL)
 
 

@@ -56,9 +56,7 @@ class SendForm(Form):
                 "ids": ",".join(map(str, ids)),
                 "name": name,
                 "way": suggestion.way,
-                "address": suggestion.address
-                if suggestion.way is DeliveryMethod.MAIL
-                else suggestion.note,
+                "address": suggestion.address if suggestion.way is DeliveryMethod.MAIL else suggestion.note,
             }
             for name, ids, suggestion in lines
         ]
@@ -67,22 +65,14 @@ class SendForm(Form):
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """The error messages, each linked to the field in its own row."""
-        form_errors = [
-            error for error in super().summary_errors if error[0] != f"#{self.recipients.id}"
-        ]
+        form_errors = [error for error in super().summary_errors if error[0] != f"#{self.recipients.id}"]
         return form_errors + [
-            (f"#{field.id}", str(text))
-            for entry in self.recipients
-            for field in entry.form
-            for text in field.errors
+            (f"#{field.id}", str(text)) for entry in self.recipients for field in entry.form for text in field.errors
         ]
 
     def choices(self) -> list[Choice]:
         """Return each recipient's delivery method and address, for the service."""
-        return [
-            Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "")
-            for row in self.recipients.data
-        ]
+        return [Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "") for row in self.recipients.data]
 
     def row_of(self, name: str) -> Any:
         """Return the named recipient's fields, or None if the form has no such row."""

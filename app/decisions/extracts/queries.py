@@ -19,14 +19,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.sensitive import SensitiveFinding, scan_data, secrecy_findings
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.corrections.models import Correction
-from app.meetings.minutes.models import (
-    Dissent,
-    Extract,
-    MinutesVersion,
-    Motion,
-    Paragraph,
-    Statement,
-)
+from app.meetings.minutes.models import Dissent, Extract, MinutesVersion, Motion, Paragraph, Statement
 
 
 class WaitingLine(NamedTuple):
@@ -69,9 +62,7 @@ applicant_contacts: Hook[[Session], list[Contact]] = Hook()
 """The people behind each application, to suggest as recipients."""
 
 
-def list_sensitive_findings(
-    session: Session, paragraphs: Iterable[Paragraph]
-) -> list[SensitiveFinding]:
+def list_sensitive_findings(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
     """List content in these §§ that may be too sensitive to e-mail (rules O3, GDPR)."""
     paragraphs_by_id = {paragraph.id: paragraph for paragraph in paragraphs}
     rows = session.execute(_select_secrecy_and_texts(list(paragraphs_by_id))).all()
@@ -79,26 +70,20 @@ def list_sensitive_findings(
     for paragraph in paragraphs_by_id.values():
         place, where = f"paragraph:{paragraph.id}", f"§ {paragraph.number}"
         paragraph_rows = [row for row in rows if row.id == paragraph.id]
-        findings += secrecy_findings(
-            max(row.secrecy for row in paragraph_rows), place=place, where=where
-        )
+        findings += secrecy_findings(max(row.secrecy for row in paragraph_rows), place=place, where=where)
         texts = [
             paragraph.heading,
             paragraph.background,
             paragraph.notes,
             *(clause.text for clause in paragraph.clauses),
         ]
-        findings += scan_data(
-            [*texts, *sorted(row.said for row in paragraph_rows)], place=place, where=where
-        )
+        findings += scan_data([*texts, *sorted(row.said for row in paragraph_rows)], place=place, where=where)
     return findings
 
 
 def _select_secrecy_and_texts(paragraph_ids: Sequence[int]) -> db.Statement:
     """Select each §'s secrecy provision, motions, dissents, statements and rättelser."""
-    provision = func.coalesce(
-        func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
-    )
+    provision = func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "")
     marks = (
         select(Paragraph.id, provision.label("secrecy"), literal("").label("said"))
         .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
@@ -189,9 +174,7 @@ def get_dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Disp
         .where(Dispatch.id == dispatch_id, MinutesVersion.meeting_id == meeting_id)
         .options(
             joinedload(Dispatch.message),
-            joinedload(Dispatch.extract)
-            .joinedload(Extract.file_version)
-            .joinedload(FileVersion.document),
+            joinedload(Dispatch.extract).joinedload(Extract.file_version).joinedload(FileVersion.document),
         )
         .execution_options(populate_existing=True)
     )
@@ -245,9 +228,7 @@ def list_waiting_recipients(session: Session) -> list[WaitingLine]:
     case_ids = {line.case_id for line in lines if line.case_id is not None and line.way is None}
     letters = list_decision_letters(session, case_ids)
     return [
-        line
-        for line in lines
-        if line.way or not find_applicant_letter(line.name, line.case_id, line.held_on, letters)
+        line for line in lines if line.way or not find_applicant_letter(line.name, line.case_id, line.held_on, letters)
     ]
 
 
@@ -278,8 +259,7 @@ def find_applicant_letter(
         (
             letter
             for letter in letters
-            if (letter.case_id, letter.held_on) == (case_id, held_on)
-            and is_applicant(name, letter.organisation)
+            if (letter.case_id, letter.held_on) == (case_id, held_on) and is_applicant(name, letter.organisation)
         ),
         None,
     )
@@ -298,10 +278,7 @@ def list_contacts(session: Session) -> list[Contact]:
         .where(Person.email != "")
         .order_by(Person.sort_key, Person.id)
     )
-    return [
-        *db.fetch_all(session, Contact, people),
-        *chain.from_iterable(applicant_contacts(session)),
-    ]
+    return [*db.fetch_all(session, Contact, people), *chain.from_iterable(applicant_contacts(session))]
 
 
 def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:

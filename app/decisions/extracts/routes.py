@@ -26,13 +26,7 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.mail.statuses import SENT, derive_status
 from app.kernel.text.swedish import pluralize
@@ -61,11 +55,7 @@ class RecipientLine:
     def mark(self) -> str:
         """The kind of status tag to show."""
         dispatch = self.row.dispatch
-        return (
-            get_status(dispatch.message).mark
-            if dispatch and dispatch.message
-            else domain.MARKS[self.state]
-        )
+        return get_status(dispatch.message).mark if dispatch and dispatch.message else domain.MARKS[self.state]
 
     @property
     def waits(self) -> bool:
@@ -76,13 +66,7 @@ class RecipientLine:
     def address(self) -> str:
         """The address that it was sent to; "" if unsent or the same as the name."""
         dispatch = self.row.dispatch
-        address = (
-            dispatch.message.recipient
-            if dispatch and dispatch.message
-            else dispatch.address
-            if dispatch
-            else ""
-        )
+        address = dispatch.message.recipient if dispatch and dispatch.message else dispatch.address if dispatch else ""
         return address if address != self.row.name else ""
 
 
@@ -113,39 +97,27 @@ def get_attested_meeting(day: date, needed: Permission) -> Meeting:
 def build_sections(session: Session, meeting: Meeting) -> list[Section]:
     """Group a meeting's recipients by §, each with its delivery state."""
     rows = queries.list_recipients(session, meeting.id)
-    case_ids = {
-        recipient.paragraph.case_id for recipient in rows if recipient.paragraph.case_id is not None
-    }
+    case_ids = {recipient.paragraph.case_id for recipient in rows if recipient.paragraph.case_id is not None}
     letters = queries.list_decision_letters(session, case_ids)
     sections_by_paragraph: dict[int, Section] = {}
     for row in rows:
-        section = sections_by_paragraph.setdefault(
-            row.paragraph_id, Section(row.paragraph, row.label, [])
-        )
+        section = sections_by_paragraph.setdefault(row.paragraph_id, Section(row.paragraph, row.label, []))
         section.lines.append(_build_line(row, meeting, letters))
     return list(sections_by_paragraph.values())
 
 
-def _build_line(
-    row: DispatchRecipient, meeting: Meeting, letters: Iterable[LetterRow]
-) -> RecipientLine:
+def _build_line(row: DispatchRecipient, meeting: Meeting, letters: Iterable[LetterRow]) -> RecipientLine:
     letter = queries.find_applicant_letter(row.name, row.paragraph.case_id, meeting.day, letters)
     facts = queries.build_delivery_facts(row.dispatch) if row.dispatch else None
     state = domain.derive_state(facts, not_needed=row.not_needed, by_letter=letter is not None)
-    return RecipientLine(
-        row, state, _describe_state(row, state, letter), letter.application_id if letter else None
-    )
+    return RecipientLine(row, state, _describe_state(row, state, letter), letter.application_id if letter else None)
 
 
 def _describe_state(row: DispatchRecipient, state: DeliveryState, letter: LetterRow | None) -> str:
     if state is DeliveryState.NOT_NEEDED:
         return f"Behövs inte: {row.not_needed}"
     if state is DeliveryState.DECISION_LETTER and letter is not None:
-        when = (
-            f", skickat {ui.date_and_time(letter.sent_at)}"
-            if letter.sent_at
-            else ", inte skickat ännu"
-        )
+        when = f", skickat {ui.date_and_time(letter.sent_at)}" if letter.sent_at else ", inte skickat ännu"
         return f"Får ett beslutsmeddelande{when}"
     return _describe_dispatch(row)
 
@@ -209,11 +181,7 @@ def send(day: date) -> ViewResponse:
     """
     meeting = get_attested_meeting(day, domain.SEND_EXTRACTS)
     numbers = {int(number) for number in request.args.getlist("p") if number.isdecimal()}
-    chosen = [
-        section
-        for section in build_sections(db.session(), meeting)
-        if section.paragraph.number in numbers
-    ]
+    chosen = [section for section in build_sections(db.session(), meeting) if section.paragraph.number in numbers]
     lines = list_unsent_recipients(chosen)
     if not lines:
         code = "dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"
@@ -238,21 +206,15 @@ def send(day: date) -> ViewResponse:
         for name, _, labels in lines
         if (fields := form.row_of(name)) is not None
     ]
-    findings = queries.list_sensitive_findings(
-        db.session(), [section.paragraph for section in chosen]
-    )
+    findings = queries.list_sensitive_findings(db.session(), [section.paragraph for section in chosen])
     unapproved = screening.list_unapproved_findings(db.session(), findings)
-    return form.render(
-        "decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved
-    )
+    return form.render("decisions/extracts/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=unapproved)
 
 
 def _describe_outcome(outcome: services.Outcome) -> str:
     parts = []
     if outcome.mails:
-        parts.append(
-            f"Utdraget skickas med e-post till {pluralize(outcome.mails, 'en adress', 'adresser')}."
-        )
+        parts.append(f"Utdraget skickas med e-post till {pluralize(outcome.mails, 'en adress', 'adresser')}.")
     if outcome.letters:
         letters = pluralize(outcome.letters, "ett brev", "brev")
         parts.append(f"{letters.capitalize()} väntar på att skrivas ut och postas.")
@@ -270,9 +232,7 @@ def again(day: date, dispatch_id: int) -> ViewResponse:
     form = Form()
     if form.validate_on_submit():
         with db.transaction() as session:
-            services.resend_extract(
-                session, actor=require_actor(), meeting_id=meeting.id, dispatch_id=dispatch_id
-            )
+            services.resend_extract(session, actor=require_actor(), meeting_id=meeting.id, dispatch_id=dispatch_id)
         return flash_and_redirect("Utdraget skickas igen.", "dispatch.index", day=day)
     return render_template(
         "decisions/extracts/again.html",
@@ -293,9 +253,7 @@ def posted(day: date, dispatch_id: int) -> ViewResponse:
         raise NotFound
     form = PostedForm(data={"posted_on": clock.today()})
     if form.run_on_submit(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
-        return flash_and_redirect(
-            "Det är registrerat att brevet är postat.", "dispatch.index", day=day
-        )
+        return flash_and_redirect("Det är registrerat att brevet är postat.", "dispatch.index", day=day)
     return form.render("decisions/extracts/posted.html", meeting=meeting, dispatch=dispatch)
 
 
@@ -311,10 +269,7 @@ def reopen(day: date, recipient_id: int) -> ViewResponse:
     return redirect_to("dispatch.send", day=day, p=number)
 
 
-_WORDS = {
-    DeliveryState.PRINTED: "Brev att posta",
-    DeliveryState.POSTED: "Postat",
-}
+_WORDS = {DeliveryState.PRINTED: "Brev att posta", DeliveryState.POSTED: "Postat"}
 
 
 def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
@@ -322,16 +277,10 @@ def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
     if meeting.state not in ATTESTED or not actor.may(domain.READ_DISPATCHES, meeting):
         return Panel()
     href = url_for("dispatch.index", day=meeting.day)
-    waiting = [
-        line for line in queries.list_waiting_recipients(session) if line.meeting_id == meeting.id
-    ]
+    waiting = [line for line in queries.list_waiting_recipients(session) if line.meeting_id == meeting.id]
     count_text = pluralize(len(waiting), "En mottagare", "mottagare")
     lacks = (PanelLack(f"{count_text} väntar på protokollsutdrag", href, "warning"),)
-    return Panel(
-        heading="Expediering",
-        links=(PanelLink("Expediera beslut", href),),
-        lacks=lacks if waiting else (),
-    )
+    return Panel(heading="Expediering", links=(PanelLink("Expediera beslut", href),), lacks=lacks if waiting else ())
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
@@ -373,10 +322,4 @@ def list_dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
         return []
     waiting = queries.list_waiting_recipients(session)
     days = dict.fromkeys(line.held_on for line in waiting if line.way is not DeliveryMethod.MAIL)
-    return [
-        Task(
-            f"Expediera beslut från den {ui.long_date(day)}",
-            url_for("dispatch.index", day=day),
-        )
-        for day in days
-    ]
+    return [Task(f"Expediera beslut från den {ui.long_date(day)}", url_for("dispatch.index", day=day)) for day in days]

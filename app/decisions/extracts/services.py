@@ -68,9 +68,7 @@ def create_recipients(session: Session, _actor: Actor | None, minutes: AttestedM
     session.add_all(recipients)
     if recipients:
         meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
-        sentence = (
-            f"listade {pluralize(len(recipients), 'en mottagare', 'mottagare')} av protokollsutdrag"
-        )
+        sentence = f"listade {pluralize(len(recipients), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _record_audit(session, None, meeting, "listed", sentence)
 
 
@@ -120,10 +118,7 @@ def send_extracts(
     meeting = agenda_queries.get_meeting(session, meeting_id)
     rows = _map_unsent_recipients(session, meeting_id, numbers)
     picked = [
-        (
-            choice,
-            [rows[recipient_id] for recipient_id in choice.recipient_ids if recipient_id in rows],
-        )
+        (choice, [rows[recipient_id] for recipient_id in choice.recipient_ids if recipient_id in rows])
         for choice in choices
     ]
     picked = [(choice, lines) for choice, lines in picked if lines]
@@ -131,9 +126,7 @@ def send_extracts(
         validate_address(choice.way, choice.address, lines[0].name)
     deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
     if any(choice.way is DeliveryMethod.MAIL for choice, _ in picked):
-        paragraphs = queries.map_paragraphs_by_number(
-            session, meeting_id
-        )  # also a § that has nobody left to go to
+        paragraphs = queries.map_paragraphs_by_number(session, meeting_id)  # also a § that has nobody left to go to
         findings = queries.list_sensitive_findings(
             session, [paragraph for number, paragraph in paragraphs.items() if number in numbers]
         )
@@ -151,18 +144,14 @@ def send_extracts(
 Picked = tuple[Choice, list[DispatchRecipient]]
 
 
-def _map_unsent_recipients(
-    session: Session, meeting_id: int, numbers: Sequence[int]
-) -> dict[int, DispatchRecipient]:
+def _map_unsent_recipients(session: Session, meeting_id: int, numbers: Sequence[int]) -> dict[int, DispatchRecipient]:
     """Map id to each open recipient of these §§; raise DomainError if there is none."""
     if not numbers:
         raise DomainError("dispatch.nothing_chosen")
     recipients_by_id = {
         recipient.id: recipient
         for recipient in queries.list_recipients(session, meeting_id)
-        if recipient.paragraph.number in numbers
-        and recipient.dispatch_id is None
-        and not recipient.not_needed
+        if recipient.paragraph.number in numbers and recipient.dispatch_id is None and not recipient.not_needed
     }
     if not recipients_by_id:
         raise DomainError("dispatch.nothing_left")
@@ -183,9 +172,7 @@ def validate_address(way: DeliveryMethod, address: str, name: str) -> str:
         raise DomainError("dispatch.not_email", why=str(error)) from None
 
 
-def _mark_not_needed(
-    session: Session, actor: Actor | None, meeting: Meeting, picked: Iterable[Picked]
-) -> None:
+def _mark_not_needed(session: Session, actor: Actor | None, meeting: Meeting, picked: Iterable[Picked]) -> None:
     for choice, lines in picked:
         for line in lines if choice.way is DeliveryMethod.NOT_NEEDED else ():
             line.not_needed = choice.address.strip()
@@ -197,12 +184,8 @@ def _get_or_create_extract(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Extract]:
     """Return the extract of these §§: the one that was made before, or a new one."""
-    version, context = minutes_services.prepare_extract(
-        session, actor=actor, meeting=meeting, numbers=numbers
-    )
-    existing = queries.find_extract(
-        session, version_id=version.id, paragraphs=str(context["paragrafspann"])
-    )
+    version, context = minutes_services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
+    existing = queries.find_extract(session, version_id=version.id, paragraphs=str(context["paragrafspann"]))
     if existing is not None:
         return version, existing
     extract = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
@@ -211,18 +194,12 @@ def _get_or_create_extract(
 
 
 def _build_extract_email(
-    session: Session,
-    meeting: Meeting,
-    version: MinutesVersion,
-    extract: Extract,
-    numbers: Sequence[int],
+    session: Session, meeting: Meeting, version: MinutesVersion, extract: Extract, numbers: Sequence[int]
 ) -> ExtractEmail:
     association = organisation.get_association(session)
     return render_extract_email(
         [
-            DecidedParagraph(
-                row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"])
-            )
+            DecidedParagraph(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
             for row in queries.get_frozen_paragraphs(version)
             if row["tal"] in numbers
         ],
@@ -255,16 +232,12 @@ class _Sending:
         lines_by_address: dict[tuple[DeliveryMethod, str], list[DispatchRecipient]] = {}
         for choice, lines in deliveries:
             address = choice.address.strip()
-            address = (
-                address.lower() if choice.way is DeliveryMethod.MAIL else address or lines[0].name
-            )
+            address = address.lower() if choice.way is DeliveryMethod.MAIL else address or lines[0].name
             lines_by_address.setdefault((choice.way, address), []).extend(lines)
         mailed: list[DispatchRecipient] = []
         counts = dict.fromkeys(DeliveryMethod, 0)
         for (way, address), lines in lines_by_address.items():
-            dispatch = queries.find_dispatch(
-                self.session, extract_id=self.extract.id, address=address
-            )
+            dispatch = queries.find_dispatch(self.session, extract_id=self.extract.id, address=address)
             if dispatch is None:
                 dispatch = self._create_dispatch(mail, way, address, _join_names(lines))
                 counts[way] += 1
@@ -274,15 +247,11 @@ class _Sending:
         self.session.flush()
         if mailed:
             self.register(mailed, clock.today(), "med e-post")
-            sentence = (
-                f"skickade protokollsutdrag, {self.extract.paragraphs}, till {_join_names(mailed)}"
-            )
+            sentence = f"skickade protokollsutdrag, {self.extract.paragraphs}, till {_join_names(mailed)}"
             _record_audit(self.session, self.actor, self.meeting, "sent", sentence)
         return Outcome(counts[DeliveryMethod.MAIL], counts[DeliveryMethod.LETTER])
 
-    def _create_dispatch(
-        self, mail: ExtractEmail, way: DeliveryMethod, address: str, name: str
-    ) -> Dispatch:
+    def _create_dispatch(self, mail: ExtractEmail, way: DeliveryMethod, address: str, name: str) -> Dispatch:
         """Create a dispatch row, queueing the e-mail if it goes that way."""
         dispatch = Dispatch(
             extract_id=self.extract.id,
@@ -330,9 +299,7 @@ class _Sending:
             )
 
 
-def resend_extract(
-    session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int
-) -> None:
+def resend_extract(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
     """Send the same extract once more to the same address.
 
     An e-mail that was never sent is retried at once.
@@ -351,24 +318,16 @@ def resend_extract(
         sending = _Sending(session, actor, meeting, dispatch.extract)
         mail = ExtractEmail(message.heading, message.body)
         dispatch.outbox_message_id = sending.queue(mail, message.recipient)
-        sending.register(
-            _list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen"
-        )
+        sending.register(_list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen")
     else:
         outbox.resend(message)
-    sentence = (
-        f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
-    )
+    sentence = f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
     _record_audit(session, actor, meeting, "sent_again", sentence)
 
 
-def _list_dispatch_recipients(
-    session: Session, meeting: Meeting, dispatch: Dispatch
-) -> list[DispatchRecipient]:
+def _list_dispatch_recipients(session: Session, meeting: Meeting, dispatch: Dispatch) -> list[DispatchRecipient]:
     return [
-        recipient
-        for recipient in queries.list_recipients(session, meeting.id)
-        if recipient.dispatch_id == dispatch.id
+        recipient for recipient in queries.list_recipients(session, meeting.id) if recipient.dispatch_id == dispatch.id
     ]
 
 
@@ -398,16 +357,11 @@ def register_posted(
     meeting = agenda_queries.get_meeting(session, meeting_id)
     lines = _list_dispatch_recipients(session, meeting, dispatch)
     _Sending(session, actor, meeting, dispatch.extract).register(lines, posted_on, "som brev")
-    sentence = (
-        f"registrerade att utdraget av {dispatch.extract.paragraphs} till "
-        f"{dispatch.recipient} postades"
-    )
+    sentence = f"registrerade att utdraget av {dispatch.extract.paragraphs} till {dispatch.recipient} postades"
     _record_audit(session, actor, meeting, "posted", f"{sentence} {posted_on.isoformat()}")
 
 
-def reopen_recipient(
-    session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int
-) -> int:
+def reopen_recipient(session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int) -> int:
     """Reopen a recipient for sending and dismiss its e-mail; return the § number.
 
     What was sent before stays as it was.
@@ -423,7 +377,5 @@ def reopen_recipient(
     session.flush()
     number = recipient.paragraph.number or 0
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    _record_audit(
-        session, actor, meeting, "reopened", f"öppnade {recipient.name} vid {recipient.label} igen"
-    )
+    _record_audit(session, actor, meeting, "reopened", f"öppnade {recipient.name} vid {recipient.label} igen")
     return number

@@ -27,13 +27,7 @@ def audit_decisions(*, as_json: bool) -> None:
 
 
 def _format_line(finding: Finding) -> str:
-    columns = (
-        finding.case_number,
-        finding.title,
-        finding.reference,
-        finding.invariant,
-        finding.sentence,
-    )
+    columns = (finding.case_number, finding.title, finding.reference, finding.invariant, finding.sentence)
     return "\t".join(" ".join(column.split()) or "–" for column in columns)
 
 

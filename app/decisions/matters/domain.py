@@ -13,12 +13,8 @@ SENTENCES = {
         "Paragrafen kan inte avgöra ärendet. Den hör till ett annat organ, eller så är ärendet "
         "avslutat eller bereds på nytt."
     ),
-    "matter.later_ruling": (
-        "Ärendet har avgjorts igen i en senare paragraf. Det är det beslutet som gäller."
-    ),
-    "matter.in_effect": (
-        "Ett beslut gäller redan med stöd av paragrafen. Ange vad paragrafen beslutar i stället."
-    ),
+    "matter.later_ruling": ("Ärendet har avgjorts igen i en senare paragraf. Det är det beslutet som gäller."),
+    "matter.in_effect": ("Ett beslut gäller redan med stöd av paragrafen. Ange vad paragrafen beslutar i stället."),
     "matter.signed_with_ruling": (
         "Paragrafen justerades med sitt beslut. Det ändras genom en rättelse eller ett nytt beslut."
     ),
@@ -28,9 +24,7 @@ SENTENCES = {
     ),
     "matter.same_ruling": "Det beslutet gäller redan med stöd av paragrafen.",
     "matter.same_person": "Beslutet ska bekräftas av någon annan än den som har angett det.",
-    "matter.changed": (
-        "Beslutet eller ärendet har ändrats sedan du öppnade sidan. Läs det som gäller nu."
-    ),
+    "matter.changed": ("Beslutet eller ärendet har ändrats sedan du öppnade sidan. Läs det som gäller nu."),
     "matter.outdated": "Ärendet har ändrats sedan beslutet angavs. Ange beslutet på nytt.",
 }
 

@@ -35,9 +35,7 @@ class SignedRuling(Base):
     # None when the case was imported without its minutes.
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
     origin: Mapped[Origin]
-    content: Mapped[dict[str, Any] | None] = mapped_column(
-        JSON(none_as_null=True)
-    )  # a MatterRuling
+    content: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))  # a MatterRuling
     clauses: Mapped[list[Any]]  # the whole decision, as it reads with this ruling
     stated_at: Mapped[datetime]
     stated_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
@@ -47,9 +45,7 @@ class SignedRuling(Base):
     applied_at: Mapped[datetime | None]
 
 
-freeze_once_set(
-    SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id"
-)
+freeze_once_set(SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id")
 
 
 class DecisionFinding(Base):

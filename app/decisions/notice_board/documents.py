@@ -5,12 +5,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import Charter
-from app.decisions.notice_board.domain import (
-    LAST_DAY_PENDING,
-    DisplayRecord,
-    Pause,
-    format_duration,
-)
+from app.decisions.notice_board.domain import LAST_DAY_PENDING, DisplayRecord, Pause, format_duration
 from app.decisions.notice_board.models import Posting
 from app.kernel.database.audit_log import SYSTEM_NAME
 from app.kernel.text.swedish import format_datetime, format_day
@@ -19,8 +14,7 @@ from app.meetings.minutes.domain.freezing import AttestedMinutes
 Context = dict[str, Any]
 
 _UNREACHABLE = (
-    "Anslagstavlan hade ingen publik adress när anslaget sattes upp, så anslaget startar ingen "
-    "överklagandetid."
+    "Anslagstavlan hade ingen publik adress när anslaget sattes upp, så anslaget startar ingen överklagandetid."
 )
 
 
@@ -45,9 +39,7 @@ def build_proof_context(
         "inledning": _describe_attestation(posting, minutes),
         "justerare": "; ".join(minutes.signers),
         "anslaget_tas_ned": posting.take_down_on.isoformat(),
-        "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta."
-        if replaces_broken
-        else "",
+        "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta." if replaces_broken else "",
         "overklagande": charter.how_to_appeal,
     }
 
@@ -82,15 +74,10 @@ def _format_appeal_day(day: date | None) -> str:
 def _describe_attestation(posting: Posting, minutes: AttestedMinutes) -> str:
     member = posting.notice_board.member_organisation
     where = f"anslagstavlan hos {member.name}" if member else "förbundets anslagstavla"
-    announcement = (
-        f"Justeringen har tillkännagetts på {where}." if posting.reachable else _UNREACHABLE
-    )
+    announcement = f"Justeringen har tillkännagetts på {where}." if posting.reachable else _UNREACHABLE
     if minutes.paragraph_id is None:
         return f"Protokollet är justerat. {announcement}"
-    return (
-        f"{minutes.paragraphs} i protokollet är omedelbart justerad, före resten av protokollet. "
-        f"{announcement}"
-    )
+    return f"{minutes.paragraphs} i protokollet är omedelbart justerad, före resten av protokollet. {announcement}"
 
 
 def build_closing_context(
@@ -118,9 +105,7 @@ def build_closing_context(
         "datum": down_on.isoformat(),
         "overklagande_sista_dag": _format_appeal_day(appeal_until),
         "slutsats": _describe_display_period(posting, down_on, appeal_until),
-        "avbrott": ""
-        if is_unbroken
-        else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
+        "avbrott": "" if is_unbroken else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
         "uppsatt_av": _describe_actor(posting.posted_by),
         "anslaget_togs_ned": down_on.isoformat(),
         "nedtaget_av": _describe_actor(down_by),
@@ -149,9 +134,7 @@ def _describe_display_period(posting: Posting, down_on: date, appeal_until: date
     return f"{span}."
 
 
-def _describe_evidence(
-    posting: Posting, display: DisplayRecord | None, tolerance: timedelta
-) -> Iterator[str]:
+def _describe_evidence(posting: Posting, display: DisplayRecord | None, tolerance: timedelta) -> Iterator[str]:
     """Yield Swedish sentences on how it is known that the notice was displayed."""
     if not posting.reachable:
         yield "Anslaget har inte bevakats."

@@ -15,30 +15,23 @@ NOTABLE_PAUSE = timedelta(minutes=15)  # pauses at least this long are listed in
 
 SENTENCES = {
     "posting.before_attestation": (
-        "Anslaget kan inte ha satts upp före den {day}, då protokollet blev justerat. "
-        "Kontrollera datumet."
+        "Anslaget kan inte ha satts upp före den {day}, då protokollet blev justerat. Kontrollera datumet."
     ),
     "posting.nothing_posted": "Justeringen är inte anslagen ännu.",
     "posting.in_future": "Datumet ligger i framtiden. Ange det datum då det gjordes.",
     "posting.already_up": "Anslaget sitter redan uppe på {board}.",
     "posting.no_such_board": "Förbundet anslår inte på den anslagstavlan.",
     "posting.digital_today": (
-        "Den digitala anslagstavlan visar anslaget från och med i dag. Det kan inte sättas upp "
-        "för en annan dag."
+        "Den digitala anslagstavlan visar anslaget från och med i dag. Det kan inte sättas upp för en annan dag."
     ),
     "posting.not_asked": (
-        "Frågan om anslaget visades är redan besvarad, eller behövs inte längre. Läs på sidan vad "
-        "som gäller."
+        "Frågan om anslaget visades är redan besvarad, eller behövs inte längre. Läs på sidan vad som gäller."
     ),
     "posting.not_broken": "Anslaget har visats hela tiden och behöver inte sättas upp på nytt.",
-    "posting.down_too_early": (
-        "Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter."
-    ),
+    "posting.down_too_early": ("Anslaget ska sitta uppe till och med den {day}. Det tas ned tidigast dagen efter."),
     "posting.already_down": "Anslaget är redan nedtaget.",
     "posting.is_digital": "Den digitala anslagstavlan tar ned anslaget automatiskt.",
-    "posting.no_registrar": (
-        "Registratorns e-postadress saknas för {board}. Ange den under Förbundet."
-    ),
+    "posting.no_registrar": ("Registratorns e-postadress saknas för {board}. Ange den under Förbundet."),
 }
 
 # Stands in place of the last day to appeal while there is none.
@@ -135,10 +128,7 @@ class DisplayRecord:
     def sentence(self) -> str:
         """Return "Visad 22 dagar av 22, längsta uppehåll 4 minuter."."""
         days = "dag" if self.days_seen == 1 else "dagar"
-        return (
-            f"Visad {self.days_seen} {days} av {self.days}, längsta uppehåll "
-            f"{format_duration(self.longest)}."
-        )
+        return f"Visad {self.days_seen} {days} av {self.days}, längsta uppehåll {format_duration(self.longest)}."
 
 
 def format_notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
@@ -208,9 +198,7 @@ def start_of_day(day: date) -> datetime:
     return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
 
 
-def compute_display_record(
-    spans: Iterable[Span], *, posted_at: datetime, until: datetime
-) -> DisplayRecord:
+def compute_display_record(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> DisplayRecord:
     """Compute how a notice was displayed from its posting until a moment (rule K20).
 
     ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long as
@@ -270,8 +258,7 @@ def format_duration(length: timedelta) -> str:
 def describe_pauses(pauses: Iterable[Pause]) -> str:
     """Return "mellan 2016-12-01 kl. 02.00 och 2016-12-02 kl. 05.20", and so on for each."""
     return " samt ".join(
-        f"mellan {format_datetime(pause.begins)} och {format_datetime(pause.ends)}"
-        for pause in pauses
+        f"mellan {format_datetime(pause.begins)} och {format_datetime(pause.ends)}" for pause in pauses
     )
 
 
@@ -280,12 +267,7 @@ def _format_count(number: int, singular: str, plural: str) -> str:
 
 
 def find_display_gaps(
-    spans: Iterable[Span],
-    vouched: Iterable[Pause] = (),
-    *,
-    posted_at: datetime,
-    until: datetime,
-    tolerance: timedelta,
+    spans: Iterable[Span], vouched: Iterable[Pause] = (), *, posted_at: datetime, until: datetime, tolerance: timedelta
 ) -> tuple[Pause, ...]:
     """Find the gaps beyond the tolerance when a notice is not known to be displayed (K20).
 

@@ -103,8 +103,7 @@ for _column in _SET_ONCE:
 _DOWN = "NEW.taken_down_at IS NOT NULL AND NEW.broken_at IS NULL AND "
 _EARLY = {
     "sqlite": _DOWN + "datetime(NEW.taken_down_at) < datetime(NEW.take_down_on, '-2 hours')",
-    "postgresql": _DOWN
-    + "NEW.taken_down_at < (NEW.take_down_on::timestamp AT TIME ZONE 'Europe/Stockholm')",
+    "postgresql": _DOWN + "NEW.taken_down_at < (NEW.take_down_on::timestamp AT TIME ZONE 'Europe/Stockholm')",
 }
 reject_when(Posting, "down_too_early", "UPDATE OF taken_down_at", _EARLY)
 reject_when(Posting, "never_up", "INSERT", _EARLY)
@@ -113,18 +112,12 @@ reject_when(
     Posting,
     "too_short",
     "INSERT",
-    {
-        "sqlite": "NEW.last_day < date(NEW.posted_on, '+21 days')",
-        "postgresql": "NEW.last_day < NEW.posted_on + 21",
-    },
+    {"sqlite": "NEW.last_day < date(NEW.posted_on, '+21 days')", "postgresql": "NEW.last_day < NEW.posted_on + 21"},
 )
 
 # What was seen stays seen: a span only grows.
 append_only(BoardWatch, mutable=("last_seen_at", "longest_pause"))
 _SHRINKS = "NEW.last_seen_at < OLD.last_seen_at OR NEW.longest_pause < OLD.longest_pause"
 reject_when(
-    BoardWatch,
-    "shrinks",
-    "UPDATE OF last_seen_at, longest_pause",
-    {"sqlite": _SHRINKS, "postgresql": _SHRINKS},
+    BoardWatch, "shrinks", "UPDATE OF last_seen_at, longest_pause", {"sqlite": _SHRINKS, "postgresql": _SHRINKS}
 )

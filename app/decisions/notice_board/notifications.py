@@ -21,16 +21,12 @@ def format_notice(session: Session, minutes: AttestedMinutes) -> str:
     return render_text(
         "decisions/notice_board/email/_notice.txt",
         minutes=minutes,
-        title=domain.format_notice_title(
-            minutes.body_name, minutes.meeting_on, immediate=immediate
-        ),
+        title=domain.format_notice_title(minutes.body_name, minutes.meeting_on, immediate=immediate),
         how_to_appeal=organisation.get_charter(session).how_to_appeal,
     )
 
 
-def queue_request(
-    session: Session, minutes: AttestedMinutes, *, board_name: str, recipient: str, due: date
-) -> None:
+def queue_request(session: Session, minutes: AttestedMinutes, *, board_name: str, recipient: str, due: date) -> None:
     """Queue an e-mail that asks a member's registrar to post the notice."""
     association = organisation.get_association(session)
     email = render_email(

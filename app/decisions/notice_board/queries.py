@@ -161,9 +161,7 @@ def _is_auto_marked_broken(posting: type[Posting] = Posting) -> ColumnElement[bo
 def filter_auto_marked_broken(session: Session, posting_ids: Sequence[int]) -> set[int]:
     """Return those posting ids that the program automatically marked as broken."""
     statement = select(Posting.id).join(Posting.minutes_version)
-    return set(
-        session.scalars(statement.where(Posting.id.in_(posting_ids), _is_auto_marked_broken()))
-    )
+    return set(session.scalars(statement.where(Posting.id.in_(posting_ids), _is_auto_marked_broken())))
 
 
 def list_public_notices(session: Session, today: date) -> list[NoticeRow]:
@@ -172,18 +170,13 @@ def list_public_notices(session: Session, today: date) -> list[NoticeRow]:
     Identical notices on two digital boards count as one.
     """
     rows = _list_active_notices(session, today)
-    unique_rows = {
-        (row.body_name, row.meeting_on, row.paragraphs, row.posted_on, row.broken_at): row
-        for row in rows
-    }
+    unique_rows = {(row.body_name, row.meeting_on, row.paragraphs, row.posted_on, row.broken_at): row for row in rows}
     return list(unique_rows.values())
 
 
 def _list_active_notices(session: Session, today: date) -> list[NoticeRow]:
     notices = []
-    for _, group in groupby(
-        db.fetch_rows(session, _select_active_notices(today=today)), attrgetter("id")
-    ):
+    for _, group in groupby(db.fetch_rows(session, _select_active_notices(today=today)), attrgetter("id")):
         rows = list(group)
         row, period = rows[0], _compute_period(rows, public=True)
         appeal_until = period.day_on_notice(row.last_day, reachable=row.reachable)
@@ -210,10 +203,7 @@ def has_notices(session: Session, board_id: int) -> bool:
 def list_coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
     meetings = db.fetch_all(session, MeetingNotice, _select_coming_meetings(today=today))
-    return [
-        meeting._replace(place=sensitive.mask_personal_numbers(meeting.place))
-        for meeting in meetings
-    ]
+    return [meeting._replace(place=sensitive.mask_personal_numbers(meeting.place)) for meeting in meetings]
 
 
 def _select_coming_meetings(*, today: date) -> Statement:
@@ -275,13 +265,9 @@ def list_meeting_postings(session: Session, meeting_id: int) -> Sequence[Posting
     return _drop_superseded(session.scalars(_select_postings(meeting_id)))
 
 
-def load_postings_with_periods(
-    session: Session, meeting_id: int
-) -> tuple[Sequence[Posting], dict[int, AppealPeriod]]:
+def load_postings_with_periods(session: Session, meeting_id: int) -> tuple[Sequence[Posting], dict[int, AppealPeriod]]:
     """Return a meeting's postings and each version's appeal period, in one query."""
-    rows = session.execute(
-        _select_postings(meeting_id).add_columns(*_build_appeal_columns(Posting))
-    ).all()
+    rows = session.execute(_select_postings(meeting_id).add_columns(*_build_appeal_columns(Posting))).all()
     by_version = defaultdict(list)
     for row in rows:
         by_version[row.Posting.minutes_version_id].append(row)
@@ -291,16 +277,11 @@ def load_postings_with_periods(
 
 def _drop_superseded(postings: Iterable[Posting]) -> list[Posting]:
     """Drop postings that were marked broken and then reinstated by an identical one."""
-    latest = {
-        (posting.minutes_version_id, posting.notice_board_id, posting.posted_at): posting
-        for posting in postings
-    }
+    latest = {(posting.minutes_version_id, posting.notice_board_id, posting.posted_at): posting for posting in postings}
     return list(latest.values())
 
 
-def list_postings_about(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> list[Posting]:
+def list_postings_about(session: Session, meeting_id: int, paragraph_id: int | None = None) -> list[Posting]:
     """Return the notices about the whole minutes, or about one § attested at once (rule IMM)."""
     postings = list_meeting_postings(session, meeting_id)
     return [posting for posting in postings if posting.minutes_version.paragraph_id == paragraph_id]
@@ -314,10 +295,7 @@ def _select_required_members() -> Select[*tuple[int]]:
     return (
         select(RequiredNotice.member_organisation_id)
         .join(MemberOrganisation, MemberOrganisation.id == RequiredNotice.member_organisation_id)
-        .where(
-            RequiredNotice.minutes_version_id == MinutesVersion.id,
-            has_board_duty(RequiredNotice.attested_on),
-        )
+        .where(RequiredNotice.minutes_version_id == MinutesVersion.id, has_board_duty(RequiredNotice.attested_on))
         .correlate(MinutesVersion)
     )
 
@@ -430,9 +408,7 @@ def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVer
     rows = session.scalars(
         select(MinutesVersion)
         .where(
-            MinutesVersion.meeting_id == meeting_id,
-            MinutesVersion.voided_at.is_(None),
-            ~_select_unsigned().exists(),
+            MinutesVersion.meeting_id == meeting_id, MinutesVersion.voided_at.is_(None), ~_select_unsigned().exists()
         )
         .order_by(MinutesVersion.id)
         .options(
@@ -447,8 +423,7 @@ def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVer
 def _select_unsigned() -> Select[*tuple[int]]:
     """Select the signers of a version who have not signed it."""
     attestations = select(Attestation.id).where(
-        Attestation.minutes_version_id == Signer.minutes_version_id,
-        Attestation.person_id == Signer.person_id,
+        Attestation.minutes_version_id == Signer.minutes_version_id, Attestation.person_id == Signer.person_id
     )
     of_version = Signer.minutes_version_id == MinutesVersion.id
     return select(Signer.id).where(of_version, ~attestations.exists())
@@ -482,8 +457,7 @@ def _select_active_postings() -> Select[Posting]:
         .where(Posting.taken_down_at.is_(None))
         .order_by(Posting.id)
         .options(
-            joinedload(Posting.notice_board),
-            joinedload(Posting.minutes_version).joinedload(MinutesVersion.meeting),
+            joinedload(Posting.notice_board), joinedload(Posting.minutes_version).joinedload(MinutesVersion.meeting)
         )
     )
 
@@ -498,12 +472,8 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     posted = select(Posting.id).where(
         Posting.minutes_version_id == MinutesVersion.id, Posting.notice_board_id == NoticeBoard.id
     )
-    is_member = select(MemberOrganisation.id).where(
-        MemberOrganisation.id == owner_id, has_board_duty(today)
-    )
-    names_owner = _select_required_members().where(
-        RequiredNotice.member_organisation_id == owner_id
-    )
+    is_member = select(MemberOrganisation.id).where(MemberOrganisation.id == owner_id, has_board_duty(today))
+    names_owner = _select_required_members().where(RequiredNotice.member_organisation_id == owner_id)
     unannounced = and_(
         ~_select_required_members().exists(),
         Meeting.state != MeetingState.POSTED,
@@ -517,9 +487,7 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     )
 
 
-def list_missing_boards(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> list[NoticeBoard]:
+def list_missing_boards(session: Session, meeting_id: int, paragraph_id: int | None = None) -> list[NoticeBoard]:
     """Return the boards that the notice of the minutes, or of one §, is not on yet (rule F7)."""
     statement = (
         select(NoticeBoard)
@@ -553,9 +521,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
     )
     whole = and_(MinutesVersion.paragraph_id.is_(None), Meeting.state == MeetingState.ATTESTED)
     immediate = and_(
-        MinutesVersion.paragraph_id.is_not(None),
-        Meeting.state != MeetingState.FINAL,
-        ~_select_unsigned().exists(),
+        MinutesVersion.paragraph_id.is_not(None), Meeting.state != MeetingState.FINAL, ~_select_unsigned().exists()
     )
     versions = (
         select(MinutesVersion.id)
@@ -578,7 +544,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
             # As a subquery, or SQLite looks for every notice on every board before it asks this.
-            MinutesVersion.id.in_(versions.correlate(None)),
+            MinutesVersion.id.in_(versions.correlate(None))
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )
@@ -642,16 +608,12 @@ def lock_latest_watch(session: Session, at: datetime) -> BoardWatch | None:
 
 def list_all_postings(session: Session) -> Sequence[Posting]:
     """List every posting with its proof, for verification."""
-    return session.scalars(
-        select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
-    ).all()
+    return session.scalars(select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))).all()
 
 
 def map_logged_postings(session: Session) -> dict[int, str]:
     """Map each posting id to the audit log's sentence about its posting."""
     rows = session.execute(
-        select(AuditEntry.details, AuditEntry.sentence).where(
-            AuditEntry.action == "publication.posted"
-        )
+        select(AuditEntry.details, AuditEntry.sentence).where(AuditEntry.action == "publication.posted")
     )
     return {details["posting"]: sentence for details, sentence in rows if "posting" in details}

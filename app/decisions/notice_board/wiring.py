@@ -36,19 +36,11 @@ def init_app(app: Flask) -> None:
     hooks.tasks.subscribe(routes.list_notice_tasks)
     audit_chain.verifications.subscribe(services.verify_postings)
     menu.add_item(
-        app,
-        menu.PUBLIC_PAGES,
-        "Anslagstavla",
-        "notices.index",
-        order=90,
-        permission=PUBLIC,
-        covers=("notices.",),
+        app, menu.PUBLIC_PAGES, "Anslagstavla", "notices.index", order=90, permission=PUBLIC, covers=("notices.",)
     )
 
 
 def watch_boards(apps: Sequence[Flask], listening: socket.socket) -> None:
     """Watch the boards of a fleet from this web process, spread through the interval."""
     for index, app in enumerate(apps):
-        public.start_watcher(
-            app, listening, delay=public.WATCH_INTERVAL.total_seconds() * index / len(apps)
-        )
+        public.start_watcher(app, listening, delay=public.WATCH_INTERVAL.total_seconds() * index / len(apps))

@@ -33,14 +33,9 @@ def build_decision_context(
     answers = queries.list_counted_answers(question)
     respondents, voters_label = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in question.holders):
-        respondents, voters_label = (
-            f"{respondents}, eller en ersättare på ledig plats,",
-            "tillfrågade",
-        )
+        respondents, voters_label = (f"{respondents}, eller en ersättare på ledig plats,", "tillfrågade")
     vacant = charter.board_seats - len(answers)
-    vacancy_text = (
-        f" {question.body.name} hade {describe_vacant_seats(vacant)}." if vacant > 0 else ""
-    )
+    vacancy_text = f" {question.body.name} hade {describe_vacant_seats(vacant)}." if vacant > 0 else ""
     sent_at = question.sent_at or clock.now()
     return {
         "dokumenttyp": "Beslut per capsulam",
@@ -51,16 +46,9 @@ def build_decision_context(
         "bakgrund": parse_prose(question.background),
         "forslag_inledning": charter.proposal_words,
         "forslag": list(question.clauses),
-        "handlingar": [
-            {"titel": paper.title, "fingeravtryck": paper.file_version.sha256}
-            for paper in question.papers
-        ],
+        "handlingar": [{"titel": paper.title, "fingeravtryck": paper.file_version.sha256} for paper in question.papers],
         "svar": [_format_answer(answer, roles) for answer in question.counted],
-        "yttranden": [
-            f"{answer.voter.name}: {answer.statement}"
-            for answer in question.counted
-            if answer.statement
-        ],
+        "yttranden": [f"{answer.voter.name}: {answer.statement}" for answer in question.counted if answer.statement],
         "utfall": (
             f"Alla {len(answers)} {voters_label} har svarat och godtagit formen. "
             "I saken svarade de "

@@ -65,11 +65,7 @@ STATE_WORDS = {
     PcState.LAPSED: ("Svarstiden gick ut", "rejected"),
     PcState.WITHDRAWN: ("Återtaget", "rejected"),
 }
-FORM_WORDS = {
-    FormAnswer.YES: "Ja till formen",
-    FormAnswer.NO: "Nej till formen",
-    FormAnswer.RECUSED: "Jävig",
-}
+FORM_WORDS = {FormAnswer.YES: "Ja till formen", FormAnswer.NO: "Nej till formen", FormAnswer.RECUSED: "Jävig"}
 MATTER_WORDS = {MatterAnswer.YES: "Ja", MatterAnswer.NO: "Nej"}
 
 SENTENCES = {
@@ -83,15 +79,12 @@ SENTENCES = {
     "per_capsulam.no_heading": "Fyll i vad frågan gäller.",
     "per_capsulam.no_reason": "Skriv varför frågan inte kan vänta till ett sammanträde.",
     "per_capsulam.no_clauses": "Skriv förslaget till beslut, minst en att-sats.",
-    "per_capsulam.deadline_near": (
-        "Svarstiden är för kort. Ledamöterna behöver minst en dag på sig."
-    ),
+    "per_capsulam.deadline_near": ("Svarstiden är för kort. Ledamöterna behöver minst en dag på sig."),
     "per_capsulam.not_quorate": (
         "Mer än hälften av de ordinarie platserna behöver vara tillsatta. Så är det inte i dag."
     ),
     "per_capsulam.no_chair": (
-        "Styrelsen har varken ordförande eller vice ordförande i dag, och då kan ingen avgöra vid "
-        "lika röstetal."
+        "Styrelsen har varken ordförande eller vice ordförande i dag, och då kan ingen avgöra vid lika röstetal."
     ),
     "per_capsulam.no_login": (
         "Alla ordinarie ledamöter behöver en e-postadress och ett konto för att svara. Det "

@@ -50,9 +50,7 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
         "Fyll i sista dag att svara.",
         description="Har inte alla svarat den dagen fattas inget beslut.",
     )
-    case_id = SelectField(
-        "Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect()
-    )
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect())
 
     @classmethod
     def from_question(cls, question: PerCapsulamDecision) -> QuestionForm:
@@ -87,16 +85,12 @@ class SendForm(forms.VersionForm):
 class CallInForm(Form):
     """Which substitute answers for a place that stands empty."""
 
-    person_id = RadioField(
-        "Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.coerce_id
-    )
+    person_id = RadioField("Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.coerce_id)
 
     def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
         """Offer these substitutes: the member's own first, in order of call (rule SUB)."""
         ordered = sorted(seats, key=lambda seat: seat.member_organisation != member)
-        self.person_id.choices = [
-            (seat.person_id, f"{seat.name}, {seat.member_organisation}") for seat in ordered
-        ]
+        self.person_id.choices = [(seat.person_id, f"{seat.name}, {seat.member_organisation}") for seat in ordered]
 
 
 class WithdrawForm(Form):

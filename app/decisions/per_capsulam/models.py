@@ -5,14 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import (
-    JSON,
-    CheckConstraint,
-    ForeignKey,
-    ForeignKeyConstraint,
-    Index,
-    UniqueConstraint,
-)
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -37,13 +30,9 @@ class PerCapsulamDecision(Base):
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint("(state = 'decided') = (number IS NOT NULL)", name="decided_has_number"),
         CheckConstraint("(number IS NULL) = (decided_on IS NULL)", name="decided_on_a_day"),
-        CheckConstraint(
-            "(number IS NULL) = (file_version_id IS NULL)", name="decided_has_document"
-        ),
+        CheckConstraint("(number IS NULL) = (file_version_id IS NULL)", name="decided_has_document"),
         CheckConstraint("(sent_at IS NULL) = (frozen_sha256 IS NULL)", name="sent_is_frozen"),
-        CheckConstraint(
-            "sent_at IS NOT NULL OR state IN ('draft', 'withdrawn')", name="asked_is_sent"
-        ),
+        CheckConstraint("sent_at IS NOT NULL OR state IN ('draft', 'withdrawn')", name="asked_is_sent"),
         CheckConstraint("(notified_in IS NULL) = (notified_on IS NULL)", name="notified_some_day"),
         UniqueConstraint("year", "number"),
         UniqueConstraint("id", "frozen_sha256"),
@@ -95,11 +84,7 @@ class PerCapsulamDecision(Base):
     @property
     def label(self) -> str:
         """Return "Per capsulam 2/2026", or what the question is before there is a decision."""
-        return (
-            format_label(self.number, self.year)
-            if self.number and self.year
-            else "Fråga per capsulam"
-        )
+        return format_label(self.number, self.year) if self.number and self.year else "Fråga per capsulam"
 
     @property
     def holders(self) -> list[PerCapsulamVoter]:
@@ -173,13 +158,9 @@ class PerCapsulamAnswer(Base):
         UniqueConstraint("voter_id"),
         # Everybody answers the same frozen question, and only who was asked it.
         ForeignKeyConstraint(
-            ["decision_id", "frozen_sha256"],
-            ["per_capsulam_decision.id", "per_capsulam_decision.frozen_sha256"],
+            ["decision_id", "frozen_sha256"], ["per_capsulam_decision.id", "per_capsulam_decision.frozen_sha256"]
         ),
-        ForeignKeyConstraint(
-            ["decision_id", "voter_id"],
-            ["per_capsulam_voter.decision_id", "per_capsulam_voter.id"],
-        ),
+        ForeignKeyConstraint(["decision_id", "voter_id"], ["per_capsulam_voter.decision_id", "per_capsulam_voter.id"]),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -213,11 +194,4 @@ freeze_once_set(
     "marked_up",
     "deadline",
 )
-freeze_once_set(
-    PerCapsulamDecision,
-    "number",
-    "year",
-    "decided_on",
-    "carried",
-    "file_version_id",
-)
+freeze_once_set(PerCapsulamDecision, "number", "year", "decided_on", "carried", "file_version_id")

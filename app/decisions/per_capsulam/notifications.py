@@ -13,11 +13,7 @@ from app.kernel.mail.templating import Email, queue_rendered, render_email
 
 
 def queue_question(
-    session: Session,
-    decision: PerCapsulamDecision,
-    voter: PerCapsulamVoter,
-    *,
-    instead_of: str = "",
+    session: Session, decision: PerCapsulamDecision, voter: PerCapsulamVoter, *, instead_of: str = ""
 ) -> None:
     """E-mail the question to a voter; ``why`` explains being asked later than the rest."""
     email = render_email(
@@ -30,25 +26,17 @@ def queue_question(
     queue_email(session, decision, email, address=voter.person.email, name=voter.name)
 
 
-def build_reminder(
-    decision: PerCapsulamDecision, voters: Sequence[PerCapsulamVoter], _today: date
-) -> ReminderEmail:
+def build_reminder(decision: PerCapsulamDecision, voters: Sequence[PerCapsulamVoter], _today: date) -> ReminderEmail:
     email = render_email("decisions/per_capsulam/email/reminder.txt", decision=decision)
     return ReminderEmail([(voter.name, voter.person.email) for voter in voters], email)
 
 
-def queue_replaced(
-    session: Session, decision: PerCapsulamDecision, voter: PerCapsulamVoter, *, successor: str
-) -> None:
-    email = render_email(
-        "decisions/per_capsulam/email/replaced.txt", decision=decision, successor=successor
-    )
+def queue_replaced(session: Session, decision: PerCapsulamDecision, voter: PerCapsulamVoter, *, successor: str) -> None:
+    email = render_email("decisions/per_capsulam/email/replaced.txt", decision=decision, successor=successor)
     queue_email(session, decision, email, address=voter.person.email, name=voter.name)
 
 
-def queue_email(
-    session: Session, decision: PerCapsulamDecision, email: Email, *, address: str, name: str
-) -> None:
+def queue_email(session: Session, decision: PerCapsulamDecision, email: Email, *, address: str, name: str) -> None:
     """Queue an e-mail about a question; do nothing if the address is empty."""
     if address:
         queue_rendered(

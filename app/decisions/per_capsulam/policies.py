@@ -16,14 +16,10 @@ def is_asked(actor: Actor | None, obj: object | None) -> bool:
         return actor is not None
     own_places = [voter for voter in obj.holders if voter.person_id == actor.person_id]
     roles = [role for role, body_id in actor.seats if body_id == obj.body_id]
-    return obj.state is PcState.ASKED and any(
-        answers_for_place(roles, called_in=voter.serves) for voter in own_places
-    )
+    return obj.state is PcState.ASKED and any(answers_for_place(roles, called_in=voter.serves) for voter in own_places)
 
 
-READ_PER_CAPSULAM = permission(
-    "per_capsulam.read", is_office, (is_board, is_sent), (is_auditor, is_sent)
-)
+READ_PER_CAPSULAM = permission("per_capsulam.read", is_office, (is_board, is_sent), (is_auditor, is_sent))
 # Follow the link in an e-mail; a voter whose seat has ended gets an explanation.
 FOLLOW_PER_CAPSULAM = permission("per_capsulam.follow", is_signed_in)
 PREPARE_PER_CAPSULAM = permission("per_capsulam.prepare", is_office)

@@ -12,20 +12,13 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import SeatRow
 from app.decisions.per_capsulam import domain
 from app.decisions.per_capsulam.domain import Answer, AskingFacts, PcState
-from app.decisions.per_capsulam.models import (
-    PerCapsulamAnswer,
-    PerCapsulamDecision,
-    PerCapsulamPaper,
-    PerCapsulamVoter,
-)
+from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamPaper, PerCapsulamVoter
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 
 
-def get_question(
-    session: Session, decision_id: int, *, locked: bool = False
-) -> PerCapsulamDecision:
+def get_question(session: Session, decision_id: int, *, locked: bool = False) -> PerCapsulamDecision:
     """Return one question with papers, voters and answers; raises NotFound.
 
     It is ``locked`` to be changed: two answers at once are counted one after the other.
@@ -33,9 +26,7 @@ def get_question(
     if locked:
         has_id = PerCapsulamDecision.id == decision_id
         session.execute(select(PerCapsulamDecision.id).where(has_id).with_for_update())
-    question = session.get(
-        PerCapsulamDecision, decision_id, options=_eager_options(), populate_existing=locked
-    )
+    question = session.get(PerCapsulamDecision, decision_id, options=_eager_options(), populate_existing=locked)
     return db.or_404(question)
 
 
@@ -112,9 +103,7 @@ def get_paper(question: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
 
 def find_by_file_version(session: Session, file_version_id: int) -> PerCapsulamDecision | None:
     """Return the decision whose document a file version is."""
-    return session.scalar(
-        select(PerCapsulamDecision).where(PerCapsulamDecision.file_version_id == file_version_id)
-    )
+    return session.scalar(select(PerCapsulamDecision).where(PerCapsulamDecision.file_version_id == file_version_id))
 
 
 def list_regulars(session: Session, body_id: int) -> list[SeatRow]:
@@ -147,22 +136,16 @@ class Places:
 
 def load_places(session: Session, question: PerCapsulamDecision) -> Places:
     """Work out who holds each of a question's places as the board sits today."""
-    sitting = organisation_queries.list_seats_on(
-        session, body_id=question.body_id, day=clock.today()
-    )
+    sitting = organisation_queries.list_seats_on(session, body_id=question.body_id, day=clock.today())
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
     departed: list[PerCapsulamVoter] = []
     for voter in question.holders:
         voter_roles = [roles[voter.person_id]] if voter.person_id in roles else []
-        (
-            seated if domain.answers_for_place(voter_roles, called_in=voter.serves) else departed
-        ).append(voter)
+        (seated if domain.answers_for_place(voter_roles, called_in=voter.serves) else departed).append(voter)
     seated_ids = {voter.person_id for voter in seated}
     others = [seat for seat in sitting if seat.person_id not in seated_ids]
-    successions = _pair_successors(
-        [seat for seat in others if seat.role in domain.REGULARS], seated, departed
-    )
+    successions = _pair_successors([seat for seat in others if seat.role in domain.REGULARS], seated, departed)
     replaced_ids = {voter.id for _, voter in successions if voter is not None}
     return Places(
         seated=tuple(voter for voter in seated if voter.id not in replaced_ids),
@@ -173,9 +156,7 @@ def load_places(session: Session, question: PerCapsulamDecision) -> Places:
 
 
 def _pair_successors(
-    seats: Sequence[SeatRow],
-    seated: Iterable[PerCapsulamVoter],
-    departed: Iterable[PerCapsulamVoter],
+    seats: Sequence[SeatRow], seated: Iterable[PerCapsulamVoter], departed: Iterable[PerCapsulamVoter]
 ) -> list[tuple[SeatRow, PerCapsulamVoter | None]]:
     """Pair new regulars with the places they take: their own member's first, a substitute's too."""
     free = [*departed, *(voter for voter in seated if voter.serves)]
@@ -183,9 +164,7 @@ def _pair_successors(
     for same_member_only in (True, False):
         for seat in seats:
             if predecessors.get(seat.id) is None:
-                candidates = (
-                    place for place in free if _is_same_member(place, seat) or not same_member_only
-                )
+                candidates = (place for place in free if _is_same_member(place, seat) or not same_member_only)
                 predecessors[seat.id] = next(candidates, None)
                 free = [place for place in free if place is not predecessors[seat.id]]
     return [(seat, predecessors[seat.id]) for seat in seats]
@@ -204,9 +183,7 @@ def find_missing_prerequisite(session: Session, seat: SeatRow) -> str:
     return "" if person.email else "e-postadress"
 
 
-def load_asking_facts(
-    session: Session, question: PerCapsulamDecision, *, nobody_recused: bool
-) -> AskingFacts:
+def load_asking_facts(session: Session, question: PerCapsulamDecision, *, nobody_recused: bool) -> AskingFacts:
     """Load the facts that are checked before a question is sent."""
     charter = organisation_queries.get_charter(session)
     seats = list_regulars(session, question.body_id)
@@ -225,14 +202,9 @@ def load_asking_facts(
     )
 
 
-def list_counted_answers(
-    question: PerCapsulamDecision, *, led_by: int | None = None
-) -> list[Answer]:
+def list_counted_answers(question: PerCapsulamDecision, *, led_by: int | None = None) -> list[Answer]:
     """List the counted answers as domain objects; ``led_by`` is the tie-breaker's id."""
-    return [
-        Answer(answer.form, answer.matter, leads=answer.voter.person_id == led_by)
-        for answer in question.counted
-    ]
+    return [Answer(answer.form, answer.matter, leads=answer.voter.person_id == led_by) for answer in question.counted]
 
 
 def _eager_options() -> tuple[ORMOption, ...]:

@@ -14,14 +14,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.register.domain import CasePanel
 from app.decisions.delegated.services import build_case_choices
 from app.decisions.per_capsulam import forms, policies, queries, services
-from app.decisions.per_capsulam.domain import (
-    FORM_WORDS,
-    MATTER_WORDS,
-    SENTENCES,
-    STATE_WORDS,
-    PcState,
-    describe_votes,
-)
+from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, SENTENCES, STATE_WORDS, PcState, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.documents.sealing import queries as sealing
 from app.kernel.core.actor import Actor
@@ -30,13 +23,7 @@ from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
@@ -85,9 +72,7 @@ def decision(decision_id: int) -> ViewResponse:
         and not own_voter_ids & holder_ids & answered.keys(),
         may_prepare=actor.may(policies.PREPARE_PER_CAPSULAM),
         places=places,
-        problems_by_seat={
-            seat.id: queries.find_missing_prerequisite(session, seat) for seat, _ in places.new
-        }
+        problems_by_seat={seat.id: queries.find_missing_prerequisite(session, seat) for seat, _ in places.new}
         if places
         else {},
         holder_ids=holder_ids,
@@ -118,17 +103,11 @@ def _render_former_voter(question: PerCapsulamDecision, own_voter_ids: set[int])
         decision=question,
         state=STATE_WORDS[question.state],
         answer=next(
-            (
-                given_answer
-                for given_answer in reversed(question.answers)
-                if given_answer.voter_id in own_voter_ids
-            ),
+            (given_answer for given_answer in reversed(question.answers) if given_answer.voter_id in own_voter_ids),
             None,
         ),
         counted=any(given_answer.voter_id in own_voter_ids for given_answer in question.counted),
-        successor=next(
-            (voter for voter in question.voters if voter.replaces_id in own_voter_ids), None
-        ),
+        successor=next((voter for voter in question.voters if voter.replaces_id in own_voter_ids), None),
     )
 
 
@@ -160,9 +139,7 @@ def answer(decision_id: int) -> ViewResponse:
     authorize(policies.ANSWER_PER_CAPSULAM, question)
     form = forms.AnswerForm()
     if form.run_on_submit(services.record_answer, decision_id=decision_id):
-        return flash_and_redirect(
-            "Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id
-        )
+        return flash_and_redirect("Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id)
     return form.render(
         "decisions/per_capsulam/answer.html",
         decision=question,
@@ -185,9 +162,7 @@ def call_in(decision_id: int, voter_id: int) -> ViewResponse:
     if form.run_on_submit(services.call_in_substitute, decision_id=decision_id, voter_id=voter_id):
         message = "Ersättaren får frågan nu."
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
-    return form.render(
-        "decisions/per_capsulam/call_in.html", decision=question, before=departed_voter
-    )
+    return form.render("decisions/per_capsulam/call_in.html", decision=question, before=departed_voter)
 
 
 @pages.get("")
@@ -214,9 +189,7 @@ def new() -> ViewResponse:
     form = forms.QuestionForm()
     form.prevent_double_submit = True
     if _is_submitted_and_valid(form) and (
-        question := form.run_for_result(
-            services.create_question, actor=require_actor(), facts=form.to_facts()
-        )
+        question := form.run_for_result(services.create_question, actor=require_actor(), facts=form.to_facts())
     ):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
     return form.render("decisions/per_capsulam/question.html", decision=None)
@@ -243,14 +216,9 @@ def edit(decision_id: int) -> ViewResponse:
     question = _get_draft_or_redirect(decision_id)
     form = forms.QuestionForm.from_question(question)
     if _is_submitted_and_valid(form) and form.run_service(
-        services.edit_question,
-        actor=require_actor(),
-        decision_id=decision_id,
-        facts=form.to_facts(),
+        services.edit_question, actor=require_actor(), decision_id=decision_id, facts=form.to_facts()
     ):
-        return flash_and_redirect(
-            "Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id
-        )
+        return flash_and_redirect("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
     return form.render("decisions/per_capsulam/question.html", decision=question)
 
 
@@ -282,9 +250,7 @@ def papers(decision_id: int) -> ViewResponse:
 def remove_paper(decision_id: int, paper_id: int) -> ViewResponse:
     """Take a paper from a draft."""
     with db.transaction() as session:
-        services.remove_paper(
-            session, actor=require_actor(), decision_id=decision_id, paper_id=paper_id
-        )
+        services.remove_paper(session, actor=require_actor(), decision_id=decision_id, paper_id=paper_id)
     return redirect_to("per_capsulam.papers", decision_id=decision_id)
 
 
@@ -294,26 +260,19 @@ def send(decision_id: int) -> ViewResponse:
     """Show who will be asked, and send the question."""
     question = _get_draft_or_redirect(decision_id)
     form = forms.SendForm(
-        version=editing.content_version(
-            [question.version_id, [attached.id for attached in question.papers]]
-        )
+        version=editing.content_version([question.version_id, [attached.id for attached in question.papers]])
     )
     if form.is_stale():
         return redirect_to("per_capsulam.decision", decision_id=decision_id)
     voters = queries.list_regulars(db.session(), question.body_id)
     if form.validate_on_submit() and form.run_service(
-        services.send_question,
-        actor=require_actor(),
-        decision_id=decision_id,
-        **form.service_kwargs_except("version"),
+        services.send_question, actor=require_actor(), decision_id=decision_id, **form.service_kwargs_except("version")
     ):
         message = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
     vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
     vacancy_text = describe_vacant_seats(vacant) if vacant > 0 else ""
-    return form.render(
-        "decisions/per_capsulam/send.html", decision=question, voters=voters, empty=vacancy_text
-    )
+    return form.render("decisions/per_capsulam/send.html", decision=question, voters=voters, empty=vacancy_text)
 
 
 @pages.route(f"{QUESTION_PATH}/aterta", methods=GET_POST)
@@ -325,9 +284,7 @@ def withdraw(decision_id: int) -> ViewResponse:
         return redirect_to("per_capsulam.decision", decision_id=decision_id)
     form = forms.WithdrawForm()
     if form.run_on_submit(services.withdraw_question, decision_id=decision_id):
-        return flash_and_redirect(
-            "Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id
-        )
+        return flash_and_redirect("Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id)
     return form.render("decisions/per_capsulam/withdraw.html", decision=question)
 
 
@@ -373,9 +330,7 @@ def _list_missing_voter_tasks(session: Session, question: PerCapsulamDecision) -
     """Return a task for the office if a place is vacant or its holder cannot answer."""
     places = queries.load_places(session, question)
     names = [voter.name for voter in places.vacant]
-    lacking = [
-        seat.name for seat, _ in places.new if queries.find_missing_prerequisite(session, seat)
-    ]
+    lacking = [seat.name for seat, _ in places.new if queries.find_missing_prerequisite(session, seat)]
     if names:
         text = f"Utse vem som svarar i stället för {join_words(names)}"
     elif lacking:

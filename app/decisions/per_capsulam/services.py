@@ -16,14 +16,7 @@ from app.association.register import services as register_services
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
 from app.decisions.per_capsulam import documents, domain, models, notifications, queries
-from app.decisions.per_capsulam.domain import (
-    AskingFacts,
-    FormAnswer,
-    MatterAnswer,
-    PcEvent,
-    PcState,
-    format_label,
-)
+from app.decisions.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState, format_label
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.sealing import services as sealing
@@ -55,9 +48,7 @@ class QuestionFacts:
     case_id: int | None = None
 
 
-def create_question(
-    session: Session, *, actor: Actor, facts: QuestionFacts
-) -> models.PerCapsulamDecision:
+def create_question(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.PerCapsulamDecision:
     """Begin a question, as a draft that only the office sees.
 
     Raises:
@@ -75,28 +66,18 @@ def create_question(
     _apply_facts(session, question, facts)
     session.add(question)
     session.flush()
-    _record_audit(
-        session,
-        actor,
-        question,
-        "prepared",
-        f"förberedde en fråga per capsulam, {question.heading}",
-    )
+    _record_audit(session, actor, question, "prepared", f"förberedde en fråga per capsulam, {question.heading}")
     return question
 
 
-def edit_question(
-    session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts
-) -> None:
+def edit_question(session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts) -> None:
     """Change a draft; raise DomainError if it has been sent or the facts are invalid."""
     question = _lock_draft(session, decision_id)
     _apply_facts(session, question, facts)
     _record_audit(session, actor, question, "edited", "ändrade frågan")
 
 
-def _apply_facts(
-    session: Session, question: models.PerCapsulamDecision, facts: QuestionFacts
-) -> None:
+def _apply_facts(session: Session, question: models.PerCapsulamDecision, facts: QuestionFacts) -> None:
     domain.check_question(facts.heading, facts.reason, considered=facts.considered)
     if facts.case_id:
         question.case_id = register.get_case(session, facts.case_id).id
@@ -117,13 +98,7 @@ def _lock_draft(session: Session, decision_id: int) -> models.PerCapsulamDecisio
 
 
 def add_paper(
-    session: Session,
-    *,
-    actor: Actor,
-    decision_id: int,
-    filename: str,
-    content: bytes,
-    title: str = "",
+    session: Session, *, actor: Actor, decision_id: int, filename: str, content: bytes, title: str = ""
 ) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
     question = _lock_draft(session, decision_id)
@@ -174,9 +149,7 @@ def _list_blocking_reasons(facts: AskingFacts) -> list[str]:
     ]
 
 
-def send_question(
-    session: Session, *, actor: Actor, decision_id: int, nobody_recused: bool
-) -> None:
+def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bool) -> None:
     """Freeze the question with its papers, and ask every regular seated today (rule PC).
 
     A case is opened for it when it has none. Substitutes are not asked; who takes a place later is.
@@ -266,9 +239,7 @@ def record_answer(
         raise DomainError("per_capsulam.no_matter", field="matter")
     sha256 = question.frozen_sha256 or ""
     wording = f"Jag lämnar mitt svar på fråga {question.id} per capsulam"
-    assurance = confirm_strongly(
-        session, actor=actor, bound_to=sha256, statement=wording, **credentials
-    )
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=wording, **credentials)
     session.add(
         models.PerCapsulamAnswer(
             decision_id=question.id,
@@ -283,16 +254,12 @@ def record_answer(
     )
     session.flush()
     session.refresh(question, ["answers"])
-    _record_audit(
-        session, actor, question, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}"
-    )
+    _record_audit(session, actor, question, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}")
     event = _derive_event(session, question)
     if event is PcEvent.DECIDE:
         _decide(session, actor, question)
     elif event is PcEvent.STOP:
-        _end_without_decision(
-            session, actor, question, event, _STOP_REASONS[form].format(name=voter.name)
-        )
+        _end_without_decision(session, actor, question, event, _STOP_REASONS[form].format(name=voter.name))
 
 
 def _require_pending_voter(
@@ -302,9 +269,7 @@ def _require_pending_voter(
     if question.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
     seated = _ask_new_holders(session, question).seated
-    voter = next(
-        (candidate for candidate in seated if candidate.person_id == actor.person_id), None
-    )
+    voter = next((candidate for candidate in seated if candidate.person_id == actor.person_id), None)
     if voter is None:
         raise DomainError("per_capsulam.not_a_voter")
     if any(answer.voter_id == voter.id for answer in question.answers):
@@ -369,9 +334,7 @@ def _lapse(session: Session, question: models.PerCapsulamDecision) -> None:
     non_responder_names = [voter.name for voter in _list_non_responders(question, places.seated)]
     non_responder_names += [seat.name for seat, _ in places.new]
     sentences = (
-        [f"Svar saknades från {join_words(non_responder_names)} när svarstiden gick ut."]
-        if non_responder_names
-        else []
+        [f"Svar saknades från {join_words(non_responder_names)} när svarstiden gick ut."] if non_responder_names else []
     )
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
@@ -387,18 +350,12 @@ _ENDS = {  # what the log says
 
 
 def _end_without_decision(
-    session: Session,
-    actor: Actor | None,
-    question: models.PerCapsulamDecision,
-    event: PcEvent,
-    reason: str,
+    session: Session, actor: Actor | None, question: models.PerCapsulamDecision, event: PcEvent, reason: str
 ) -> None:
     """End a question without a decision, and notify its current voters and the office."""
     question.ended_because = reason
     _transition(session, actor, question, event, _ENDS[event])
-    recused = any(
-        answer.form is FormAnswer.RECUSED and answer.voter.leads for answer in question.answers
-    )
+    recused = any(answer.form is FormAnswer.RECUSED and answer.voter.leads for answer in question.answers)
     email = render_email(
         "decisions/per_capsulam/email/ended.txt",
         decision=question,
@@ -432,9 +389,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     name, seats = format_label(number, today.year), queries.list_regulars(session, question.body_id)
     answers = queries.list_counted_answers(question, led_by=queries.find_tie_breaker(seats))
     won, roles = domain.is_carried(answers), {seat.person_id: seat.role_word for seat in seats}
-    head = outside.build_base_context(
-        session, question.body, question.case, question.heading, name, today
-    )
+    head = outside.build_base_context(session, question.body, question.case, question.heading, name, today)
     context = head | documents.build_decision_context(session, question, won=won, roles=roles)
     stored = outside.store_document(session, actor, kinds.PER_CAPSULAM, context)
     question.year, question.number, question.decided_on = today.year, number, today
@@ -444,22 +399,16 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     sealing.request_pdf(session, source=stored, sealed=True)
     summary = f"beslutat per capsulam den {today.isoformat()}"
     paper_ids = [paper.file_version_id for paper in question.papers]
-    outside.register_and_queue(
-        session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids
-    )
+    outside.register_and_queue(session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids)
     email = render_email(
-        "decisions/per_capsulam/email/decided.txt",
-        decision=question,
-        votes=domain.describe_votes(answers),
+        "decisions/per_capsulam/email/decided.txt", decision=question, votes=domain.describe_votes(answers)
     )
     _queue_outcome(session, question, email)
 
 
 def on_minutes_attested(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark the decisions that the attested §§ notified; requeue the rest (rule PC)."""
-    outside.mark_notified(
-        session, actor, attested, _record_audit, domain.SOURCE, queries.get_question
-    )
+    outside.mark_notified(session, actor, attested, _record_audit, domain.SOURCE, queries.get_question)
 
 
 def _build_voter(
@@ -488,9 +437,7 @@ def _ask_new_holders(session: Session, question: models.PerCapsulamDecision) -> 
     """
     places = queries.load_places(session, question)
     ready = [
-        (seat, predecessor)
-        for seat, predecessor in places.new
-        if not queries.find_missing_prerequisite(session, seat)
+        (seat, predecessor) for seat, predecessor in places.new if not queries.find_missing_prerequisite(session, seat)
     ]
     if not ready:
         return places
@@ -507,9 +454,7 @@ def _derive_event(session: Session, question: models.PerCapsulamDecision) -> PcE
     return event
 
 
-def call_in_substitute(
-    session: Session, *, actor: Actor, decision_id: int, voter_id: int, person_id: int
-) -> None:
+def call_in_substitute(session: Session, *, actor: Actor, decision_id: int, voter_id: int, person_id: int) -> None:
     """Ask a substitute instead of a regular whose seat has ended, until there is a successor.
 
     Raises:
@@ -523,15 +468,11 @@ def call_in_substitute(
     departed_voter = next((voter for voter in places.vacant if voter.id == voter_id), None)
     if departed_voter is None:
         raise DomainError("per_capsulam.place_held")
-    seat = next(
-        (substitute for substitute in places.substitutes if substitute.person_id == person_id), None
-    )
+    seat = next((substitute for substitute in places.substitutes if substitute.person_id == person_id), None)
     if seat is None:
         raise DomainError("per_capsulam.no_substitute", field="person_id")
     if missing := queries.find_missing_prerequisite(session, seat):
-        raise DomainError(
-            "per_capsulam.substitute_lacks", field="person_id", name=seat.name, what=missing
-        )
+        raise DomainError("per_capsulam.substitute_lacks", field="person_id", name=seat.name, what=missing)
     _add_and_ask_voter(session, actor, question, seat, departed_voter)
 
 
@@ -573,9 +514,7 @@ def _iter_findings(question: models.PerCapsulamDecision) -> Iterator[Finding]:
     for paper in question.papers:
         if paper.file_version.sha256 not in (question.frozen or ""):
             yield Finding(place, f"Handlingen {paper.title} hörde inte till den låsta frågan.")
-    if question.file_version is not None and files.describe_file_damage(
-        question.file_version.sha256
-    ):
+    if question.file_version is not None and files.describe_file_damage(question.file_version.sha256):
         yield Finding(place, f"Beslutet {question.label} är ändrat eller borta.")
 
 
@@ -584,7 +523,5 @@ def list_decision_series(session: Session, year: int) -> list[NumberSeries]:
     prompt, format_number = "Nästa beslut per capsulam", partial(format_label, year=year)
     is_enabled = organisation_queries.get_charter(session).per_capsulam
     return (
-        [NumberSeries(domain.build_counter_name(year), Numbered.OUTSIDE, prompt, format_number)]
-        if is_enabled
-        else []
+        [NumberSeries(domain.build_counter_name(year), Numbered.OUTSIDE, prompt, format_number)] if is_enabled else []
     )

@@ -16,9 +16,7 @@ _HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 _NOTHING = '<Properties xmlns="http://schemas.openxmlformats.org/officeDocument/2006/extended-properties"/>'
 
 
-def build_word_context(
-    snapshot: Mapping[str, Any], *, number: int, published_on: date
-) -> dict[str, Value]:
+def build_word_context(snapshot: Mapping[str, Any], *, number: int, published_on: date) -> dict[str, Value]:
     """Build the Word template's context from the masked snapshot and its version."""
     return {
         **snapshot,
@@ -35,9 +33,7 @@ def format_title(snapshot: Mapping[str, Any]) -> str:
 
 def build_anonymous_properties(snapshot: Mapping[str, Any]) -> Properties:
     """Return properties that name nobody; the day is the same in every file."""
-    return Properties(
-        title=format_title(snapshot), subject="", keywords="", author="", created=_EPOCH
-    )
+    return Properties(title=format_title(snapshot), subject="", keywords="", author="", created=_EPOCH)
 
 
 def strip_metadata(content: bytes, *, title: str) -> bytes:
@@ -47,14 +43,8 @@ def strip_metadata(content: bytes, *, title: str) -> bytes:
     removed earlier, when a template is uploaded and rendered.
     """
     stream = BytesIO()
-    with (
-        zipfile.ZipFile(BytesIO(content)) as source,
-        zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as target,
-    ):
-        replaced = {
-            "docProps/core.xml": _build_core_xml(title),
-            "docProps/app.xml": _HEAD + _NOTHING,
-        }
+    with zipfile.ZipFile(BytesIO(content)) as source, zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as target:
+        replaced = {"docProps/core.xml": _build_core_xml(title), "docProps/app.xml": _HEAD + _NOTHING}
         for entry in source.infolist():
             bare = zipfile.ZipInfo(entry.filename, _EPOCH.timetuple()[:6])
             bare.compress_type = zipfile.ZIP_DEFLATED

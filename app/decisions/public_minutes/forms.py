@@ -5,13 +5,7 @@ from typing import Any, Self
 
 from wtforms import HiddenField, RadioField, SelectField
 
-from app.decisions.public_minutes.domain import (
-    BY_HAND,
-    FIELD_WORDS,
-    KIND_WORDS,
-    Kind,
-    SecrecyFinding,
-)
+from app.decisions.public_minutes.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Kind, SecrecyFinding
 from app.kernel.http.forms import DateField, Form, LongTextField, TextField, VersionField
 
 FRONT = "front"
@@ -22,9 +16,7 @@ class VerdictForm(Form):
     """What is decided about one finding; two buttons say which."""
 
     provision = TextField(
-        "Bestämmelse",
-        limit=200,
-        description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad.",
+        "Bestämmelse", limit=200, description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad."
     )
     reason = LongTextField("Skäl för att inte maska uppgiften", limit=_LIMIT)
 
@@ -59,11 +51,7 @@ class ManualMaskForm(Form):
         coerce=Kind,
         default=BY_HAND[0],
     )
-    provision = TextField(
-        "Bestämmelse",
-        limit=200,
-        description="Behövs för sekretess, till exempel 26 kap. 1 § OSL.",
-    )
+    provision = TextField("Bestämmelse", limit=200, description="Behövs för sekretess, till exempel 26 kap. 1 § OSL.")
     reason = TextField("Skäl", limit=_LIMIT, description="Syns bara här och i loggen.")
 
     def offer(self, data: Mapping[str, Any]) -> None:
@@ -77,9 +65,7 @@ class ManualMaskForm(Form):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """Return what is filled in, with the index of the §; None for the front page."""
-        return super().service_kwargs | {
-            "place": None if self.place.data == FRONT else int(self.place.data)
-        }
+        return super().service_kwargs | {"place": None if self.place.data == FRONT else int(self.place.data)}
 
 
 class PublishForm(Form):

@@ -27,8 +27,7 @@ class Masking(Base):
         enum_check("verdict", Verdict),
         CheckConstraint("verdict <> 'stand' OR reason <> ''", name="standing_has_reason"),
         CheckConstraint(
-            "NOT (kind = 'confidentiality' AND verdict = 'mask' AND provision = '')",
-            name="secret_has_provision",
+            "NOT (kind = 'confidentiality' AND verdict = 'mask' AND provision = '')", name="secret_has_provision"
         ),
         CheckConstraint("starts_at >= 0 AND ends_at >= starts_at", name="span_in_order"),
     )
@@ -55,9 +54,7 @@ class PublishedVersion(Base):
         UniqueConstraint("minutes_version_id", "number"),
         CheckConstraint("number > 0", name="numbered"),
         CheckConstraint("length(sha256) = 64", name="sha256_whole"),
-        CheckConstraint(
-            "(unpublished_at IS NULL) = (unpublish_reason = '')", name="taken_away_has_reason"
-        ),
+        CheckConstraint("(unpublished_at IS NULL) = (unpublish_reason = '')", name="taken_away_has_reason"),
         CheckConstraint("(number = 1) = (supersedes_id IS NULL)", name="supersedes_the_last"),
         Index(None, "meeting_on"),
     )
@@ -81,9 +78,7 @@ class PublishedVersion(Base):
 
     minutes_version: Mapped[MinutesVersion] = relationship()
     word: Mapped[FileVersion] = relationship()
-    published_paragraphs: Mapped[list[PublishedParagraph]] = relationship(
-        order_by="PublishedParagraph.position"
-    )
+    published_paragraphs: Mapped[list[PublishedParagraph]] = relationship(order_by="PublishedParagraph.position")
 
 
 class PublishedParagraph(Base):

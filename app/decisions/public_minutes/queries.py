@@ -13,14 +13,7 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.association.register import queries as register
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
-from app.decisions.public_minutes.domain import (
-    MASK,
-    Decision,
-    Formality,
-    MarkedName,
-    Passage,
-    list_substantive_clauses,
-)
+from app.decisions.public_minutes.domain import MASK, Decision, Formality, MarkedName, Passage, list_substantive_clauses
 from app.decisions.public_minutes.domain.masking import find_names
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents.sealing.models import PdfExport
@@ -101,15 +94,9 @@ def is_currently_published(today: date) -> ColumnElement[bool]:
     newer = aliased(PublishedVersion)
     return and_(
         PublishedVersion.unpublished_at.is_(None),
-        or_(
-            PublishedVersion.unpublish_on.is_(None),
-            PublishedVersion.unpublish_on > today,
-        ),
+        or_(PublishedVersion.unpublish_on.is_(None), PublishedVersion.unpublish_on > today),
         ~select(newer.id)
-        .where(
-            newer.minutes_version_id == PublishedVersion.minutes_version_id,
-            newer.number > PublishedVersion.number,
-        )
+        .where(newer.minutes_version_id == PublishedVersion.minutes_version_id, newer.number > PublishedVersion.number)
         .exists(),
     )
 
@@ -130,12 +117,9 @@ def search_paragraphs(session: Session, query: str, today: date) -> list[Hit]:
     search_text = register.resolve_search_text(session, " ".join(query.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
     words = map(lemmas.stem, search_terms.split_query(search_text))
-    holds_every_word = and_(
-        *(text_search.contains_any_spelling(session, word, *texts) for word in words)
-    )
+    holds_every_word = and_(*(text_search.contains_any_spelling(session, word, *texts) for word in words))
     of_day = and_(
-        PublishedVersion.meeting_on == search_terms.try_parse_date(search_text),
-        PublishedParagraph.position == 0,
+        PublishedVersion.meeting_on == search_terms.try_parse_date(search_text), PublishedParagraph.position == 0
     )
     of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=search_text)
     statement = (
@@ -171,12 +155,7 @@ _OF_CASE = {
 
 
 def list_published_minutes(
-    session: Session,
-    today: date,
-    *,
-    year: int | None = None,
-    day: date | None = None,
-    limit: int | None = None,
+    session: Session, today: date, *, year: int | None = None, day: date | None = None, limit: int | None = None
 ) -> list[NewestRow]:
     """List the current published version of each meeting's minutes, latest first."""
     statement = (
@@ -208,9 +187,7 @@ def list_marked_names(session: Session) -> list[MarkedName]:
     return [name for names in case_names(session, None) for name in names]
 
 
-def list_paragraphs_mentioning(
-    session: Session, case_number: str, today: date
-) -> list[tuple[NewestRow, str]]:
+def list_paragraphs_mentioning(session: Session, case_number: str, today: date) -> list[tuple[NewestRow, str]]:
     """List (minutes, label) of published §§ about or naming a case, unless fully masked."""
     names = [name for names in case_names(session, case_number) for name in names]
     mentions = []
@@ -234,15 +211,12 @@ def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[Publi
             Paragraph.meeting_id,
             Paragraph.number,
             Paragraph.standing.in_(_PROCEDURAL).label("is_standing"),
-            (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label(
-                "takes_note"
-            ),
+            (Paragraph.outcome.in_(_TAKES_NOTE) | Paragraph.kind.in_(_REPORTED)).label("takes_note"),
             Paragraph.at_once,
         ).where(Paragraph.meeting_id.in_([row.meeting_id for row in minutes]))
     )
     formalities = {
-        (row.meeting_id, row.number): Formality(row.is_standing, row.takes_note, row.at_once)
-        for row in rows
+        (row.meeting_id, row.number): Formality(row.is_standing, row.takes_note, row.at_once) for row in rows
     }
     decisions = []
     for row in minutes:
@@ -253,9 +227,7 @@ def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[Publi
     return decisions
 
 
-def list_published_decisions(
-    session: Session, record_ids: Collection[int], today: date
-) -> list[DecidedRow]:
+def list_published_decisions(session: Session, record_ids: Collection[int], today: date) -> list[DecidedRow]:
     """Return the published §§ of the minutes that records of decisions come from."""
     frozen = aliased(MinutesVersion)  # of the whole minutes, or of one § by itself
     statement = (
@@ -287,10 +259,7 @@ def _select_masked() -> db.Statement:
         .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
         .where(
             whole.contains("[maskat: "),
-            ~exists().where(
-                later.minutes_version_id == MinutesVersion.id,
-                later.number > PublishedVersion.number,
-            ),
+            ~exists().where(later.minutes_version_id == MinutesVersion.id, later.number > PublishedVersion.number),
         )
     )
 
@@ -310,9 +279,7 @@ def list_versions_on_day(session: Session, day: date) -> list[PublishedVersion]:
             .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
             .where(Meeting.day == day)
             .order_by(PublishedVersion.minutes_version_id.desc(), PublishedVersion.number.desc())
-            .options(
-                joinedload(PublishedVersion.word), joinedload(PublishedVersion.minutes_version)
-            )
+            .options(joinedload(PublishedVersion.word), joinedload(PublishedVersion.minutes_version))
         )
     )
 
@@ -331,28 +298,19 @@ def list_versions(session: Session, minutes_version_id: int) -> list[PublishedVe
 
 def list_masking_decisions(session: Session, minutes_version_id: int) -> list[Decision]:
     """Return every decision about frozen minutes, in the order they were made."""
-    rows = session.scalars(
-        select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id)
-    )
-    return [
-        db.from_row(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at))
-        for row in rows
-    ]
+    rows = session.scalars(select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id))
+    return [db.from_row(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at)) for row in rows]
 
 
 def map_confidentiality_marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
     """Return the provisions that cases and their records are marked with, by case number (O3)."""
     case_numbers = sorted({number for number in numbers if number})
     of_case = select(Case.number, Case.confidentiality_provision)
-    of_record = select(Case.number, Record.confidentiality_provision).join(
-        Record, Record.case_id == Case.id
-    )
+    of_record = select(Case.number, Record.confidentiality_provision).join(Record, Record.case_id == Case.id)
     provisions_by_case: dict[str, list[str]] = {}
     for number, provision in session.execute(
         of_case.where(Case.number.in_(case_numbers), Case.confidentiality_provision != "")
-        .union(
-            of_record.where(Case.number.in_(case_numbers), Record.confidentiality_provision != "")
-        )
+        .union(of_record.where(Case.number.in_(case_numbers), Record.confidentiality_provision != ""))
         .order_by("number", "confidentiality_provision")
     ):
         provisions_by_case.setdefault(number, []).append(provision)
@@ -365,18 +323,13 @@ def map_paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
     return {paragraph_id: number for paragraph_id, number in rows if number is not None}
 
 
-def list_corrected_since(
-    session: Session, minutes_version_id: int, moment: datetime
-) -> list[tuple[int, datetime]]:
+def list_corrected_since(session: Session, minutes_version_id: int, moment: datetime) -> list[tuple[int, datetime]]:
     """Return the numbers of the §§ corrected after a moment, and when each was last corrected."""
     rows = session.execute(
         select(Paragraph.number, func.max(Correction.made_at))
         .join(Correction, Correction.paragraph_id == Paragraph.id)
         .join(MinutesVersion, MinutesVersion.meeting_id == Correction.meeting_id)
-        .where(
-            MinutesVersion.id == minutes_version_id,
-            Correction.made_at > moment,
-        )
+        .where(MinutesVersion.id == minutes_version_id, Correction.made_at > moment)
         .group_by(Paragraph.number)
         .order_by(Paragraph.number)
     ).all()
@@ -393,24 +346,13 @@ def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
 
 @db.prepared
 def _select_waiting(*, since: date) -> db.Statement:
-    published = (
-        select(PublishedVersion.id)
-        .where(PublishedVersion.minutes_version_id == MinutesVersion.id)
-        .exists()
-    )
+    published = select(PublishedVersion.id).where(PublishedVersion.minutes_version_id == MinutesVersion.id).exists()
     last = (
         select(func.max(PublishedVersion.published_at))
-        .where(
-            PublishedVersion.minutes_version_id == MinutesVersion.id,
-            PublishedVersion.unpublished_at.is_(None),
-        )
+        .where(PublishedVersion.minutes_version_id == MinutesVersion.id, PublishedVersion.unpublished_at.is_(None))
         .scalar_subquery()
     )
-    corrected = (
-        select(Correction.id)
-        .where(Correction.meeting_id == Meeting.id, Correction.made_at > last)
-        .exists()
-    )
+    corrected = select(Correction.id).where(Correction.meeting_id == Meeting.id, Correction.made_at > last).exists()
     return (
         select(Meeting.day.label("held_on"), published.label("published"))
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
@@ -424,9 +366,7 @@ def _select_waiting(*, since: date) -> db.Statement:
     )
 
 
-def find_latest_version_status(
-    session: Session, meeting_id: int
-) -> tuple[int, datetime | None] | None:
+def find_latest_version_status(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
     """Return the number and unpublish time of a meeting's newest version, or None."""
     row = session.execute(
         select(PublishedVersion.number, PublishedVersion.unpublished_at)
@@ -442,10 +382,7 @@ def list_expired_versions(session: Session, today: date) -> Sequence[PublishedVe
     """List the versions whose publication period has ended, oldest first."""
     return session.scalars(
         select(PublishedVersion)
-        .where(
-            PublishedVersion.unpublished_at.is_(None),
-            PublishedVersion.unpublish_on <= today,
-        )
+        .where(PublishedVersion.unpublished_at.is_(None), PublishedVersion.unpublish_on <= today)
         .order_by(PublishedVersion.id)
     ).all()
 
@@ -457,9 +394,7 @@ def list_all_versions(session: Session) -> Sequence[PublishedVersion]:
 
 def map_logged_hashes(session: Session) -> dict[int, str]:
     """Map each published version's id to the SHA-256 in the audit log."""
-    rows = session.scalars(
-        select(AuditEntry.details).where(AuditEntry.action == PUBLISHED).order_by(AuditEntry.id)
-    )
+    rows = session.scalars(select(AuditEntry.details).where(AuditEntry.action == PUBLISHED).order_by(AuditEntry.id))
     return {row["published_version_id"]: row["sha256"] for row in rows}
 
 
@@ -481,9 +416,7 @@ def find_public_pdf(session: Session, version: PublishedVersion) -> PdfExport | 
 
 def list_unsealed_versions(session: Session) -> Sequence[PublishedVersion]:
     """Return what is published and has no sealed PDF, not even asked for."""
-    has_sealed_export = exists().where(
-        PdfExport.source_id == PublishedVersion.word_id, PdfExport.sealed
-    )
+    has_sealed_export = exists().where(PdfExport.source_id == PublishedVersion.word_id, PdfExport.sealed)
     return session.scalars(
         select(PublishedVersion)
         .where(PublishedVersion.unpublished_at.is_(None), ~has_sealed_export)

@@ -8,16 +8,7 @@ from datetime import date, datetime, timedelta
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from flask import (
-    Blueprint,
-    Response,
-    current_app,
-    flash,
-    make_response,
-    render_template,
-    request,
-    url_for,
-)
+from flask import Blueprint, Response, current_app, flash, make_response, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
@@ -26,12 +17,7 @@ from app.association.register.domain import CasePanel, DecisionCited
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
-from app.decisions.public_minutes.forms import (
-    ManualMaskForm,
-    PublishForm,
-    UnpublishForm,
-    VerdictForm,
-)
+from app.decisions.public_minutes.forms import ManualMaskForm, PublishForm, UnpublishForm, VerdictForm
 from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
@@ -43,14 +29,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text import cleaning, lemmas, search_terms
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel, PanelLink
@@ -77,9 +56,7 @@ def _wrap_mask(match: re.Match[str]) -> str:
 def render_minutes_html(snapshot: Mapping[str, Any]) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
-    text = template.render(
-        d=snapshot, anchor=domain.build_anchor, reasons=masking.list_mask_explanations(snapshot)
-    )
+    text = template.render(d=snapshot, anchor=domain.build_anchor, reasons=masking.list_mask_explanations(snapshot))
     return Markup(domain.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
 
 
@@ -185,25 +162,15 @@ def _find_end_date(published: PublishedVersion) -> date | None:
     return published.unpublish_on if is_expired else None
 
 
-def _render_version(
-    day: date, versions: Sequence[PublishedVersion], published: PublishedVersion
-) -> ViewResponse:
+def _render_version(day: date, versions: Sequence[PublishedVersion], published: PublishedVersion) -> ViewResponse:
     """Render a published version, or a 410 page if it is no longer published."""
     since = _find_end_date(published)
     newer = versions[0] if versions[0] is not published else None
-    context = {
-        "day": day,
-        "publication": published,
-        "newer": newer,
-        "title": format_minutes_title(published.body_name),
-    }
+    context = {"day": day, "publication": published, "newer": newer, "title": format_minutes_title(published.body_name)}
     if since is not None:
         newer_is_shown = newer is not None and _find_end_date(newer) is None
         page = render_template(
-            "decisions/public_minutes/gone.html",
-            **context,
-            since=since,
-            newer_is_shown=newer_is_shown,
+            "decisions/public_minutes/gone.html", **context, since=since, newer_is_shown=newer_is_shown
         )
         return _add_noindex(make_response(page, _GONE))
     export = queries.find_public_pdf(db.session(), published)
@@ -221,26 +188,16 @@ def _render_version(
 
 def _list_decision_lines(day: date, published: PublishedVersion) -> list[DecisionLine]:
     """Return the decisions in published minutes, a line each."""
-    row = db.from_row(
-        queries.NewestRow,
-        published,
-        meeting_id=published.minutes_version.meeting_id,
-        meeting_on=day,
-    )
+    row = db.from_row(queries.NewestRow, published, meeting_id=published.minutes_version.meeting_id, meeting_on=day)
     return [line for lines in services.decided_in(db.session(), row) for line in lines]
 
 
 def _list_later_corrections(published: PublishedVersion) -> list[tuple[str, str, datetime]]:
     """Return (label, anchor, moment) of the §§ corrected since this version was published."""
     session = db.session()
-    rows = queries.list_corrected_since(
-        session, published.minutes_version_id, published.published_at
-    )
+    rows = queries.list_corrected_since(session, published.minutes_version_id, published.published_at)
     labels = {row["tal"]: row["nummer"] for row in published.data["paragrafer"]}
-    return [
-        (labels[number], domain.build_anchor(labels[number]), corrected_at)
-        for number, corrected_at in rows
-    ]
+    return [(labels[number], domain.build_anchor(labels[number]), corrected_at) for number, corrected_at in rows]
 
 
 def _add_noindex(response: Response) -> Response:
@@ -299,24 +256,15 @@ def decide(day: date, mark: str) -> ViewResponse:
     meeting = _get_attested_meeting(day)
     treatment = services.load_masking_review(db.session(), meeting.id)
     finding = db.or_404(
-        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.findings}.get(
-            mark
-        )
+        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.findings}.get(mark)
     )
     if finding not in treatment.left:
-        flash(
-            f"Uppgiften i {finding.where} är redan prövad. Ångra beslutet för att ändra det.",
-            "info",
-        )
+        flash(f"Uppgiften i {finding.where} är redan prövad. Ångra beslutet för att ändra det.", "info")
         return redirect_to("disclosure.show", day=day)
     form = VerdictForm.about(finding, mark, sent=True)
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
-    if form.run_on_submit(
-        services.decide_finding, meeting_id=meeting.id, key=finding.key, verdict=verdict
-    ):
-        return flash_and_redirect(
-            f"Beslutet om {finding.where} är registrerat.", "disclosure.show", day=day
-        )
+    if form.run_on_submit(services.decide_finding, meeting_id=meeting.id, key=finding.key, verdict=verdict):
+        return flash_and_redirect(f"Beslutet om {finding.where} är registrerat.", "disclosure.show", day=day)
     return _render_publishing(meeting, verdicts={mark: form})
 
 
@@ -343,9 +291,7 @@ def undo(day: date, mark: str) -> ViewResponse:
     if key is None:
         flash("Beslutet är redan ångrat.", "info")
     elif form.validate_on_submit():
-        if form.run_service(
-            services.undo_masking_decision, actor=require_actor(), meeting_id=meeting.id, key=key
-        ):
+        if form.run_service(services.undo_masking_decision, actor=require_actor(), meeting_id=meeting.id, key=key):
             flash("Beslutet är ångrat.", "success")
         form.flash_errors()
     return redirect_to("disclosure.show", day=day)
@@ -407,8 +353,7 @@ def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]
         if finding.key in treatment.decisions
     ]
     by_hand = [
-        (domain.describe_path(treatment.data, decision.passage.path), decision)
-        for decision in treatment.by_hand
+        (domain.describe_path(treatment.data, decision.passage.path), decision) for decision in treatment.by_hand
     ]
     return [_build_decision_row(place, decision) for place, decision in (*on_findings, *by_hand)]
 
@@ -433,10 +378,7 @@ def preview(day: date) -> ViewResponse:
     form = PublishForm()
     if form.validate_on_submit() and (
         published := form.run_for_result(
-            services.publish_minutes,
-            actor=require_actor(),
-            meeting_id=meeting.id,
-            **form.service_kwargs,
+            services.publish_minutes, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs
         )
     ):
         message = f"Protokollet är publicerat, version {published.number}."
@@ -461,9 +403,7 @@ def unpublish(day: date) -> ViewResponse:
     meeting = _get_attested_meeting(day)
     form = UnpublishForm()
     if form.run_on_submit(services.unpublish_meeting, meeting_id=meeting.id):
-        return flash_and_redirect(
-            "Protokollet är inte längre publicerat.", "disclosure.show", day=day
-        )
+        return flash_and_redirect("Protokollet är inte längre publicerat.", "disclosure.show", day=day)
     return form.render("decisions/public_minutes/unpublish.html", meeting=meeting)
 
 
@@ -481,9 +421,7 @@ def build_publishing_panel(session: Session, meeting: Meeting, actor: Actor) -> 
     links = []
     if is_published:
         public_url = url_for("published.newest", year=day.year, day=day)
-        links.append(
-            PanelLink("Protokollet på webben", public_url, state="Publicerat", kind="done")
-        )
+        links.append(PanelLink("Protokollet på webben", public_url, state="Publicerat", kind="done"))
     if actor.may(PUBLISH_MINUTES, meeting):
         text = "Publicering och maskning" if newest else "Publicera protokollet"
         state, kind = ("", "") if is_published else ("Inte publicerat", "coming")
@@ -492,18 +430,13 @@ def build_publishing_panel(session: Session, meeting: Meeting, actor: Actor) -> 
     return Panel(heading="Publicering", links=tuple(links)) if links else Panel()
 
 
-def map_published_urls(
-    session: Session, cited: Collection[DecisionCited]
-) -> dict[DecisionCited, str]:
+def map_published_urls(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Map the cited decisions that are published to their public URLs."""
     if not cited:
         return {}
-    rows = queries.list_published_decisions(
-        session, [decision.record_id for decision in cited], clock.today()
-    )
+    rows = queries.list_published_decisions(session, [decision.record_id for decision in cited], clock.today())
     return {
-        key: url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
-        + f"#{row.anchor}"
+        key: url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on) + f"#{row.anchor}"
         for row in rows
         if (key := DecisionCited(row.record_id, row.label)) in cited
     }

@@ -19,14 +19,7 @@ from app.decisions.public_minutes.documents import (
     format_title,
     strip_metadata,
 )
-from app.decisions.public_minutes.domain import (
-    Data,
-    Decision,
-    Kind,
-    SecrecyFinding,
-    Verdict,
-    masking,
-)
+from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, masking
 from app.decisions.public_minutes.domain.masking import apply_masks
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents.files import services as files
@@ -80,9 +73,7 @@ class MaskingReview:
     def by_hand(self) -> list[Decision]:
         """The passages that were masked by hand, in the order they were."""
         finding_keys = {finding.key for finding in self.findings}
-        return [
-            decision for decision in self.decisions.values() if decision.key not in finding_keys
-        ]
+        return [decision for decision in self.decisions.values() if decision.key not in finding_keys]
 
     def finding(self, key: str) -> SecrecyFinding:
         """Return the finding with a key; raises DomainError ``disclosure.unknown``."""
@@ -103,28 +94,20 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
     snapshot = domain.build_public_snapshot(
-        frozen,
-        signed=_list_signatures(version),
-        corrections=_map_correction_sentences(session, meeting_id),
+        frozen, signed=_list_signatures(version), corrections=_map_correction_sentences(session, meeting_id)
     )
     marks = queries.map_confidentiality_marks(
         session, [snapshot["dnr"], *(paragraph["dnr"] for paragraph in snapshot["paragrafer"])]
     )
     decisions = masking.map_decisions_in_force(queries.list_masking_decisions(session, version.id))
     return MaskingReview(
-        version,
-        snapshot,
-        masking.list_findings(snapshot, marks, queries.list_marked_names(session)),
-        decisions,
+        version, snapshot, masking.list_findings(snapshot, marks, queries.list_marked_names(session)), decisions
     )
 
 
 def _list_signatures(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
     """Return name, role, §§ when they are not all, and day of each signature."""
-    days = {
-        attestation.person_id: attestation.attested_on.isoformat()
-        for attestation in version.attestations
-    }
+    days = {attestation.person_id: attestation.attested_on.isoformat() for attestation in version.attestations}
     rows = (version.file_version.data or {})["underskrifter"]
     return [
         (signer.name, row["roll"], row["paragrafer"], days[signer.person_id])
@@ -137,18 +120,13 @@ def _map_correction_sentences(session: Session, meeting_id: int) -> dict[int, li
     numbers = queries.map_paragraph_numbers(session, meeting_id)
     sentences_by_number: dict[int, list[str]] = {}
     for row in corrections.list_meeting_corrections(session, meeting_id):
-        sentences_by_number.setdefault(numbers[row.paragraph_id], []).append(
-            _describe_correction(row)
-        )
+        sentences_by_number.setdefault(numbers[row.paragraph_id], []).append(_describe_correction(row))
     return sentences_by_number
 
 
 def _describe_correction(row: corrections.CorrectionRow) -> str:
     day = format_day(clock.local_date(row.made_at))
-    return (
-        f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. "
-        f"Skäl: {row.reason}"
-    )
+    return f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. Skäl: {row.reason}"
 
 
 _record_audit = audit_log.Recorder("disclosure")
@@ -178,9 +156,7 @@ def decide_finding(
     review = _lock_and_load_review(session, meeting_id)
     finding = review.finding(key)
     masking.check_verdict(finding, verdict, reason=reason, provision=provision)
-    decision = Decision(
-        key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip()
-    )
+    decision = Decision(key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip())
     _store_decision(session, actor, review, decision, finding.where)
 
 
@@ -212,9 +188,7 @@ def mask_by_hand(
     for passage in passages:
         key = f"hand:{passage.path}:{passage.start}-{passage.end}"
         decision = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
-        _store_decision(
-            session, actor, review, decision, domain.describe_path(review.data, passage.path)
-        )
+        _store_decision(session, actor, review, decision, domain.describe_path(review.data, passage.path))
     return len(passages)
 
 
@@ -229,9 +203,7 @@ def undo_masking_decision(session: Session, *, actor: Actor, meeting_id: int, ke
     if current is None:
         raise DomainError("disclosure.unknown")
     reversal = Decision(key, current.kind, Verdict.UNDONE, current.passage)
-    _store_decision(
-        session, actor, review, reversal, domain.describe_path(review.data, current.passage.path)
-    )
+    _store_decision(session, actor, review, reversal, domain.describe_path(review.data, current.passage.path))
 
 
 def _lock_and_load_review(session: Session, meeting_id: int) -> MaskingReview:
@@ -240,9 +212,7 @@ def _lock_and_load_review(session: Session, meeting_id: int) -> MaskingReview:
     return load_masking_review(session, meeting_id)
 
 
-def _store_decision(
-    session: Session, actor: Actor, review: MaskingReview, decision: Decision, place: str
-) -> None:
+def _store_decision(session: Session, actor: Actor, review: MaskingReview, decision: Decision, place: str) -> None:
     session.add(
         Masking(
             minutes_version_id=review.version.id,
@@ -272,19 +242,11 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def get_default_unpublish_day(session: Session) -> date | None:
     """Return the default unpublish day for minutes published today; None for never."""
-    return domain.compute_unpublish_day(
-        clock.today(), organisation.get_charter(session).published_months
-    )
+    return domain.compute_unpublish_day(clock.today(), organisation.get_charter(session).published_months)
 
 
 def publish_minutes(
-    session: Session,
-    *,
-    actor: Actor,
-    meeting_id: int,
-    sha256: str,
-    unpublish_on: date | None,
-    withdrawals: int = 0,
+    session: Session, *, actor: Actor, meeting_id: int, sha256: str, unpublish_on: date | None, withdrawals: int = 0
 ) -> PublishedVersion:
     """Publish the previewed minutes, unpublishing versions that show more (rule GDPR).
 
@@ -351,29 +313,17 @@ def _create_version(
     sealing.request_pdf(session, source=word, sealed=True)
     sentence = f"publicerade protokollet, version {number}"
     _record_audit(
-        session,
-        actor,
-        meeting,
-        "published",
-        sentence,
-        published_version_id=published.id,
-        sha256=published.sha256,
+        session, actor, meeting, "published", sentence, published_version_id=published.id, sha256=published.sha256
     )
     return published
 
 
 def _store_word_file(
-    session: Session,
-    actor: Actor,
-    snapshot: Data,
-    number: int,
-    earlier: Sequence[PublishedVersion],
+    session: Session, actor: Actor, snapshot: Data, number: int, earlier: Sequence[PublishedVersion]
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
     context = build_word_context(snapshot, number=number, published_on=clock.today())
-    rendered = files.render_document(
-        session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot)
-    )
+    rendered = files.render_document(session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot))
     title = format_title(snapshot)
     return files.store(
         session,
@@ -408,9 +358,7 @@ def unpublish_meeting(session: Session, *, actor: Actor, meeting_id: int, reason
     """
     version = _lock_and_load_review(session, meeting_id).version
     live_versions = [
-        published
-        for published in queries.list_versions(session, version.id)
-        if published.unpublished_at is None
+        published for published in queries.list_versions(session, version.id) if published.unpublished_at is None
     ]
     if not live_versions:
         raise DomainError("disclosure.not_published")
@@ -418,9 +366,7 @@ def unpublish_meeting(session: Session, *, actor: Actor, meeting_id: int, reason
         raise DomainError("disclosure.no_unpublish_reason", field="reason")
     for published in live_versions:
         _mark_unpublished(published, actor, reason.strip())
-    _record_unpublished(
-        session, actor, live_versions[0], f"avpublicerade protokollet: {reason.strip()}"
-    )
+    _record_unpublished(session, actor, live_versions[0], f"avpublicerade protokollet: {reason.strip()}")
 
 
 def list_titles_for_case(session: Session, case: Case) -> list[str]:
@@ -444,10 +390,7 @@ def unpublish_expired(session: Session) -> None:
     for version in queries.list_expired_versions(session, clock.today()):
         _mark_unpublished(version, None, ENDED)
         _record_unpublished(
-            session,
-            None,
-            version,
-            f"avpublicerade protokollet, version {version.number}: tiden är ute",
+            session, None, version, f"avpublicerade protokollet, version {version.number}: tiden är ute"
         )
 
 
@@ -463,9 +406,7 @@ def _mark_unpublished(version: PublishedVersion, actor: Actor | None, reason: st
     version.unpublish_reason = reason
 
 
-def _record_unpublished(
-    session: Session, actor: Actor | None, version: PublishedVersion, sentence: str
-) -> None:
+def _record_unpublished(session: Session, actor: Actor | None, version: PublishedVersion, sentence: str) -> None:
     meeting = version.minutes_version.meeting
     _record_audit(session, actor, meeting, "unpublished", sentence, published_version_id=version.id)
 
@@ -481,9 +422,7 @@ def verify_published(session: Session) -> list[Verification]:
     ]
     existing_ids = {version.id for version in versions}
     faults += [
-        Fault(
-            f"published_version {version_id}", "Loggen nämner en publicerad version som inte finns."
-        )
+        Fault(f"published_version {version_id}", "Loggen nämner en publicerad version som inte finns.")
         for version_id in sorted(logged.keys() - existing_ids)
     ]
     return [Verification(f"{len(versions)} publicerade versioner", tuple(faults))]
@@ -493,9 +432,7 @@ def _format_location(version: PublishedVersion) -> str:
     return f"published_version {version.id}"
 
 
-def _iter_problems(
-    session: Session, version: PublishedVersion, logged: dict[int, str]
-) -> Iterator[str]:
+def _iter_problems(session: Session, version: PublishedVersion, logged: dict[int, str]) -> Iterator[str]:
     """Yield a version's mismatches with its hash, log and search rows, and personnummer."""
     actual_sha256 = masking.snapshot_sha256(version.data)
     if actual_sha256 != version.sha256:

@@ -2,12 +2,7 @@
 
 from flask import Flask
 
-from app.association.register.services import (
-    case_panels,
-    decisions_published,
-    published_minutes,
-    unpublish_minutes,
-)
+from app.association.register.services import case_panels, decisions_published, published_minutes, unpublish_minutes
 from app.decisions.public_minutes import domain, routes, services
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
@@ -31,11 +26,5 @@ def init_app(app: Flask) -> None:
     decisions_published.subscribe(routes.map_published_urls)
     hooks.tasks.subscribe(routes.list_publishing_tasks)
     menu.add_item(
-        app,
-        menu.PUBLIC_PAGES,
-        "Protokoll",
-        "published.index",
-        order=91,
-        permission=PUBLIC,
-        covers=("published.",),
+        app, menu.PUBLIC_PAGES, "Protokoll", "published.index", order=91, permission=PUBLIC, covers=("published.",)
     )

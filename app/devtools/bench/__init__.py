@@ -84,10 +84,7 @@ def seeding_session(app: Flask) -> Iterator[Session]:
 
 
 def create_large_meeting(
-    session: Session,
-    item_count: int,
-    clauses: Sequence[str],
-    annexes: Iterable[tuple[int, str, bytes]],
+    session: Session, item_count: int, clauses: Sequence[str], annexes: Iterable[tuple[int, str, bytes]]
 ) -> Actor:
     """Create an association with one large meeting, and return its director.
 

@@ -44,9 +44,7 @@ class PageCost:
 def create_association(folder: Path, year_count: int) -> Flask:
     """Fill an association with years of meetings, cases, initiatives, budgets and books."""
     app, last = bench.create_throwaway_app(folder), clock.today().year - 1
-    annexes = [
-        (item, f"underlag-{item}-{n}.txt", b"%d" % n) for item, n in product(range(20), range(3))
-    ]
+    annexes = [(item, f"underlag-{item}-{n}.txt", b"%d" % n) for item, n in product(range(20), range(3))]
     with bench.seeding_session(app) as session:
         director = bench.create_large_meeting(session, 20, ["godkänna förslaget"] * 5, annexes)
         figures.seed_years(session, director, range(last + 1 - year_count, last + 1))
@@ -57,14 +55,10 @@ def create_association(folder: Path, year_count: int) -> Flask:
     return app
 
 
-def crawl(
-    app: Flask, client: FlaskClient, rounds: int = 3, max_per_endpoint: int = 3
-) -> Iterator[PageCost]:
+def crawl(app: Flask, client: FlaskClient, rounds: int = 3, max_per_endpoint: int = 3) -> Iterator[PageCost]:
     """Measure every URL without arguments, and a few linked URLs of each endpoint."""
     rules = app.url_map.iter_rules()
-    queue = deque(
-        str(rule) for rule in rules if "GET" in (rule.methods or ()) and not rule.arguments
-    )
+    queue = deque(str(rule) for rule in rules if "GET" in (rule.methods or ()) and not rule.arguments)
     seen_paths, visits = set(queue), Counter[str]()
     while queue:
         path = queue.popleft()
@@ -78,9 +72,7 @@ def crawl(
                 queue.append(link)
 
 
-def measure_page(
-    app: Flask, client: FlaskClient, path: str, rounds: int
-) -> tuple[PageCost, TestResponse]:
+def measure_page(app: Flask, client: FlaskClient, path: str, rounds: int) -> tuple[PageCost, TestResponse]:
     """Measure a page's best time over several views, and count its SQL statements."""
     statements: list[str] = []
 
@@ -97,9 +89,7 @@ def measure_page(
         times.append((time.process_time() - start) * 1000)
     event.remove(app.extensions["engine"], "before_cursor_execute", count)
     endpoint, is_page = _find_endpoint(app, path), response.mimetype == "text/html"
-    return PageCost(
-        endpoint, path, response.status_code, is_page, min(times), len(statements)
-    ), response
+    return PageCost(endpoint, path, response.status_code, is_page, min(times), len(statements)), response
 
 
 def _find_endpoint(app: Flask, path: str) -> str:
@@ -121,15 +111,10 @@ def _list_links(path: str, response: TestResponse) -> Iterator[str]:
             yield link.path
 
 
-def list_growing(
-    one_year_costs: list[PageCost], twenty_year_costs: list[PageCost]
-) -> dict[str, tuple[int, int]]:
+def list_growing(one_year_costs: list[PageCost], twenty_year_costs: list[PageCost]) -> dict[str, tuple[int, int]]:
     """Map each endpoint whose statement count grows with the data to (before, after)."""
     before, after = (
-        {
-            cost.endpoint: cost.statements
-            for cost in sorted(costs, key=lambda page_cost: page_cost.statements)
-        }
+        {cost.endpoint: cost.statements for cost in sorted(costs, key=lambda page_cost: page_cost.statements)}
         for costs in (one_year_costs, twenty_year_costs)
     )
     return {name: (before[name], n) for name, n in after.items() if n > before.get(name, n)}
@@ -138,22 +123,17 @@ def list_growing(
 def _measure_units(app: Flask, client: FlaskClient, path: str) -> float:
     """Measure a page's cost in units, alternating with the unit page to cancel drift."""
     return statistics.median(
-        measure_page(app, client, path, 1)[0].ms / measure_page(app, client, UNIT_PATH, 2)[0].ms
-        for _ in range(_TURNS)
+        measure_page(app, client, path, 1)[0].ms / measure_page(app, client, UNIT_PATH, 2)[0].ms for _ in range(_TURNS)
     )
 
 
-def _rank_slowest_pages(
-    app: Flask, client: FlaskClient, costs: list[PageCost]
-) -> dict[PageCost, float]:
+def _rank_slowest_pages(app: Flask, client: FlaskClient, costs: list[PageCost]) -> dict[PageCost, float]:
     """Return the slowest page of the slowest kinds, and Översikt, with their units."""
     pages = sorted(
         (page_cost for page_cost in costs if page_cost.is_page and page_cost.status == 200),
         key=lambda page_cost: page_cost.ms,
     )
-    kinds = sorted(
-        {cost.endpoint: cost for cost in pages}.values(), key=lambda page_cost: -page_cost.ms
-    )
+    kinds = sorted({cost.endpoint: cost for cost in pages}.values(), key=lambda page_cost: -page_cost.ms)
     chosen = [*kinds[:_REMEASURED], *(cost for cost in pages if cost.path == "/oversikt")]
     units = {cost: _measure_units(app, client, cost.path) for cost in chosen}
     return dict(sorted(units.items(), key=lambda pair: -pair[1]))
@@ -177,10 +157,7 @@ def measure_all_pages(folder: Path) -> list[str]:
     kinds = {cost.endpoint for cost in old if cost.is_page and cost.status == 200}
     lines = [
         f"{len(kinds)} kinds of pages.",
-        (
-            f"{over_budget_count} take more than {SLOWEST_BUDGET} units. Översikt may take "
-            f"{OVERVIEW_BUDGET}."
-        ),
+        (f"{over_budget_count} take more than {SLOWEST_BUDGET} units. Översikt may take {OVERVIEW_BUDGET}."),
         f"Statements grow with the data in: {growing or 'none'}.",
         f"Errors: {', '.join(failing) or 'none'}.",
         "",

@@ -29,28 +29,19 @@ def measure() -> list[BenchRow]:
     return [
         _measure_document("protokoll, 20 §§", PROTOKOLL, _build_minutes_data(20)),
         _measure_document("protokoll, 100 §§", PROTOKOLL, _build_minutes_data(100)),
-        _measure_document(
-            "kallelse, 25 ärenden, 60 bilagor", KALLELSE, _build_summons_data(25, 60)
-        ),
+        _measure_document("kallelse, 25 ärenden, 60 bilagor", KALLELSE, _build_summons_data(25, 60)),
     ]
 
 
 def render_sample_minutes() -> bytes:
     """Return minutes of 20 §§ as a Word file."""
-    return _render_with_klubba(
-        PROTOKOLL, (TEMPLATES / PROTOKOLL.template).read_bytes(), _build_minutes_data(20)
-    )
+    return _render_with_klubba(PROTOKOLL, (TEMPLATES / PROTOKOLL.template).read_bytes(), _build_minutes_data(20))
 
 
 def _build_minutes_data(paragraph_count: int) -> dict[str, Any]:
     sample: dict[str, Any] = load_sample(PROTOKOLL)
     sample_paragraphs = sample["paragrafer"]
-    return {
-        **sample,
-        "paragrafer": [
-            sample_paragraphs[n % len(sample_paragraphs)] for n in range(paragraph_count)
-        ],
-    }
+    return {**sample, "paragrafer": [sample_paragraphs[n % len(sample_paragraphs)] for n in range(paragraph_count)]}
 
 
 def _build_summons_data(item_count: int, annex_count: int) -> dict[str, Any]:
@@ -59,13 +50,8 @@ def _build_summons_data(item_count: int, annex_count: int) -> dict[str, Any]:
     annexes_by_item: list[list[dict[str, str]]] = [[] for _ in range(item_count)]
     for n in range(annex_count):
         text = f"Bilaga {n + 1}, Underlag"
-        annexes_by_item[n % item_count].append(
-            {"nr": str(n + 1), "titel": "Underlag", "text": text}
-        )
-    items = [
-        {**sample_items[n % len(sample_items)], "bilagor": annexes_by_item[n]}
-        for n in range(item_count)
-    ]
+        annexes_by_item[n % item_count].append({"nr": str(n + 1), "titel": "Underlag", "text": text})
+    items = [{**sample_items[n % len(sample_items)], "bilagor": annexes_by_item[n]} for n in range(item_count)]
     return {**sample, "arenden": items}
 
 
@@ -121,10 +107,7 @@ def wrap_list_strings(value: Any) -> Any:
     if isinstance(value, dict):
         return {key: wrap_list_strings(inner) for key, inner in value.items()}
     if isinstance(value, list):
-        return [
-            {"text": element} if isinstance(element, str) else wrap_list_strings(element)
-            for element in value
-        ]
+        return [{"text": element} if isinstance(element, str) else wrap_list_strings(element) for element in value]
     return value
 
 

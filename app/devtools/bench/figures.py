@@ -40,14 +40,10 @@ _GRANT, _OTHER, _RESULT = 500_000, 10_000, 1_000  # kronor
 _FEES = INITIATIVES * _GRANT + len(_OTHER_COSTS) * _OTHER + _RESULT
 
 
-def seed_years(
-    session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES
-) -> None:
+def seed_years(session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES) -> None:
     """Seed past years with paid initiatives, an adopted budget and bookkeeping."""
     for year in years:
-        year_initiatives = [
-            _create_paid_initiative(session, actor, year, number) for number in range(initiatives)
-        ]
+        year_initiatives = [_create_paid_initiative(session, actor, year, number) for number in range(initiatives)]
         for initiative in year_initiatives[_LATE if year == years[-1] else 0 :]:
             reports.mark_past_reports_imported(session, initiative)
         adopt_budget(session, actor, year, year_initiatives)
@@ -68,16 +64,12 @@ def _create_paid_initiative(session: Session, actor: Actor, year: int, number: i
     case = register.open_case(session, actor=actor, heading=name)
     initiative = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
     amounts = {line.key: line.granted for line in payments.get_account(session, initiative).lines}
-    entry = adjusting.Adjustment(
-        actor, initiative, payments.get_account_version(session, initiative), ""
-    )
+    entry = adjusting.Adjustment(actor, initiative, payments.get_account_version(session, initiative), "")
     adjusting.record_earlier_payment(session, entry, amounts=amounts, day=year_end)
     return initiative
 
 
-def adopt_budget(
-    session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]
-) -> None:
+def adopt_budget(session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]) -> None:
     """Create and adopt a year's budget that funds the given initiatives."""
 
     def version() -> int:
@@ -86,15 +78,12 @@ def adopt_budget(
 
     row = services.create_draft(session, actor=actor, year=year)
     amounts = {
-        BudgetItem.of(build_initiative_activity(initiative)): (_GRANT * 100, 0, 0)
-        for initiative in funded_initiatives
+        BudgetItem.of(build_initiative_activity(initiative)): (_GRANT * 100, 0, 0) for initiative in funded_initiatives
     }
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.save_draft(session, actor=actor, budget=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
-    adopting.record_external_adoption(
-        session, actor=actor, budget=row, version=version(), day=day, reference="§ 39"
-    )
+    adopting.record_external_adoption(session, actor=actor, budget=row, version=version(), day=day, reference="§ 39")
 
 
 def _list_sie_records(index: int, year: int) -> Iterator[str]:
@@ -106,17 +95,12 @@ def _list_sie_records(index: int, year: int) -> Iterator[str]:
     yield from (f"#RES {index} {account} {_OTHER}" for account in _OTHER_COSTS)
 
 
-def _import_books(
-    session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]
-) -> None:
+def _import_books(session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]) -> None:
     lines = [
         '#FLAGGA 0\n#SIETYP 3\n#DIM 6 Projekt\n#KONTO 3980 "Driftbidrag från staten"',
         '#KONTO 4010 "Individinriktade insatser"',
         *(f'#OBJEKT 6 {initiative.id} "{initiative.name}"' for initiative in funded_initiatives),
-        *(
-            f"#PSALDO 0 {year}12 4010 {{6 {initiative.id}}} {_GRANT}"
-            for initiative in funded_initiatives
-        ),
+        *(f"#PSALDO 0 {year}12 4010 {{6 {initiative.id}}} {_GRANT}" for initiative in funded_initiatives),
         *_list_sie_records(0, year),
         *_list_sie_records(-1, year - 1),
     ]

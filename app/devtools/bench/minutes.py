@@ -59,7 +59,5 @@ def create_sample(session: Session) -> SampleMinutes:
     paragraphs = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id)).all()
     for row in (*paragraphs, *people, minutes):
         session.delete(row)
-    file = files.render_and_store(
-        session, PROTOKOLL, context, actor=None, filename="protokoll.docx"
-    )
+    file = files.render_and_store(session, PROTOKOLL, context, actor=None, filename="protokoll.docx")
     return SampleMinutes(file, attendance, list_signers(facts))

@@ -24,13 +24,7 @@ from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
 from app.config import ROOT
-from app.devtools.bench import (
-    DOCUMENT_BUDGET,
-    BenchRow,
-    create_large_meeting,
-    create_throwaway_app,
-    seeding_session,
-)
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, create_large_meeting, create_throwaway_app, seeding_session
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.kernel.database import db
@@ -119,9 +113,7 @@ def _merge_with_pypdf() -> None:
         copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
         for paper in agenda.list_annexes(session, meeting.id):
             is_pdf = paper.media_type == PDF
-            pdf_content = (
-                files.read_content(paper) if is_pdf else get_storage().get(copies[paper.sha256])
-            )
+            pdf_content = files.read_content(paper) if is_pdf else get_storage().get(copies[paper.sha256])
             writer.append(BytesIO(pdf_content))
     writer.write(BytesIO())
 

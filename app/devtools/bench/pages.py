@@ -38,10 +38,7 @@ GROWTH_BUDGET = 1.3
 YEARS = 20
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
-WORKSPACE = (
-    "meeting workspace: 20 items, 100 clauses, 60 annexes",
-    f"/sammantraden/{bench.LARGE_MEETING}",
-)
+WORKSPACE = ("meeting workspace: 20 items, 100 clauses, 60 annexes", f"/sammantraden/{bench.LARGE_MEETING}")
 AGENDA_ITEMS = 40
 AGENDA = (
     f"agenda on one page: {AGENDA_ITEMS} items, one of them open",
@@ -65,10 +62,7 @@ LISTS = (
     ("list of applications, searched", "/ansokningar?text=vägen&standing=granted"),
     ("charts of applications", "/ansokningar/statistik"),
 )
-SEARCHES = (
-    ("search that finds 800 things", "/sok?q=vägen"),
-    ("search that finds all records", "/sok?q=planering"),
-)
+SEARCHES = (("search that finds 800 things", "/sok?q=vägen"), ("search that finds all records", "/sok?q=planering"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,9 +84,7 @@ class Page:
 def measure(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
     large = _build_installation(folder / "workspace")
-    for page in (
-        page for page_spec in (WORKSPACE, PAPERS) for page in measure_page(*page_spec, large)
-    ):
+    for page in (page for page_spec in (WORKSPACE, PAPERS) for page in measure_page(*page_spec, large)):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
         yield BenchRow(page.label, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
     yield from measure_writing(folder)
@@ -125,9 +117,7 @@ def measure_years(folder: Path) -> Iterator[BenchRow]:
             figures.seed_years(writing, director, range(last + 1 - count, last + 1))
         installations.append((app, bench.log_in_as_director(app)))
     for label, path in figures.PAGES:
-        yield _build_growth_row(
-            figures.YEARS, *measure_page(label, path.format(year=last), *installations)
-        )
+        yield _build_growth_row(figures.YEARS, *measure_page(label, path.format(year=last), *installations))
 
 
 def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
@@ -136,13 +126,8 @@ def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
         return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, budget, note)
-    statement_note = (
-        "" if young.statements == old.statements else f", {young.statements} statements then"
-    )
-    note = (
-        f"{old.note}; {growth:.2f} of its time after one year (budget "
-        f"{GROWTH_BUDGET}){statement_note}"
-    )
+    statement_note = "" if young.statements == old.statements else f", {young.statements} statements then"
+    note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){statement_note}"
     return BenchRow(f"{old.label}, {year_count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
 
 
@@ -194,9 +179,7 @@ def _prepare_page(app: Flask, client: FlaskClient, path: str) -> _PreparedPage:
     if response.status_code != 200:
         raise RuntimeError(f"{path} answered {response.status_code}")
     floor = _build_floor_client(app, client, list(statements), response.data)
-    return _PreparedPage(
-        partial(floor.get, "/"), partial(client.get, path), len(statements), len(response.data)
-    )
+    return _PreparedPage(partial(floor.get, "/"), partial(client.get, path), len(statements), len(response.data))
 
 
 @contextmanager
@@ -215,9 +198,7 @@ def _record_statements(engine: Engine) -> Iterator[list[tuple[str, Any]]]:
         event.remove(engine, "before_cursor_execute", note)
 
 
-def _build_floor_client(
-    app: Flask, client: FlaskClient, statements: list[tuple[str, Any]], body: bytes
-) -> FlaskClient:
+def _build_floor_client(app: Flask, client: FlaskClient, statements: list[tuple[str, Any]], body: bytes) -> FlaskClient:
     """Return a client of the floor: one view, the same cookie, the same SQL, the same bytes."""
     bare = Flask("floor")
     name = app.config["SESSION_COOKIE_NAME"]

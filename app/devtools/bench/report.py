@@ -10,18 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from app.config import ROOT
-from app.devtools.bench import (
-    BenchRow,
-    crawl,
-    documents,
-    file_search,
-    importing,
-    packets,
-    pages,
-    pdf,
-    saving,
-    start,
-)
+from app.devtools.bench import BenchRow, crawl, documents, file_search, importing, packets, pages, pdf, saving, start
 
 LOG = ROOT / "docs/development/benchmarks.md"
 MEASURED = "## Pages and documents"

@@ -46,10 +46,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     for name, field in (("background", "background"), ("an att-sats", "clauses-0")):
         save = make_autosave(client, field)
         calls = (partial(client.get, "/sammantraden"), save)
-        turns = [
-            [bench.median_ms(call, ROUNDS, time.process_time) for call in calls]
-            for _ in range(TURNS)
-        ]
+        turns = [[bench.median_ms(call, ROUNDS, time.process_time) for call in calls] for _ in range(TURNS)]
         unit_ms, save_ms = map(statistics.median, zip(*turns, strict=True))
         statements = len(list_statements(app, save))
         note = f"floor: the list of meetings; {statements} statements, budget {STATEMENT_BUDGET}"

@@ -24,12 +24,7 @@ from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain, models
 from app.funding.rulings.domain import Stage
-from app.funding.rulings.models import (
-    ApplicationDecision,
-    DecisionLetter,
-    GrantLine,
-    RecordedDecision,
-)
+from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base
@@ -53,16 +48,7 @@ _WITHOUT_LETTER = 2  # of those that were decided last
 _ORE = 40_000_000
 _PLACES = ("Norsjö", "Skellefteå")
 _TO_ATTEST, _APPEAL = timedelta(days=7), timedelta(days=21)
-_KEYED = (
-    Case,
-    Record,
-    Meeting,
-    Paragraph,
-    Document,
-    FileVersion,
-    MinutesVersion,
-    models.Application,
-)
+_KEYED = (Case, Record, Meeting, Paragraph, Document, FileVersion, MinutesVersion, models.Application)
 
 _Row = tuple[type[Base], dict[str, Any]]
 _FirstIds = Mapping[Any, int]  # the first free key of each model
@@ -75,16 +61,12 @@ def seed_years(session: Session, *, years: int, until: date) -> None:
     sample = create_sample(session)
     for years_back in reversed(range(years)):
         start = until - timedelta(days=365 * (years_back + 1))
-        first_ids = {
-            model: (session.scalar(select(func.max(model.id))) or 0) + 1 for model in _KEYED
-        }
+        first_ids = {model: (session.scalar(select(func.max(model.id))) or 0) + 1 for model in _KEYED}
         tables: dict[type[Base], list[dict[str, Any]]] = {}  # in the order that they refer in
         for model, row in chain(
             _list_register_rows(start, first_ids),
             _list_application_rows(start, first_ids, is_newest=not years_back),
-            _list_letter_and_agreement_rows(
-                start, first_ids, sample.file.id, is_newest=not years_back
-            ),
+            _list_letter_and_agreement_rows(start, first_ids, sample.file.id, is_newest=not years_back),
             _list_meeting_rows(start, first_ids, board),
             _list_minutes_rows(start, first_ids, sample),
             _list_posting_rows(start, first_ids, board, notice_board.id),
@@ -168,9 +150,7 @@ def _list_meeting_rows(start: date, first_ids: _FirstIds, board: Body) -> Iterat
 def _list_minutes_rows(start: date, first_ids: _FirstIds, sample: SampleMinutes) -> Iterator[_Row]:
     """Yield each meeting's minutes, frozen and signed by all."""
     for n, day in enumerate(_spread_days(start, MEETINGS)):
-        meeting, file, version = (
-            first_ids[key] + n for key in (Meeting, FileVersion, MinutesVersion)
-        )
+        meeting, file, version = (first_ids[key] + n for key in (Meeting, FileVersion, MinutesVersion))
         yield _row(Minutes, meeting_id=meeting, opened_at=time(9), closed_at=time(15), version_id=1)
         for person in sample.attendance:
             yield Attendance, {**person, "meeting_id": meeting}
@@ -216,9 +196,7 @@ def _list_minutes_rows(start: date, first_ids: _FirstIds, sample: SampleMinutes)
             )
 
 
-def _list_posting_rows(
-    start: date, first_ids: _FirstIds, board: Body, notice_board_id: int
-) -> Iterator[_Row]:
+def _list_posting_rows(start: date, first_ids: _FirstIds, board: Body, notice_board_id: int) -> Iterator[_Row]:
     """Yield the notices of the minutes; the newest is still up."""
     for n, day in enumerate(_spread_days(start, MEETINGS)):
         posted = day + _TO_ATTEST
@@ -263,13 +241,9 @@ def _list_paragraph_rows(start: date, first_ids: _FirstIds, board: Body) -> Iter
 def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool) -> Iterator[_Row]:
     """Yield a year's applications, one on each of the first cases, with its first record."""
     for n in range(APPLICATIONS):
-        key, case_id, record_id = (
-            first_ids[model] + n for model in (models.Application, Case, Record)
-        )
+        key, case_id, record_id = (first_ids[model] + n for model in (models.Application, Case, Record))
         pending, granted = is_newest and n >= APPLICATIONS - _PENDING, _is_granted(n)
-        outcome = (
-            domain.ApplicationOutcome.GRANTED if granted else domain.ApplicationOutcome.REJECTED
-        )
+        outcome = domain.ApplicationOutcome.GRANTED if granted else domain.ApplicationOutcome.REJECTED
         if not pending:
             yield _row(
                 RecordedDecision,
@@ -291,14 +265,8 @@ def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool
             name=f"Insatsen Vägen {n + 1}",
             organisation="Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
             organisation_number="894701-8480",
-            kind=(
-                domain.ApplicationKind.NEW,
-                domain.ApplicationKind.EXTENSION,
-                domain.ApplicationKind.ESF,
-            )[n % 3],
-            direction=domain.InitiativeDirection.STRUCTURAL
-            if n % 5 == 0
-            else domain.InitiativeDirection.INDIVIDUAL,
+            kind=(domain.ApplicationKind.NEW, domain.ApplicationKind.EXTENSION, domain.ApplicationKind.ESF)[n % 3],
+            direction=domain.InitiativeDirection.STRUCTURAL if n % 5 == 0 else domain.InitiativeDirection.INDIVIDUAL,
             starts_on=start + timedelta(days=220),
             ends_on=start + timedelta(days=580),
             applied_ore=_ORE,
@@ -344,9 +312,7 @@ def _list_letter_and_agreement_rows(
     day = start + timedelta(days=207)
     for n in range(APPLICATIONS - (_PENDING + _WITHOUT_LETTER if is_newest else 0)):
         key = first_ids[models.Application] + n
-        yield _row(
-            DecisionLetter, decision_id=key, file_version_id=file_id, sent_at=_to_datetime(day)
-        )
+        yield _row(DecisionLetter, decision_id=key, file_version_id=file_id, sent_at=_to_datetime(day))
         if _is_granted(n):
             yield _row(
                 Agreement,

@@ -44,14 +44,8 @@ _ERROR = CorrectionRequest.of(
 _SENT: dict[str, tuple[DeliveryMethod, str]] = {
     "Norsjö kommun": (DeliveryMethod.MAIL, "osten@klubba.example"),
     "Region Västerbotten": (DeliveryMethod.MAIL, "karin@klubba.example"),
-    "Förbundets revisorer": (
-        DeliveryMethod.LETTER,
-        "Förbundets revisorer, Skellefteå kommun, 931 85 Skellefteå",
-    ),
-    "Samverkansteamet i Norsjö": (
-        DeliveryMethod.LETTER,
-        "Samverkansteamet, Storgatan 67, 935 81 Norsjö",
-    ),
+    "Förbundets revisorer": (DeliveryMethod.LETTER, "Förbundets revisorer, Skellefteå kommun, 931 85 Skellefteå"),
+    "Samverkansteamet i Norsjö": (DeliveryMethod.LETTER, "Samverkansteamet, Storgatan 67, 935 81 Norsjö"),
 }
 _POSTED = "Förbundets revisorer"
 
@@ -79,9 +73,7 @@ def _get_last_attestation_day(player: Player, meeting: Meeting) -> date:
     return max(attestation.attested_on for attestation in player.version(meeting).attestations)
 
 
-def _frozen_after_attestation(
-    player: Player, meeting: Meeting, after: timedelta
-) -> AbstractContextManager[None]:
+def _frozen_after_attestation(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
     """Freeze the clock on a workday the given time after the last signature."""
     return frozen_on(workday_on_or_before(_get_last_attestation_day(player, meeting) + after))
 
@@ -98,9 +90,7 @@ def _publish_minutes(player: Player, meeting: Meeting) -> None:
     )
 
 
-def _get_paragraph_by_heading(
-    session: Session, heading: str, *states: MeetingState
-) -> tuple[Meeting, Paragraph]:
+def _get_paragraph_by_heading(session: Session, heading: str, *states: MeetingState) -> tuple[Meeting, Paragraph]:
     """Return the first § with a heading in a meeting in these states, and that meeting."""
     rows = (
         select(Meeting, Paragraph)
@@ -129,18 +119,13 @@ def _mask_and_republish(player: Player) -> None:
 
 def _correct_and_republish(player: Player) -> None:
     """Correct two figures that changed places, and publish the minutes with the rättelse."""
-    meeting, paragraph = _get_paragraph_by_heading(
-        player.session, ITEMS["annual_report"].heading, _S.FINAL
-    )
+    meeting, paragraph = _get_paragraph_by_heading(player.session, ITEMS["annual_report"].heading, _S.FINAL)
     with _frozen_after_attestation(player, meeting, _CORRECTED_AFTER):
         correction_args: dict[str, Any] = {"number": paragraph.number, "request": _ERROR}
         prepared = corrections.prepare_correction(**player.cast.on(meeting), **correction_args)
         credentials = {"password": seed_people.PASSWORD, "code": seed_people.current_totp_code()}
         corrections.sign_correction(
-            **player.cast.on(meeting),
-            **correction_args,
-            sha256=prepared.sha256,
-            credentials=credentials,
+            **player.cast.on(meeting), **correction_args, sha256=prepared.sha256, credentials=credentials
         )
         _publish_minutes(player, meeting)
 
@@ -168,10 +153,7 @@ def _send_extracts(player: Player, meeting: Meeting) -> None:
         for line in extracts_queries.list_recipients(session, meeting.id):
             if line.name == _POSTED and line.dispatch_id is not None:
                 extracts.register_posted(
-                    **player.cast.office,
-                    meeting_id=meeting.id,
-                    dispatch_id=line.dispatch_id,
-                    posted_on=clock.today(),
+                    **player.cast.office, meeting_id=meeting.id, dispatch_id=line.dispatch_id, posted_on=clock.today()
                 )
 
 
@@ -179,9 +161,7 @@ def _play_review(player: Player, meeting: Meeting) -> None:
     """Let all signers review the minutes: the chair approves, the attester comments."""
     session, cast = player.session, player.cast
     version = player.version(meeting)
-    ingrid, karin = (
-        people.build_actor(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin")
-    )
+    ingrid, karin = (people.build_actor(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
     with frozen_on(meeting.held_on + _READ_AFTER, 9):
         review.record_reading(session, version=version, person_id=player.cast.director.person_id)
     with frozen_on(meeting.held_on + _READ_AFTER, 12):

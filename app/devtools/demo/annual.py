@@ -17,14 +17,7 @@ from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import (
-    adopting,
-    audits,
-    contents,
-    sending,
-    signing,
-    writing,
-)
+from app.reporting.annual_report.services import adopting, audits, contents, sending, signing, writing
 
 YEAR = earlier_years.YEARS[-1]
 ADOPTED_ON = date(YEAR + 1, 3, 21)
@@ -78,19 +71,13 @@ def _write_sections(document: YearDocument, document_args: dict[str, Any]) -> No
     for section in document.sections:
         if text := earlier_years.SEED["sections"].get(section.key):
             writing.save_section(
-                section_id=section.id,
-                version=section.version_id,
-                heading=section.heading,
-                text=text,
-                **document_args,
+                section_id=section.id, version=section.version_id, heading=section.heading, text=text, **document_args
             )
     computed = [AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL]
     contents.choose_annexes(annexes=computed, **document_args)
     annex_content = earlier_years.SEED["annex"]
     annex = contents.add_annex(heading=annex_content["heading"], **document_args)
-    writing.save_section(
-        section_id=annex.id, version=annex.version_id, **annex_content, **document_args
-    )
+    writing.save_section(section_id=annex.id, version=annex.version_id, **annex_content, **document_args)
 
 
 def _add_pictures(document: YearDocument, document_args: dict[str, Any]) -> None:
@@ -144,22 +131,13 @@ def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> 
     session, auditor = player.session, player.cast.people["margareta"]
     members = organisation.list_members(session)
     with frozen_on(_SIGNED_ON):
-        sending.send_document(
-            recipients=[sending.Recipient(auditor.name, auditor.email)], **document_args
-        )
+        sending.send_document(recipients=[sending.Recipient(auditor.name, auditor.email)], **document_args)
     with frozen_on(_AUDITED_ON):
-        for name, title in (
-            (auditor.name, "Revisionsberättelse"),
-            ("Statens revisor", "Revisionsberättelse, staten"),
-        ):
-            audits.register_audit_report(
-                auditor=name, day=_AUDITED_ON, file=_build_pdf_upload(title), **document_args
-            )
+        for name, title in ((auditor.name, "Revisionsberättelse"), ("Statens revisor", "Revisionsberättelse, staten")):
+            audits.register_audit_report(auditor=name, day=_AUDITED_ON, file=_build_pdf_upload(title), **document_args)
         recipients = [
             sending.Recipient(
-                association_member.name,
-                f"registrator-{association_member.id}@klubba.example",
-                association_member.id,
+                association_member.name, f"registrator-{association_member.id}@klubba.example", association_member.id
             )
             for association_member in members
         ]
@@ -167,7 +145,5 @@ def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> 
     for member in members:
         if day := _DISCHARGED.get(member.name):
             with frozen_on(day + timedelta(days=7)):
-                answer = sending.DischargeAnswer(
-                    day, granted=True, extract=_build_pdf_upload("Protokollsutdrag")
-                )
+                answer = sending.DischargeAnswer(day, granted=True, extract=_build_pdf_upload("Protokollsutdrag"))
                 sending.record_discharge(member_id=member.id, answer=answer, **document_args)

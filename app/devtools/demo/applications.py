@@ -16,12 +16,7 @@ from app.funding.agreements.domain import SignedBy
 from app.funding.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.services import Colleague
-from app.funding.applying.services import (
-    completions,
-    drafts,
-    invitations,
-    submissions,
-)
+from app.funding.applying.services import completions, drafts, invitations, submissions
 from app.funding.calls import services as call_services
 from app.funding.calls.services import CallFacts
 from app.funding.casework.services import intake
@@ -66,10 +61,7 @@ class ApplicationPlayer:
         """Set the years' frames, and publish one open and one closed call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
             frame.set_frame(
-                **self.cast.office,
-                year=year,
-                ore=_FRAME * 100,
-                source=f"Verksamhetsplan och budget {year}",
+                **self.cast.office, year=year, ore=_FRAME * 100, source=f"Verksamhetsplan och budget {year}"
             )
         for title, opens, closes in (
             (f"Medel för insatser {self.today.year + 1}", -40, 35),
@@ -98,16 +90,12 @@ class ApplicationPlayer:
         """Play an application from its draft to a proposal, as far as its plan goes."""
         plan = self.plans[key]
         received_on = self.today + timedelta(days=plan.submitted)
-        application = self._write_and_submit(
-            build_answers(plan.seed), received_on, on_paper=plan.on_paper
-        )
+        application = self._write_and_submit(build_answers(plan.seed), received_on, on_paper=plan.on_paper)
         self.made[key] = application
         if plan.asked:
             due_on = self.today + timedelta(days=5)
             with frozen_on(received_on + timedelta(days=2)):
-                completions.request_completion(
-                    **self.cast.about(application), points=list(plan.asked), due_on=due_on
-                )
+                completions.request_completion(**self.cast.about(application), points=list(plan.asked), due_on=due_on)
         elif received_on + timedelta(days=_REGISTERED) <= self.today:
             self._play_preparation(application, plan, received_on)
         return application
@@ -119,24 +107,17 @@ class ApplicationPlayer:
         with frozen_on(VAGEN_VIDARE_RECEIVED_ON + timedelta(days=3)):
             intake.register_application(**self.cast.about(application))
         round_ = self.assign_to_group(
-            application,
-            "lsg",
-            VAGEN_VIDARE_RECEIVED_ON + timedelta(days=6),
-            VAGEN_VIDARE_GROUP_MET_ON,
+            application, "lsg", VAGEN_VIDARE_RECEIVED_ON + timedelta(days=6), VAGEN_VIDARE_GROUP_MET_ON
         )
         people = ("lena", "mikael", "cecilia", "hakan", "maj")
-        self.send_opinions(
-            round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_GROUP_MET_ON
-        )
+        self.send_opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_GROUP_MET_ON)
         self.record_group_position(application, Stance.GRANT, VAGEN_VIDARE_GROUP_MET_ON, people)
         with frozen_on(VAGEN_VIDARE_GROUP_MET_ON):
             round_services.close_round(**self.cast.about(application))
         self.propose(application, VAGEN_VIDARE_GROUP_MET_ON, DecisionKind.GRANT)
         return application
 
-    def _write_and_submit(
-        self, answers: Answers, received_on: date, *, on_paper: bool = False
-    ) -> Application:
+    def _write_and_submit(self, answers: Answers, received_on: date, *, on_paper: bool = False) -> Application:
         """Write every page and submit; the office does it for what came on paper."""
         actor = self.cast.director if on_paper else self.applicant
         with frozen_on(received_on - timedelta(days=2)):
@@ -152,13 +133,9 @@ class ApplicationPlayer:
             )
         return application
 
-    def _write_draft(
-        self, answers: Answers, actor: Actor, *, on_paper: bool = False
-    ) -> Application:
+    def _write_draft(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
         application = drafts.create_draft(self.session, actor=actor, on_paper=on_paper)
-        application_args = ApplicationArgs(
-            session=self.session, actor=actor, application_id=application.id
-        )
+        application_args = ApplicationArgs(session=self.session, actor=actor, application_id=application.id)
         for key, content in answers.items():
             drafts.save_section(**application_args, key=key, version=0, content=content)
         return application
@@ -167,22 +144,16 @@ class ApplicationPlayer:
         """Leave a draft that two people write on, with much still to answer."""
         plan = self.plans["kultur"]
         answers = build_answers(replace(plan.seed, name="Rörelse i vardagen"))
-        partial_answers = {
-            key: answers[key] for key in ("organisation", "contacts", "initiative", "need")
-        }
+        partial_answers = {key: answers[key] for key in ("organisation", "contacts", "initiative", "need")}
         application = self._write_draft(partial_answers, self.applicant)
         person = self.cast.people["mikael"]
         invitation = invitations.invite(
             self.session,
             actor=self.applicant,
             application_id=application.id,
-            colleague=Colleague(
-                person.given_name, person.family_name, person.email, WriterPart.WRITE
-            ),
+            colleague=Colleague(person.given_name, person.family_name, person.email, WriterPart.WRITE),
         )
-        invitations.accept_invitation(
-            self.session, actor=build_actor(person, Role.MEMBER), invitation=invitation
-        )
+        invitations.accept_invitation(self.session, actor=build_actor(person, Role.MEMBER), invitation=invitation)
 
     def _play_preparation(self, application: Application, plan: Plan, received_on: date) -> None:
         with frozen_on(received_on + timedelta(days=_REGISTERED)):
@@ -192,16 +163,12 @@ class ApplicationPlayer:
         if not plan.group:
             return
         meets = received_on + timedelta(days=_GROUP_MEETS)
-        round_ = self.assign_to_group(
-            application, plan.group, received_on + timedelta(days=_ASSIGNED), meets
-        )
+        round_ = self.assign_to_group(application, plan.group, received_on + timedelta(days=_ASSIGNED), meets)
         self.send_opinions(round_, plan.stances, received_on + timedelta(days=_OPINIONS))
         if plan.recused:
             opinion_args = self._build_opinion_args(round_, plan.recused)
             with frozen_on(received_on + timedelta(days=_OPINIONS)):
-                opinions.recuse(
-                    **opinion_args, ground=Ground.PARTY, text="Organisationen är sökande."
-                )
+                opinions.recuse(**opinion_args, ground=Ground.PARTY, text="Organisationen är sökande.")
         if plan.position is not None:
             present = [key for key, _ in plan.stances]
             self.record_group_position(application, plan.position, meets, present, share=plan.share)
@@ -264,9 +231,7 @@ class ApplicationPlayer:
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
-        agreement_services.save_agreement(
-            **self.cast.about(application), version=row.version_id, terms=terms
-        )
+        agreement_services.save_agreement(**self.cast.about(application), version=row.version_id, terms=terms)
 
     def _start_and_end_initiative(self, application: Application) -> None:
         """Start and end the initiative on its dates, as far as they have passed."""
@@ -282,9 +247,7 @@ class ApplicationPlayer:
                 with frozen_on(day):
                     service(**self.cast.office, initiative_id=initiative.id)
 
-    def assign_to_group(
-        self, application: Application, group: str, day: date, meets: date
-    ) -> Preparation:
+    def assign_to_group(self, application: Application, group: str, day: date, meets: date) -> Preparation:
         """Assign the application to a preparatory group that meets on a given day."""
         with frozen_on(day):
             return round_services.assign_to_group(
@@ -294,19 +257,14 @@ class ApplicationPlayer:
                 due_on=meets - timedelta(days=2),
             )
 
-    def send_opinions(
-        self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date
-    ) -> None:
+    def send_opinions(self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date) -> None:
         """Let members send their organisations' opinions."""
         for key, stance in stances:
             partial_ore = round_.application.applied_ore * 3 // 4 // 100 * 100
             ore = partial_ore if stance is Stance.GRANT_IN_PART else None
             with frozen_on(day):
                 opinions.save_opinion(
-                    **self._build_opinion_args(round_, key),
-                    stance=stance,
-                    ore=ore,
-                    text=_REASONS[stance],
+                    **self._build_opinion_args(round_, key), stance=stance, ore=ore, text=_REASONS[stance]
                 )
                 opinions.send_opinion(**self._build_opinion_args(round_, key))
 
@@ -315,9 +273,7 @@ class ApplicationPlayer:
         self.session.expire(round_, ["opinions"])
         person = self.cast.people[key]
         own_opinion = next(
-            opinion
-            for opinion in round_.opinions
-            if opinion.member_organisation.name == person.organisation
+            opinion for opinion in round_.opinions if opinion.member_organisation.name == person.organisation
         )
         actor = build_actor(person, Role.MEMBER, round_.body_id)
         return {
@@ -328,13 +284,7 @@ class ApplicationPlayer:
         }
 
     def record_group_position(
-        self,
-        application: Application,
-        stance: Stance,
-        day: date,
-        present: Iterable[str],
-        *,
-        share: int = 100,
+        self, application: Application, stance: Stance, day: date, present: Iterable[str], *, share: int = 100
     ) -> None:
         """Record the group's position on the application, and write its report."""
         round_ = db.or_404(rounds.find_open_round_for_update(self.session, application.id))
@@ -368,22 +318,14 @@ class ApplicationPlayer:
         opinions.make_report(**self.cast.office, meeting_id=meeting.id)
 
     def propose(
-        self,
-        application: Application,
-        day: date,
-        kind: DecisionKind,
-        *,
-        share: int = 100,
-        reasons: str = "",
+        self, application: Application, day: date, kind: DecisionKind, *, share: int = 100, reasons: str = ""
     ) -> None:
         """Write the proposal to the board."""
         with frozen_on(day):
             proposals.save_proposal(
                 **self.cast.about(application),
                 version=0,
-                proposed_ruling=Ruling(
-                    kind, amounts=self.compute_amounts(application, share), reasons=reasons
-                ),
+                proposed_ruling=Ruling(kind, amounts=self.compute_amounts(application, share), reasons=reasons),
             )
 
     def compute_amounts(self, application: Application, share: int) -> dict[Cell, int]:

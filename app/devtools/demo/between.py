@@ -10,13 +10,7 @@ from app.devtools.demo import frozen_on, workday_on_or_before
 from app.devtools.demo.people import Cast, build_actor
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import (
-    ItemDetails,
-    ItemKind,
-    MeetingState,
-    ReplyAnswer,
-    WaitingReason,
-)
+from app.meetings.agenda.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, replying, waiting
@@ -51,9 +45,7 @@ def play_between_meetings(cast: Cast, today: date) -> None:
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
     for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
         _edit_draft_agenda(cast, meeting)
-    upcoming = select(Meeting).where(
-        Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
-    )
+    upcoming = select(Meeting).where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today)
     for meeting in cast.session.scalars(upcoming.order_by(Meeting.held_on).limit(1)):
         _reply_to_summons(cast, meeting)
     _plan_the_years(cast, today)
@@ -86,12 +78,7 @@ def _register_delegated_decisions(cast: Cast, day: date) -> None:
 def _edit_draft_agenda(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
     item = next(row for row in item_queries.load_agenda(cast.session, meeting.id) if row.annexes)
-    agenda.edit_item(
-        **cast.on(meeting),
-        item_id=item.id,
-        version=item.version,
-        details=ItemDetails(planned_minutes=45),
-    )
+    agenda.edit_item(**cast.on(meeting), item_id=item.id, version=item.version, details=ItemDetails(planned_minutes=45))
     waiting.set_authors(**cast.on(meeting), item_id=item.id, person_ids=[cast.people["mikael"].id])
     agenda.add_item(
         **cast.on(meeting),
@@ -109,12 +96,7 @@ def _reply_to_summons(cast: Cast, meeting: Meeting) -> None:
     for key, answer, comment in _ANSWERS:
         if (person_id := cast.people[key].id) in summoned_ids:
             replying.give_answer(
-                session,
-                actor=None,
-                meeting=meeting,
-                person_id=person_id,
-                answer=answer,
-                comment=comment,
+                session, actor=None, meeting=meeting, person_id=person_id, answer=answer, comment=comment
             )
     item = next(row for row in item_queries.load_agenda(session, meeting.id) if row.annexes)
     karin = build_actor(cast.people["karin"], Role.REGULAR)
@@ -129,9 +111,5 @@ def _plan_the_years(cast: Cast, today: date) -> None:
     reported_on = date(today.year, 3, 20)
     if reported_on < today - timedelta(days=1):
         calendar.mark_duty(
-            **cast.office,
-            year=today.year,
-            kind=DutyKind.ANNUAL_REPORT,
-            done_on=reported_on,
-            reference="§ 5",
+            **cast.office, year=today.year, kind=DutyKind.ANNUAL_REPORT, done_on=reported_on, reference="§ 5"
         )

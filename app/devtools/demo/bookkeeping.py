@@ -42,15 +42,11 @@ def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
     first = years[-1].ends_on.year + 1 if years else today.year - 1
     so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
     for ends_on in (*(date(year, 12, 31) for year in range(first, today.year)), so_far):
-        years.append(
-            _build_later_year(session, ends_on, years[-1].closing if years else _read_balances(-1))
-        )
+        years.append(_build_later_year(session, ends_on, years[-1].closing if years else _read_balances(-1)))
     for before, year in pairwise(years):
         day = min(year.ends_on + timedelta(days=41), today)
         with frozen_on(day):
-            import_sie_file(
-                session, actor, year.ends_on, _build_sie_file(session, year, before, day)
-            )
+            import_sie_file(session, actor, year.ends_on, _build_sie_file(session, year, before, day))
 
 
 def _read_balances(column: int) -> dict[str, int]:
@@ -62,9 +58,7 @@ def _compute_results(session: Session, column: int, ends_on: date) -> Counter[tu
     """Sum öre per (account, project): the seed's pro rata, plus Klubba's payments."""
     ore_by_account: Counter[tuple[str, str]] = Counter()
     for number, _, project, *amounts in _SEED["results"]:
-        ore_by_account[number, project] = (
-            to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
-        )
+        ore_by_account[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
     for payment in payments.list_paid_in_year(session, ends_on.year):
         if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
             ore_by_account[_INITIATIVES, payment.initiative.name] += payment.ore
@@ -85,12 +79,7 @@ def _build_later_year(session: Session, ends_on: date, opening: dict[str, int]) 
 
 
 def _build_sie_file(session: Session, year: _Year, previous_year: _Year, day: date) -> bytes:
-    projects = {
-        project
-        for book_year in (year, previous_year)
-        for _, project in book_year.results
-        if project
-    }
+    projects = {project for book_year in (year, previous_year) for _, project in book_year.results if project}
     codes = {name: 1000 + crc32(name.encode()) % 9000 for name in sorted(projects)}
     names = {row[0]: row[1] for row in (*_SEED["balances"], *_SEED["results"])}
     lines = [
@@ -125,9 +114,7 @@ def import_sie_file(session: Session, actor: Actor, ends_on: date, content: byte
     """Import a SIE file through every step until its figures are in use."""
     parsed_file = services.parse_upload(f"Bokföring {ends_on:%Y-%m}.se", content)
     book = services.add_book(session, actor=actor, upload=parsed_file)
-    period = services.Period(
-        ends_on, AccountChart.BAS, book.dimension, previous_year_confirmed=ends_on.month > 3
-    )
+    period = services.Period(ends_on, AccountChart.BAS, book.dimension, previous_year_confirmed=ends_on.month > 3)
     services.confirm_period(session, actor=actor, book=book, version=book.version_id, period=period)
     places = queries.suggest_placements(session, book)
     if _OWN_LINE in places:

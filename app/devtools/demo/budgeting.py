@@ -29,9 +29,7 @@ _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 def play_budgets(session: Session, actor: Actor, today: date) -> None:
     """Play the budgets of past years, this year so far, and next year's as a draft."""
-    past_years = (
-        (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()
-    )
+    past_years = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()
     for year in (*past_years, today.year):
         desk = _BudgetPlayer(session, actor, year, today.year)
         decided, granted = date(year - 1, 11, 24), _load_original_grants(session, year)
@@ -44,9 +42,7 @@ def play_budgets(session: Session, actor: Actor, today: date) -> None:
     _play_current_year(_BudgetPlayer(session, actor, today.year, today.year), today)
     with frozen_on(today - timedelta(days=16)):
         following = _BudgetPlayer(session, actor, today.year + 1, today.year)
-        following.draft(
-            ledger_queries.map_committed_by_item(session, following.year), _SEED["later"]["comment"]
-        )
+        following.draft(ledger_queries.map_committed_by_item(session, following.year), _SEED["later"]["comment"])
         following.consult()
 
 
@@ -102,21 +98,16 @@ class _BudgetPlayer:
         members = {member.name: member.id for member in queries.list_members(session, self.year)}
         keys = {members[name]: parse_key(key, basis) for name, key in _SEED["keys"].items()}
         ore = 100 * self.seed["contributions"]
-        contributing.split_contributions(
-            session, ore=ore, basis=basis, keys=keys, **self.contribution_args
-        )
+        contributing.split_contributions(session, ore=ore, basis=basis, keys=keys, **self.contribution_args)
         row = services.create_draft(session, actor=self.actor, year=self.year)
         seed_amounts: Amounts = {
             BudgetItem(line, name): tuple(100 * kronor for _ in YEAR_OFFSETS)
             for line, name, kronor in self.seed["rows"]
         }
         paid = {
-            contribution.line: contribution.decided
-            for contribution in queries.list_shares_for_year(session, self.year)
+            contribution.line: contribution.decided for contribution in queries.list_shares_for_year(session, self.year)
         }
-        amounts = rules.apply_contributions(
-            rules.apply_grants(self.free_team_funds(seed_amounts), granted), paid
-        )
+        amounts = rules.apply_contributions(rules.apply_grants(self.free_team_funds(seed_amounts), granted), paid)
         budget_fields = {"amounts": amounts, "comment": comment, "reserved": _SEED["reserved"]}
         services.save_draft(session, budget=row, **budget_fields, **self.budget_args)
         return row
@@ -125,17 +116,13 @@ class _BudgetPlayer:
         """From next year, move part of the teams' money to what can be applied for."""
         freed = [_FREED * (self.year + offset > self.present) for offset in YEAR_OFFSETS]
         return dict(amounts) | {
-            item: tuple(
-                ore + sign * freed_ore for ore, freed_ore in zip(amounts[item], freed, strict=True)
-            )
+            item: tuple(ore + sign * freed_ore for ore, freed_ore in zip(amounts[item], freed, strict=True))
             for item, sign in ((_TEAMS, -1), (BudgetItem(INDIVIDUAL), 1))
             if _TEAMS in amounts
         }
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
-        adopting.record_external_adoption(
-            self.session, budget=row, day=day, reference=reference, **self.budget_args
-        )
+        adopting.record_external_adoption(self.session, budget=row, day=day, reference=reference, **self.budget_args)
 
     def enter_state_contribution(self) -> None:
         for contribution in queries.list_shares_for_year(self.session, self.year):
@@ -152,18 +139,11 @@ class _BudgetPlayer:
         """Request a half-year instalment of each member's contribution."""
         contributions = queries.list_shares_for_year(self.session, self.year)
         requests_by_member = {
-            contribution.member_id: (
-                contribution.next_instalment(2),
-                _invent_email(contribution.name),
-            )
+            contribution.member_id: (contribution.next_instalment(2), _invent_email(contribution.name))
             for contribution in contributions
         }
-        request = Request(
-            requests_by_member, clock.today() + timedelta(days=30), "Bankgiro", _SEED["giro"]
-        )
-        contributing.request_contributions(
-            self.session, payment_request=request, **self.contribution_args
-        )
+        request = Request(requests_by_member, clock.today() + timedelta(days=30), "Bankgiro", _SEED["giro"])
+        contributing.request_contributions(self.session, payment_request=request, **self.contribution_args)
 
     def receive(self, *, except_member: str = "") -> None:
         """Record each member's outstanding contribution as paid today."""
@@ -194,9 +174,7 @@ class _BudgetPlayer:
         views = {view.member.name: view for view in consultation.views}
         for member, stance, answered_by, text in _SEED["consultation"]["views"]:
             answer = Answer(Stance(stance), text, answered_by, clock.today())
-            consulting.save_answer(
-                session, actor=None, view=views[member], version=0, answer=answer
-            )
+            consulting.save_answer(session, actor=None, view=views[member], version=0, answer=answer)
 
 
 def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
@@ -217,9 +195,7 @@ def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
             amounts[BudgetItem(INDIVIDUAL)] = (first + _RAISED, *planned)
             granted = {
                 item: (ore, 0, 0)
-                for item, (ore, *_) in ledger_queries.map_committed_by_item(
-                    session, desk.year
-                ).items()
+                for item, (ore, *_) in ledger_queries.map_committed_by_item(session, desk.year).items()
             }
             amounts, comment = rules.apply_grants(amounts, granted), desk.seed["revised"]
             budget_fields = {"amounts": amounts, "comment": comment, "reserved": row.reserved}

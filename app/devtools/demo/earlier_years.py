@@ -50,10 +50,7 @@ def are_seed_years_past() -> bool:
 
 def map_initiatives_by_name(session: Session) -> dict[str, Initiative]:
     """Map the imported initiatives by name."""
-    return {
-        initiative.name: initiative
-        for initiative in session.scalars(select(Initiative).filter_by(moved_in=True))
-    }
+    return {initiative.name: initiative for initiative in session.scalars(select(Initiative).filter_by(moved_in=True))}
 
 
 def play_initiatives(session: Session, office: Actor) -> None:
@@ -68,20 +65,14 @@ def play_initiatives(session: Session, office: Actor) -> None:
             with frozen_on(period.due_on - timedelta(days=12)):
                 _submit_report(session, office, initiative, seed, period.number)
         with frozen_on(date(YEARS[-1] + 1, 2, 21)):
-            adjusting.settle_initiative(
-                session, _build_adjustment(session, office, initiative), claim=None
-            )
+            adjusting.settle_initiative(session, _build_adjustment(session, office, initiative), claim=None)
             initiative_services.end_initiative(session, actor=office, initiative_id=initiative.id)
 
 
-def _import_initiative(
-    session: Session, office: Actor, seed: PastInitiative, paragraph: int
-) -> Initiative:
+def _import_initiative(session: Session, office: Actor, seed: PastInitiative, paragraph: int) -> Initiative:
     ore = {year: 100 * kronor for year, kronor in zip(YEARS, seed.granted, strict=True)}
     days = date(YEARS[0], 1, 1), date(YEARS[-1], 12, 31)
-    grant = EarlierGrant(
-        seed.name, seed.owner, ore, *days, decided_on=_GRANTED, paragraph=paragraph
-    )
+    grant = EarlierGrant(seed.name, seed.owner, ore, *days, decided_on=_GRANTED, paragraph=paragraph)
     case = register.open_case(
         session,
         actor=office,
@@ -89,51 +80,30 @@ def _import_initiative(
         counterpart=seed.owner,
         responsible_id=office.person_id,
     )
-    initiative = initiative_services.import_initiative(
-        session, actor=office, grant=grant, case_id=case.id
-    )
+    initiative = initiative_services.import_initiative(session, actor=office, grant=grant, case_id=case.id)
     services.mark_past_reports_imported(session, initiative)
-    goals = [
-        dict(zip(("goal", "indicator", "target"), seed_goal[:3], strict=True))
-        for seed_goal in seed.goals
-    ]
+    goals = [dict(zip(("goal", "indicator", "target"), seed_goal[:3], strict=True)) for seed_goal in seed.goals]
     initiative_services.describe_imported_initiative(
-        session,
-        actor=office,
-        initiative_id=initiative.id,
-        direction=initiative.direction,
-        goals=goals,
+        session, actor=office, initiative_id=initiative.id, direction=initiative.direction, goals=goals
     )
     return initiative
 
 
-def _build_adjustment(
-    session: Session, office: Actor, initiative: Initiative
-) -> adjusting.Adjustment:
-    return adjusting.Adjustment(
-        office, initiative, payments.get_account_version(session, initiative), ""
-    )
+def _build_adjustment(session: Session, office: Actor, initiative: Initiative) -> adjusting.Adjustment:
+    return adjusting.Adjustment(office, initiative, payments.get_account_version(session, initiative), "")
 
 
-def _enter_payments(
-    session: Session, office: Actor, initiative: Initiative, seed: PastInitiative
-) -> None:
-    for line, kronor in zip(
-        payments.get_account(session, initiative).lines, seed.paid, strict=True
-    ):
+def _enter_payments(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative) -> None:
+    for line, kronor in zip(payments.get_account(session, initiative).lines, seed.paid, strict=True):
         entry, day = _build_adjustment(session, office, initiative), date(line.key.year, 12, 15)
         adjusting.record_earlier_payment(session, entry, amounts={line.key: 100 * kronor}, day=day)
 
 
-def _submit_report(
-    session: Session, office: Actor, initiative: Initiative, seed: PastInitiative, number: int
-) -> None:
+def _submit_report(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative, number: int) -> None:
     """Fill in, send and accept one report as the office."""
     sheet = build_sheet(session, queries.get_schedule(session, initiative), number)
     report_args: dict[str, Any] = {"actor": office, "initiative": initiative, "number": number}
-    row = services.save_report(
-        session, version=0, answers=_build_report_answers(sheet, seed), **report_args
-    )
+    row = services.save_report(session, version=0, answers=_build_report_answers(sheet, seed), **report_args)
     services.send_report(session, version=row.version_id, **report_args)
     services.accept_report(session, version=row.version_id, **report_args)
 
@@ -143,9 +113,7 @@ def _build_report_answers(sheet: Sheet, seed: PastInitiative) -> dict[str, Any]:
     final = sheet.period.final
     answers: dict[str, Any] = {"happened": seed.happened}
     for place, gender in enumerate(_GENDERS):
-        end_reasons = {
-            f"why-{key}-{gender}": (both[place] + final) // 2 for key, *both in seed.ended
-        }
+        end_reasons = {f"why-{key}-{gender}": (both[place] + final) // 2 for key, *both in seed.ended}
         answers |= end_reasons | {f"ended-{gender}": sum(end_reasons.values())}
         answers[f"new-{gender}"] = (seed.new[place] + final) // 2
         answers |= {} if final else {f"carried-{gender}": seed.carried[place]}

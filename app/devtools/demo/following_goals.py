@@ -49,30 +49,18 @@ def play_goals(cast: Cast, today: date) -> None:
             for texts in _SEED["examples"][:-1] if year_index else ():
                 example = _submit_example_for_review(session, office, year, texts)
                 version = example.version_id
-                examples.record_review(
-                    session, actor=reader, example=example, version=version, recognisable=False
-                )
+                examples.record_review(session, actor=reader, example=example, version=version, recognisable=False)
             _follow_up(session, office, plan, year_index)
             services.make_final(session, actor=office, plan=plan)
     _begin_goal_year(session, office, today.year)
     _submit_example_for_review(session, office, today.year, _SEED["examples"][-1])
 
 
-def _import_scb_figures(
-    session: Session, office: Actor, years: tuple[int, ...], today: date
-) -> None:
+def _import_scb_figures(session: Session, office: Actor, years: tuple[int, ...], today: date) -> None:
     """Read a file with shares that fall slowly, until the last half-year that is published."""
     months = [(year, month) for year in range(years[0], today.year) for month in range(1, 13)]
     months += [(today.year, month) for month in range(1, 7) if today.month > 9]
-    head = [
-        "region",
-        "kön",
-        "månad",
-        "åldersgrupp",
-        "Summa helårsekvivalenter",
-        "Ekonomiskt bistånd",
-        "Folkmängd",
-    ]
+    head = ["region", "kön", "månad", "åldersgrupp", "Summa helårsekvivalenter", "Ekonomiskt bistånd", "Folkmängd"]
     rows = [
         [region, gender, f"{year}M{month:02}", "20–64 år", count, count // 7, population]
         for region, both in _SEED["equivalents"].items()
@@ -88,9 +76,7 @@ def _import_scb_figures(
 def _begin_goal_year(session: Session, office: Actor, year: int) -> GoalYear:
     """Start a goal year from the previous one, or else from the seeded goals."""
     if queries.find_previous_goal_year(session, year):
-        return services.start_goal_year(
-            session, actor=office, year=year, start=services.START_FROM_LAST_YEAR
-        )
+        return services.start_goal_year(session, actor=office, year=year, start=services.START_FROM_LAST_YEAR)
     plan = services.start_goal_year(session, actor=office, year=year, start="styrkort")
     plan_args: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     areas = dict(zip(_SEED["areas"], plan.areas, strict=True))
@@ -98,9 +84,7 @@ def _begin_goal_year(session: Session, office: Actor, year: int) -> GoalYear:
         services.save_area(**plan_args, area=area, version=area.version_id, name=name)
     yardsticks = goals.YARDSTICKS | queries.map_survey_yardsticks(session, year)
     for demo_goal in _GOALS:
-        aim = goals.build_aim(
-            demo_goal.text, yardsticks[demo_goal.measure], goals.Bound.AT_LEAST, demo_goal.target
-        )
+        aim = goals.build_aim(demo_goal.text, yardsticks[demo_goal.measure], goals.Bound.AT_LEAST, demo_goal.target)
         services.save_goal(**plan_args, area=areas[demo_goal.area], aim=aim)
     for seed in _SEED["measures"]:
         services.save_measure(**plan_args, **seed | {"numbers": {}})
@@ -137,9 +121,7 @@ def _follow_up(session: Session, office: Actor, plan: GoalYear, year_index: int)
             )
 
 
-def _submit_example_for_review(
-    session: Session, office: Actor, year: int, texts: dict[str, str]
-) -> GoodExample:
+def _submit_example_for_review(session: Session, office: Actor, year: int, texts: dict[str, str]) -> GoodExample:
     example = examples.save_example(session, actor=office, year=year, texts=texts)
     examples.request_review(session, actor=office, example=example)
     return example

@@ -8,12 +8,7 @@ from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import ITEMS
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.facts import (
-    BallotFacts,
-    DissentFacts,
-    MotionFacts,
-    PropositionFacts,
-)
+from app.meetings.minutes.domain.facts import BallotFacts, DissentFacts, MotionFacts, PropositionFacts
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Paragraph

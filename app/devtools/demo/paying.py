@@ -43,21 +43,12 @@ def play_payments(cast: Cast, today: date) -> None:
             _create_checked_request(session, clerk, initiative, ore // 200 * 100, "juli–september")
 
 
-def _enter_past_payments(
-    session: Session, clerk: Actor, initiative: Initiative, today: date
-) -> None:
-    plan = [
-        (payment.due_on, payment.ore)
-        for payment in initiatives.list_planned_payments(session, initiative)
-    ]
+def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative, today: date) -> None:
+    plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, initiative.agreement_signed_on)
-        if day.year < today.year and (
-            amounts := spread_over_lines(queries.get_account(session, initiative), ore)
-        ):
-            entry = adjusting.Adjustment(
-                clerk, initiative, number, f"Verifikation A{initiative.id}{number}"
-            )
+        if day.year < today.year and (amounts := spread_over_lines(queries.get_account(session, initiative), ore)):
+            entry = adjusting.Adjustment(clerk, initiative, number, f"Verifikation A{initiative.id}{number}")
             adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)
 
 
@@ -70,17 +61,13 @@ def _create_checked_request(
         queries.load_payee(session, initiative),
     )
     kind, _, giro = payee.giros[0].partition(" ")
-    book = to_csv(
-        ("Kostnad", "Belopp"), [(str(key), Ore(line_ore)) for key, line_ore in amounts.items()]
-    )
+    book = to_csv(("Kostnad", "Belopp"), [(str(key), Ore(line_ore)) for key, line_ore in amounts.items()])
     row = requesting.save_request(
         session,
         actor=clerk,
         initiative=initiative,
         version=0,
-        content_entered=RequestContent(
-            amounts, f"Kostnader för {months}.", kind, giro, payee.signatory
-        ),
+        content_entered=RequestContent(amounts, f"Kostnader för {months}.", kind, giro, payee.signatory),
         uploads=[("Kostnader.csv", book)],
     )
     for step in (requesting.submit_request, requesting.mark_request_checked):

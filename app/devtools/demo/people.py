@@ -10,14 +10,7 @@ from app.association.accounts.domain import sort_key
 from app.association.accounts.models import Person, Totp, User
 from app.association.accounts.services import strong
 from app.association.organisation.domain import ROLE_WORDS, BodyKind
-from app.association.organisation.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    Seat,
-    Setting,
-)
+from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.devtools import seed_people
 from app.devtools.demo import ActorArgs, ApplicationArgs, MeetingArgs
 from app.devtools.seed_people import SeedPerson
@@ -119,13 +112,8 @@ def load_association(session: Session) -> Cast:
             web_page="klubba.example",
         )
     )
-    session.add(
-        NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True)
-    )
-    session.add_all(
-        Setting(name=name, value=setting_value, changed_at=FOUNDED)
-        for name, setting_value in _SETTINGS
-    )
+    session.add(NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True))
+    session.add_all(Setting(name=name, value=setting_value, changed_at=FOUNDED) for name, setting_value in _SETTINGS)
     members = {
         name: MemberOrganisation(name=name, party_type=party_type, position=position)
         for position, (name, party_type) in enumerate(seed_people.MEMBERS, 1)
@@ -159,9 +147,7 @@ def load_association(session: Session) -> Cast:
     )
     for seed in seed_people.GUESTS:
         people[seed.key] = _add_person(session, seed)
-    return Cast(
-        session, people, bodies["board"], bodies, build_actor(people["helena"], Role.DIRECTOR)
-    )
+    return Cast(session, people, bodies["board"], bodies, build_actor(people["helena"], Role.DIRECTOR))
 
 
 def _add_person(session: Session, seed: SeedPerson) -> Person:
@@ -180,12 +166,7 @@ def _add_person(session: Session, seed: SeedPerson) -> Person:
 
 def _add_login(session: Session, person: Person, seed: SeedPerson, password_hash: str) -> None:
     """Add a login with the demo's password and a confirmed authenticator secret."""
-    user = User(
-        person_id=person.id,
-        email=seed.email,
-        password_hash=password_hash,
-        created_at=FOUNDED,
-    )
+    user = User(person_id=person.id, email=seed.email, password_hash=password_hash, created_at=FOUNDED)
     session.add(user)
     session.flush()
     session.add(
@@ -199,11 +180,7 @@ def _add_login(session: Session, person: Person, seed: SeedPerson, password_hash
 
 
 def _add_seats(
-    session: Session,
-    person: Person,
-    seed: SeedPerson,
-    body: Body | None,
-    member: MemberOrganisation | None,
+    session: Session, person: Person, seed: SeedPerson, body: Body | None, member: MemberOrganisation | None
 ) -> None:
     terms = _list_board_terms() if body else [(FOUNDED.date(), None)]
     session.add_all(
@@ -224,7 +201,4 @@ def _add_seats(
 def _list_board_terms() -> list[tuple[date, date | None]]:
     """Return the board's terms from the first one until the one that runs in a year."""
     last = clock.today().year + 1
-    return [
-        (date(year, 4, 1), date(year + TERM_YEARS, 3, 31))
-        for year in range(FIRST_TERM, last + 1, TERM_YEARS)
-    ]
+    return [(date(year, 4, 1), date(year + TERM_YEARS, 3, 31)) for year in range(FIRST_TERM, last + 1, TERM_YEARS)]

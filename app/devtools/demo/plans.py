@@ -78,10 +78,7 @@ def load_application_plans(today: date) -> dict[str, Plan]:
     """Load the demo applications' plans by key, shifting their years to fit today."""
     seed = read_seed("applications")
     year_shift = today.year - seed["this_year"]
-    return {
-        key: _shift_years(to_dataclass(Plan, seed_table), year_shift)
-        for key, seed_table in seed["plans"].items()
-    }
+    return {key: _shift_years(to_dataclass(Plan, seed_table), year_shift) for key, seed_table in seed["plans"].items()}
 
 
 def _shift_years(plan: Plan, years: int) -> Plan:

@@ -156,9 +156,7 @@ class Player:
     def mark_emails_sent(self) -> None:
         """Mark all queued e-mail as sent, since the addresses are invented."""
         self.session.execute(
-            update(OutboxMessage)
-            .where(OutboxMessage.sent_at.is_(None))
-            .values(sent_at=clock.now(), attempts=1)
+            update(OutboxMessage).where(OutboxMessage.sent_at.is_(None)).values(sent_at=clock.now(), attempts=1)
         )
 
     def open(self, meeting: Meeting) -> None:
@@ -194,9 +192,7 @@ class Player:
                 version=row.version_id,
                 heading=row.heading,
                 background=row.background,
-                clauses=list_typed_clauses(self.session, row)
-                if row.clauses
-                else _decision_without_proposal(row),
+                clauses=list_typed_clauses(self.session, row) if row.clauses else _decision_without_proposal(row),
                 dispatch_to=(sent or {}).get(row.heading, ""),
                 confirmed=True,
             )
@@ -249,9 +245,7 @@ class Player:
 
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
         """Put the notice, or that of one §, up on the members' boards."""
-        for board in notice_board_queries.list_missing_boards(
-            self.session, meeting.id, paragraph_id
-        ):
+        for board in notice_board_queries.list_missing_boards(self.session, meeting.id, paragraph_id):
             notice_board.register_posting(
                 **self.cast.office,
                 meeting_id=meeting.id,

@@ -20,13 +20,7 @@ _TEXTS = {
     "learned": "En gemensam plan från första mötet har kortat väntan mellan parternas insatser.",
     "taken_over": "Kommunen tar över gruppverksamheten. De gemensamma mötena fortsätter.",
 }
-_ENDED = {
-    "work": (4, 3),
-    "studies": (3, 2),
-    "other_lasting": (3, 3),
-    "health": (1, 1),
-    "back_to_referrer": (2, 1),
-}
+_ENDED = {"work": (4, 3), "studies": (3, 2), "other_lasting": (3, 3), "health": (1, 1), "back_to_referrer": (2, 1)}
 
 
 def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
@@ -50,45 +44,28 @@ def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
     for name, line in sheet.lines.items():
         months = 12 if line.year < sheet.year or sheet.period.final else sheet.period.ends_on.month
         answers[name] = line.ore * months // 1200 * 100
-    answers["forecast"] = sum(
-        grant_line.ore for grant_line in sheet.granted if grant_line.year == sheet.forecast_year
-    )
+    answers["forecast"] = sum(grant_line.ore for grant_line in sheet.granted if grant_line.year == sheet.forecast_year)
     return answers
 
 
 def play_reports(session: Session, owner: Actor, office: Actor, today: date) -> None:
     """Submit the reports that are past due, and accept all but the latest."""
     due = [
-        (
-            schedule.initiative,
-            [due_period for due_period in schedule.periods if due_period.due_on < today],
-        )
+        (schedule.initiative, [due_period for due_period in schedule.periods if due_period.due_on < today])
         for schedule in queries.list_all_schedules(session)
         if not schedule.initiative.moved_in
     ]
-    due = sorted(
-        (entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True
-    )
+    due = sorted((entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True)
     for index, (initiative, periods) in enumerate(due):
-        author = (
-            owner
-            if owner.person_id in queries.load_writer_access(session, initiative).owner_side
-            else office
-        )
+        author = owner if owner.person_id in queries.load_writer_access(session, initiative).owner_side else office
         for period in periods:
             sheet = build_sheet(session, queries.get_schedule(session, initiative), period.number)
             report_args: dict[str, Any] = {"initiative": initiative, "number": period.number}
             with frozen_on(period.due_on - timedelta(days=2)):
                 row = services.save_report(
-                    session,
-                    actor=author,
-                    version=0,
-                    answers=invented(sheet, 3 * index),
-                    **report_args,
+                    session, actor=author, version=0, answers=invented(sheet, 3 * index), **report_args
                 )
                 services.send_report(session, actor=author, version=row.version_id, **report_args)
             if index or period is not periods[-1]:
                 with frozen_on(period.due_on):
-                    services.accept_report(
-                        session, actor=office, version=row.version_id, **report_args
-                    )
+                    services.accept_report(session, actor=office, version=row.version_id, **report_args)

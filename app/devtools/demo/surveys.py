@@ -64,9 +64,7 @@ def _invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.
 
 
 def _play_past_survey(session: Session, actor: Actor, year: int) -> None:
-    initiative_ids = {
-        name: initiative.id for name, initiative in map_initiatives_by_name(session).items()
-    }
+    initiative_ids = {name: initiative.id for name, initiative in map_initiatives_by_name(session).items()}
     with frozen_on(date(year, 10, 2)):
         survey = services.create_survey(
             session,
@@ -104,9 +102,7 @@ def play_surveys(session: Session, actor: Actor, today: date) -> None:
     answering.add_bundle(session, actor=actor, link=link, counts=_invent_counts(link, (11, 10, 1)))
 
 
-def _build_figure_entry(
-    key: str, everybody: int, women: int | None = None, men: int | None = None
-) -> FigureEntry:
+def _build_figure_entry(key: str, everybody: int, women: int | None = None, men: int | None = None) -> FigureEntry:
     return FigureEntry(key, everybody, women_part=women, men_part=men)
 
 
@@ -115,9 +111,7 @@ def enter_national_results(session: Session, office: Actor) -> None:
     if not are_seed_years_past():
         return
     for year in YEARS:
-        entries = {
-            key: _build_figure_entry(key, *shares) for key, shares in _RIKET[str(year)].items()
-        }
+        entries = {key: _build_figure_entry(key, *shares) for key, shares in _RIKET[str(year)].items()}
         version_hash = fingerprint({}, entries)
         with frozen_on(date(year + 1, 2, 10)):
             results.save_figures(
@@ -130,9 +124,7 @@ def enter_national_results(session: Session, office: Actor) -> None:
             )
     with frozen_on(date(YEARS[-1] + 1, 2, 17)):
         for key, text in _RIKET["comments"].items():
-            results.save_comment(
-                session, actor=office, year=YEARS[-1], key=key, text=text, version=0
-            )
+            results.save_comment(session, actor=office, year=YEARS[-1], key=key, text=text, version=0)
 
 
 def publish_indicators(session: Session, office: Actor) -> None:

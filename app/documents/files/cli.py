@@ -32,9 +32,7 @@ class MeetingDay(click.ParamType[dt.date]):
 
     name = "date"
 
-    def convert(
-        self, value: object, param: click.Parameter | None, ctx: click.Context | None
-    ) -> dt.date:
+    def convert(self, value: object, param: click.Parameter | None, ctx: click.Context | None) -> dt.date:
         text = str(value)
         slug = _MEETING_SLUG.fullmatch(text)
         try:

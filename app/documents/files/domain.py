@@ -101,44 +101,33 @@ SENTENCES = {
         "Lagringsutrymmet räcker inte. Ett konto kan ladda upp högst {limit} MB på tolv månader. "
         "Ta bort bilagor som inte är inskickade, välj en mindre fil eller skicka den till kansliet."
     ),
-    "documents.too_many_uploads": (
-        "Du har laddat upp {limit} filer det senaste dygnet. Försök igen i morgon."
-    ),
+    "documents.too_many_uploads": ("Du har laddat upp {limit} filer det senaste dygnet. Försök igen i morgon."),
     "documents.no_file": "Välj en fil.",
     "documents.empty": (
-        "Filen {name} är tom. Öppna den i programmet där den skrevs, spara den på nytt "
-        "och välj den igen."
+        "Filen {name} är tom. Öppna den i programmet där den skrevs, spara den på nytt och välj den igen."
     ),
     "documents.too_large": (
-        "Filen {name} är {size} MB. Den får vara högst 25 MB. Dela upp den, eller spara den "
-        "som PDF med mindre bilder."
+        "Filen {name} är {size} MB. Den får vara högst 25 MB. Dela upp den, eller spara den som PDF med mindre bilder."
     ),
     "documents.kind_not_allowed": (
-        "Filen {name} kan inte tas emot, eftersom filtypen inte är tillåten. "
-        f"Spara den som {ALLOWED_TYPES_TEXT}."
+        f"Filen {{name}} kan inte tas emot, eftersom filtypen inte är tillåten. Spara den som {ALLOWED_TYPES_TEXT}."
     ),
-    "documents.old_office": (
-        "Filen {name} är i ett äldre format. Öppna den och spara den som .{instead} eller PDF."
-    ),
+    "documents.old_office": ("Filen {name} är i ett äldre format. Öppna den och spara den som .{instead} eller PDF."),
     "documents.macros": (
         "Filen {name} innehåller makron, som kan skada den som öppnar filen. "
         "Spara den som .{instead} utan makron eller som PDF."
     ),
     "documents.not_what_it_says": (
-        "Filen {name} är inte {said} utan {found}. Ge filen rätt namn, eller spara den på nytt "
-        "i rätt format."
+        "Filen {name} är inte {said} utan {found}. Ge filen rätt namn, eller spara den på nytt i rätt format."
     ),
     "documents.unreadable": (
         "Filen {name} går inte att läsa som {said}. Den kan vara skadad eller ha fått fel namn. "
         "Öppna den, spara den på nytt och välj den igen."
     ),
     "documents.cut_off": (
-        "Filen {name} går inte att öppna: slutet av den saknas. Hämta eller spara den på nytt och "
-        "välj den igen."
+        "Filen {name} går inte att öppna: slutet av den saknas. Hämta eller spara den på nytt och välj den igen."
     ),
-    "documents.locked": (
-        "Filen {name} är skyddad med lösenord. Ta bort lösenordet, spara filen och välj den igen."
-    ),
+    "documents.locked": ("Filen {name} är skyddad med lösenord. Ta bort lösenordet, spara filen och välj den igen."),
     "documents.pdf_no_program": (
         "Filen kan inte göras om till PDF, eftersom LibreOffice inte är installerat på servern. "
         "Be den som sköter servern installera libreoffice-writer-nogui."
@@ -152,17 +141,13 @@ SENTENCES = {
     ),
     "documents.pdf_too_slow": "Filen tog för lång tid att göra om till PDF.",
     "documents.pdf_killed": "Omvandlingen till PDF avbröts på servern. Minnet kan ha tagit slut.",
-    "documents.pdf_failed": (
-        "Filen gick inte att göra om till PDF. Den kan vara skadad eller skyddad med lösenord."
-    ),
+    "documents.pdf_failed": ("Filen gick inte att göra om till PDF. Den kan vara skadad eller skyddad med lösenord."),
     "documents.pdf_not_whole": (
         "LibreOffice gjorde en PDF som inte innehåller dokumentets rubrik och början. Försök igen, "
         "och öppna dokumentet i Word om det händer igen."
     ),
     "documents.unusable": "{reasons}",
-    "documents.no_renderer": (
-        "Dokumentet {kind} går inte att göra från kommandoraden. Välj mellan: {known}."
-    ),
+    "documents.no_renderer": ("Dokumentet {kind} går inte att göra från kommandoraden. Välj mellan: {known}."),
 }
 
 
@@ -195,15 +180,11 @@ def clean_filename(name: str) -> str:
     Removes directories, control and text direction characters, and characters Windows rejects.
     """
     basename = re.split(r"[/\\]", unicodedata.normalize("NFC", name))[-1]
-    visible = "".join(
-        c for c in basename if unicodedata.category(c) not in {"Cc", "Cf", "Cs", "Co", "Cn"}
-    )
+    visible = "".join(c for c in basename if unicodedata.category(c) not in {"Cc", "Cf", "Cs", "Co", "Cn"})
     cleaned = re.sub(r"\s+", " ", re.sub(r'[<>:"|?*]', "", visible)).strip().rstrip(" .")
     match = _EXTENSION.search(cleaned)
     suffix = match[0] if match else ""
-    stem = (
-        cleaned.removesuffix(suffix)[: MAX_FILENAME_LENGTH - len(suffix) - 1].strip(" .") or "fil"
-    )
+    stem = cleaned.removesuffix(suffix)[: MAX_FILENAME_LENGTH - len(suffix) - 1].strip(" .") or "fil"
     if _WINDOWS_RESERVED.fullmatch(stem.partition(".")[0].strip()):
         stem = f"_{stem}"
     return stem + suffix
@@ -257,9 +238,7 @@ def validate_upload(filename: str, content: bytes) -> str:
     if detected == kind.media_type:
         return detected
     if detected in _DESCRIPTIONS:
-        raise _upload_error(
-            "not_what_it_says", name, said=kind.words, found=_DESCRIPTIONS[detected]
-        )
+        raise _upload_error("not_what_it_says", name, said=kind.words, found=_DESCRIPTIONS[detected])
     raise _upload_error("unreadable", name, said=kind.words)
 
 
@@ -341,10 +320,7 @@ def _sniff_ooxml(content_types_xml: bytes) -> str:
     """Detect the media type from the main part listed in [Content_Types].xml."""
     root = parse_untrusted_xml(content_types_xml)
     types = {element.get("ContentType", "") for element in root.iter("{*}Override", "{*}Default")}
-    if any(
-        "macroenabled" in content_type.lower() or "vbaproject" in content_type.lower()
-        for content_type in types
-    ):
+    if any("macroenabled" in content_type.lower() or "vbaproject" in content_type.lower() for content_type in types):
         return "macros"
     return next((media_type for part, media_type in _MAIN_PARTS.items() if part in types), "")
 

@@ -54,13 +54,7 @@ class FileVersion(Base):
 # A generated document that names an erased file gets new bytes and data without the name.
 append_only(
     FileVersion,
-    erasable={
-        "filename": ERASED_FILENAME,
-        "media_type": TXT,
-        "sha256": REDACTED,
-        "size": REDACTED,
-        "data": REDACTED,
-    },
+    erasable={"filename": ERASED_FILENAME, "media_type": TXT, "sha256": REDACTED, "size": REDACTED, "data": REDACTED},
 )
 
 
@@ -71,9 +65,7 @@ class Stationery(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]  # logotype, letterhead, or the name of a kind of document
-    file_version_id: Mapped[int | None] = mapped_column(
-        ForeignKey("file_version.id")
-    )  # None: removed
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # None: removed
     passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of an on-disk template to ignore
 
     file_version: Mapped[FileVersion | None] = relationship()

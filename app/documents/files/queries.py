@@ -14,17 +14,13 @@ from app.kernel.database.audit_log import AuditEntry
 
 def get_file_version(session: Session, file_version_id: int) -> FileVersion:
     """Load a version together with its document. Raises NotFound."""
-    return db.or_404(
-        session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
-    )
+    return db.or_404(session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)]))
 
 
 def list_versions(session: Session, document_id: int) -> Sequence[FileVersion]:
     """List a document's versions, oldest first."""
     return session.scalars(
-        select(FileVersion)
-        .where(FileVersion.document_id == document_id)
-        .order_by(FileVersion.number)
+        select(FileVersion).where(FileVersion.document_id == document_id).order_by(FileVersion.number)
     ).all()
 
 
@@ -43,10 +39,7 @@ def get_current_stationery(session: Session) -> dict[str, Stationery]:
     """Return the newest row for each name. A row without a file records a removal."""
     newest_ids = select(func.max(Stationery.id)).group_by(Stationery.name)
     statement = select(Stationery).where(Stationery.id.in_(newest_ids))
-    return {
-        row.name: row
-        for row in session.scalars(statement.options(joinedload(Stationery.file_version)))
-    }
+    return {row.name: row for row in session.scalars(statement.options(joinedload(Stationery.file_version)))}
 
 
 def list_uploads(
@@ -79,16 +72,13 @@ def list_checksums(session: Session) -> list[ChecksumRow]:
         row_id: details.get("sha256")
         for row_id, details in session.execute(
             select(AuditEntry.subject_id, AuditEntry.details).where(
-                AuditEntry.subject_type == FileVersion.__tablename__,
-                AuditEntry.action == "documents.stored",
+                AuditEntry.subject_type == FileVersion.__tablename__, AuditEntry.action == "documents.stored"
             )
         )
         if details  # an erasure has blanked the entry
     }
     rows = session.execute(
-        select(FileVersion.id, FileVersion.filename, FileVersion.sha256, FileVersion.size).order_by(
-            FileVersion.id
-        )
+        select(FileVersion.id, FileVersion.filename, FileVersion.sha256, FileVersion.size).order_by(FileVersion.id)
     )
     return [ChecksumRow(**row._asdict(), logged=logged_hashes.get(row.id)) for row in rows]
 

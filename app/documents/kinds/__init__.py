@@ -40,7 +40,5 @@ from app.documents.kinds.meetings import ANSLAGSBEVIS, KALLELSE, PROTOKOLL, PROT
 from app.documents.kinds.year import RAPPORT
 
 KINDS: Mapping[str, DocumentKind] = {
-    kind.name: kind
-    for module in (meetings, applications, decisions, reports, year)
-    for kind in module.KINDS
+    kind.name: kind for module in (meetings, applications, decisions, reports, year) for kind in module.KINDS
 }

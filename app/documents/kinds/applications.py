@@ -2,15 +2,7 @@
 
 from collections.abc import Mapping
 
-from app.documents.kinds.fields import (
-    COMMON_FIELDS,
-    expected,
-    handwritten,
-    lines,
-    optional,
-    people,
-    prose,
-)
+from app.documents.kinds.fields import COMMON_FIELDS, expected, handwritten, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 
@@ -41,28 +33,19 @@ def _amount_table(column_count: int) -> Rows:
         f"En tabell över belopp med {column_count} kolumner, eller ingen.",
         {
             **column_fields(column_count, "Rubriken"),
-            "rader": Rows(
-                "Tabellens rader.", column_fields(column_count, "Vad det gäller eller beloppet")
-            ),
-            "summor": Rows(
-                "Raderna med summor, sist.", column_fields(column_count, "Ordet eller summan")
-            ),
+            "rader": Rows("Tabellens rader.", column_fields(column_count, "Vad det gäller eller beloppet")),
+            "summor": Rows("Raderna med summor, sist.", column_fields(column_count, "Ordet eller summan")),
         },
     )
 
 
-FACTS = Rows(
-    "Korta svar, ett på varje rad.",
-    {"etikett": expected("Frågan i korthet."), "text": expected("Svaret.")},
-)
+FACTS = Rows("Korta svar, ett på varje rad.", {"etikett": expected("Frågan i korthet."), "text": expected("Svaret.")})
 
 ANSOKAN = DocumentKind(
     path="applications/ansokan.docx",
     title="Ansökan",
     about=Metadata(
-        keywords=("ansökan", "medfinansiering", "{dnr}"),
-        title="Ansökan om medfinansiering, {rubrik}",
-        author="{organ}",
+        keywords=("ansökan", "medfinansiering", "{dnr}"), title="Ansökan om medfinansiering, {rubrik}", author="{organ}"
     ),
     fields={
         **COMMON_FIELDS,
@@ -80,8 +63,7 @@ ANSOKAN = DocumentKind(
                         "text": prose("Ett svar i löpande text."),
                         **{f"tabell{n}": _answer_table(n) for n in TEXT_COLUMNS},
                         "kort": Rows(
-                            "Svar med många kolumner, som kort.",
-                            {"rubrik": expected("”Mål 1”."), "uppgifter": FACTS},
+                            "Svar med många kolumner, som kort.", {"rubrik": expected("”Mål 1”."), "uppgifter": FACTS}
                         ),
                         **{f"belopp{n}": _amount_table(n) for n in SUM_COLUMNS},
                         "anmarkning": optional("En mening under tabellen."),
@@ -130,9 +112,7 @@ ANSOKAN = DocumentKind(
 
 _BLANK_COLUMNS = (2, 3, 4, 5)
 _QUESTION: Mapping[str, Entry] = {
-    "fraga": expected(
-        "Frågan. Den ska stå ensam på rutans första rad, så att svaret kan läsas in."
-    ),
+    "fraga": expected("Frågan. Den ska stå ensam på rutans första rad, så att svaret kan läsas in."),
     "hjalp": optional("Frågans hjälptext."),
 }
 
@@ -148,9 +128,7 @@ def _blank_table(column_count: int) -> Rows:
 ANSOKNINGSBLANKETT = DocumentKind(
     path="applications/ansokningsblankett.docx",
     title="Ansökningsblankett",
-    about=Metadata(
-        keywords=("ansökan", "blankett"), title="Ansökningsblankett, {rubrik}", identifier=""
-    ),
+    about=Metadata(keywords=("ansökan", "blankett"), title="Ansökningsblankett, {rubrik}", identifier=""),
     fields={
         **COMMON_FIELDS,
         "sista_dag": optional("”Sista dag att söka är den 31 mars 2017.”"),
@@ -158,9 +136,7 @@ ANSOKNINGSBLANKETT = DocumentKind(
         "delar": Rows(
             "Formulärets delar i ordning.",
             {
-                "rubrik": expected(
-                    "Delens rubrik. Den ska stå ensam i ett stycke utanför tabellerna."
-                ),
+                "rubrik": expected("Delens rubrik. Den ska stå ensam i ett stycke utanför tabellerna."),
                 "inledning": optional("Vad delen handlar om."),
                 "fragor": Rows(
                     "Frågorna i ordning: några korta, en lång eller en tabell.",
@@ -198,17 +174,14 @@ KOMPLETTERING = DocumentKind(
     path="applications/komplettering.docx",
     title="Begäran om komplettering",
     about=Metadata(
-        keywords=("begäran om komplettering", "ansökan"),
-        subject="Begäran om komplettering, svar senast {svar_senast}",
+        keywords=("begäran om komplettering", "ansökan"), subject="Begäran om komplettering, svar senast {svar_senast}"
     ),
     fields={
         **COMMON_FIELDS,
         "mottagare": expected("Den sökande organisationen."),
         "insats": expected("Insatsens namn."),
         "svar_senast": expected("Sista dag för svar: ”2017-03-01”."),
-        "inledning": expected(
-            "”För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den …”"
-        ),
+        "inledning": expected("”För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den …”"),
         "punkter": Rows(
             "Det som ska kompletteras, en punkt för varje del av ansökan.",
             {
@@ -247,9 +220,7 @@ GRUPPRAPPORT = DocumentKind(
                 "sokande": optional("”Medlefors folkhögskola söker 600 000 kr.”"),
                 "anteckningar": prose("Vad som sades."),
                 "jav": lines("De medlemmar som har anmält jäv, en mening per rad."),
-                "stallning_inledning": optional(
-                    "”LSG föreslår styrelsen”, tomt utan ställningstagande."
-                ),
+                "stallning_inledning": optional("”LSG föreslår styrelsen”, tomt utan ställningstagande."),
                 "stallning": lines("Gruppens ställningstagande som att-sats, utan ordet ”att”."),
                 "skal": prose("Skälen till gruppens ställningstagande."),
                 "utan_stallning": optional("En mening när gruppen inte har tagit ställning."),
@@ -311,9 +282,7 @@ BEREDNINGSUNDERLAG = DocumentKind(
                 "anmarkning": optional("”Räcker inte”, tomt när medlen räcker."),
             },
         ),
-        "forslag_inledning": optional(
-            "”Samordningsförbundet föreslås besluta”, tomt utan förslag."
-        ),
+        "forslag_inledning": optional("”Samordningsförbundet föreslås besluta”, tomt utan förslag."),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
     },
     required=(
@@ -333,10 +302,7 @@ BEREDNINGSUNDERLAG = DocumentKind(
 )
 
 
-SIGNED_BY = Group(
-    "Den som har skrivit.",
-    {"namn": expected("Namn."), "roll": optional("Befattning: ”förbundschef”.")},
-)
+SIGNED_BY = Group("Den som har skrivit.", {"namn": expected("Namn."), "roll": optional("Befattning: ”förbundschef”.")})
 BY_YEAR = {"ar": expected("Kalenderår: ”2017”."), "belopp": expected("”150 000 kr”.")}
 
 TJANSTESKRIVELSE = DocumentKind(
@@ -383,10 +349,7 @@ BESLUTSMEDDELANDE = DocumentKind(
         **COMMON_FIELDS,
         "mottagare": Group(
             "Den som ansökte.",
-            {
-                "namn": expected("Organisationens namn."),
-                "adress": optional("Postadress, en eller flera rader."),
-            },
+            {"namn": expected("Organisationens namn."), "adress": optional("Postadress, en eller flera rader.")},
         ),
         "insats": expected("Insatsens namn."),
         "inledning": expected("”Styrelsen har beslutat att bevilja er ansökan.”"),
@@ -422,9 +385,7 @@ OVERENSKOMMELSE = DocumentKind(
         "insats": expected("Insatsens namn."),
         "inriktning": expected("”Individinriktad” eller ”Strukturövergripande”."),
         "period": expected("”2017-04-03 till 2020-03-31”."),
-        "beslutet": expected(
-            "Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."
-        ),
+        "beslutet": expected("Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."),
         "beviljat": expected("Beviljat belopp: ”600 000 kr”."),
         "beviljat_per_ar": Rows("Det beviljade beloppet per år.", BY_YEAR, Empty.GAP),
         "budgeten_visar_aren": Flag("Sant när budgeten redan visar det beviljade beloppet per år."),
@@ -432,11 +393,7 @@ OVERENSKOMMELSE = DocumentKind(
         "forlanger": optional("Vilken överenskommelse den förlänger eller ändrar."),
         "mal": Rows(
             "Målen som insatsen följs upp mot.",
-            {
-                "mal": expected("Målet."),
-                "indikator": optional("Vad som mäts."),
-                "varde": optional("Målvärdet."),
-            },
+            {"mal": expected("Målet."), "indikator": optional("Vad som mäts."), "varde": optional("Målvärdet.")},
         ),
         "budget": Rows(
             "Budgeten för det beviljade beloppet, en kostnad ett år per rad, med summa per år.",
@@ -449,16 +406,11 @@ OVERENSKOMMELSE = DocumentKind(
         ),
         "rapporter": Rows(
             "När insatsägaren redovisar.",
-            {
-                "dag": expected("”2017-08-15”."),
-                "slag": expected("”Lägesrapport” eller ”Slutrapport”."),
-            },
+            {"dag": expected("”2017-08-15”."), "slag": expected("”Lägesrapport” eller ”Slutrapport”.")},
             Empty.GAP,
         ),
         "utbetalningar": Rows(
-            "Planerade utbetalningar.",
-            {"dag": expected("”2017-04-15”."), "belopp": expected("Belopp.")},
-            Empty.GAP,
+            "Planerade utbetalningar.", {"dag": expected("”2017-04-15”."), "belopp": expected("Belopp.")}, Empty.GAP
         ),
         "utbetalningar_summa": expected("Utbetalningarnas summa."),
         "villkor": prose("Villkoren."),

@@ -10,9 +10,7 @@ from app.documents.word.vocabulary import Empty, Entry, Group, Rows
 OMEDELBAR_JUSTERING = DocumentKind(
     path="minutes/omedelbar_justering.docx",
     title="Omedelbart justerad paragraf",
-    about=Metadata(
-        keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"
-    ),
+    about=Metadata(keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"),
     fields={
         **meetings.MINUTES_FIELDS,
         "inledning": expected("”§ 62 justeras omedelbart och för sig …”"),
@@ -96,16 +94,12 @@ _REPORTED_COMMISSION: Mapping[str, Entry] = {
 UPPDRAGSLISTA = DocumentKind(
     path="commissions/uppdragslista.docx",
     title="Uppdragslista",
-    about=Metadata(
-        keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"
-    ),
+    about=Metadata(keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"),
     fields={
         **COMMON_FIELDS,
         "inledning": expected("Hur många uppdrag som är öppna och försenade, en mening."),
         "oppna": Rows("De uppdrag som inte är redovisade, efter sista dag.", _OPEN_COMMISSION),
-        "redovisade": Rows(
-            "De uppdrag som är redovisade, det senaste först.", _REPORTED_COMMISSION
-        ),
+        "redovisade": Rows("De uppdrag som är redovisade, det senaste först.", _REPORTED_COMMISSION),
     },
     required=("forbund.namn", "dokumenttyp", "oppna.uppdrag", "oppna.till", "oppna.senast"),
     styles=("Heading 1", "Heading 2", "Body Text"),
@@ -115,11 +109,7 @@ UPPDRAGSLISTA = DocumentKind(
 DELEGATIONSBESLUT = DocumentKind(
     path="delegation/delegationsbeslut.docx",
     title="Delegationsbeslut",
-    about=Metadata(
-        keywords=("delegationsbeslut", "{dnr}"),
-        title="{beteckning} {rubrik}",
-        subject="{dokumenttyp}",
-    ),
+    about=Metadata(keywords=("delegationsbeslut", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"),
     fields={
         **COMMON_FIELDS,
         "beteckning": expected("Beslutets nummer: ”Delegationsbeslut 3/2017”."),
@@ -163,9 +153,7 @@ UTLAMNANDEBESLUT = DocumentKind(
 PER_CAPSULAM = DocumentKind(
     path="per_capsulam/per_capsulam.docx",
     title="Beslut per capsulam",
-    about=Metadata(
-        keywords=("per capsulam", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"
-    ),
+    about=Metadata(keywords=("per capsulam", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"),
     fields={
         **COMMON_FIELDS,
         "beteckning": expected("Beslutets nummer: ”Per capsulam 2/2017”."),
@@ -266,11 +254,7 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
     path="disclosure/publicerat_protokoll.docx",
     title="Publicerat protokoll",
     fields={
-        **{
-            name: entry
-            for name, entry in meetings.MINUTES_FIELDS.items()
-            if name not in _SIGNATURE_FIELDS
-        },
+        **{name: entry for name, entry in meetings.MINUTES_FIELDS.items() if name not in _SIGNATURE_FIELDS},
         "paragrafer": Rows(
             meetings.PARAGRAPHS.help,
             {**meetings.PARAGRAPHS.entries, "rattelser": lines("Rättelser av paragrafen.")},
@@ -279,8 +263,7 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
         "franvarande": people("Ledamöter som inte är med."),
         "utgava": expected("”Publicerad version 1, den 1 december 2016. …”"),
         "justerat": lines(
-            "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.",
-            Empty.GAP,
+            "”Justerat av Robert Ek, ordförande, den 28 november 2016.”, en rad per underskrift.", Empty.GAP
         ),
         "maskat": lines("Varför något är maskat, en mening per typ."),
     },

@@ -41,9 +41,7 @@ def prose(help_text: str) -> Rows:
     )
 
 
-def people(
-    help_text: str, empty: Empty = Empty.OPTIONAL, more: Mapping[str, Entry] = MappingProxyType({})
-) -> Rows:
+def people(help_text: str, empty: Empty = Empty.OPTIONAL, more: Mapping[str, Entry] = MappingProxyType({})) -> Rows:
     """A list of people; ``text`` is the name and role on one line."""
     return Rows(
         help_text,
@@ -73,9 +71,7 @@ COMMON_FIELDS: Mapping[str, Entry] = {
     ),
     "dokumenttyp": expected("Dokumentets typ: ”Protokoll”."),
     "organ": expected("Organet: ”Styrelsen”."),
-    "datum": expected(
-        "Dokumentets datum: ”2017-02-16”. I protokoll och utdrag sammanträdets datum."
-    ),
+    "datum": expected("Dokumentets datum: ”2017-02-16”. I protokoll och utdrag sammanträdets datum."),
     "dnr": optional("Diarienummer."),
     "rubrik": expected("Dokumentets rubrik."),
 }

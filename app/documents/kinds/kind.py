@@ -10,15 +10,7 @@ from typing import Any
 from app.documents.word.ooxml import Properties
 from app.documents.word.vocabulary import Entry, Vocabulary
 
-DEFAULT_STYLES = (
-    "Heading 1",
-    "Heading 2",
-    "Heading 3",
-    "Body Text",
-    "List Bullet",
-    "Att-sats",
-    "Etikett",
-)
+DEFAULT_STYLES = ("Heading 1", "Heading 2", "Heading 3", "Body Text", "List Bullet", "Att-sats", "Etikett")
 
 
 @dataclass(frozen=True, slots=True)

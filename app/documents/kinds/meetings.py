@@ -2,15 +2,7 @@
 
 from collections.abc import Mapping
 
-from app.documents.kinds.fields import (
-    COMMON_FIELDS,
-    expected,
-    handwritten,
-    lines,
-    optional,
-    people,
-    prose,
-)
+from app.documents.kinds.fields import COMMON_FIELDS, expected, handwritten, lines, optional, people, prose
 from app.documents.kinds.kind import DEFAULT_STYLES, DocumentKind, Metadata
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 
@@ -23,13 +15,8 @@ ANNEXES = Rows(
     },
 )
 
-ATTENDED: Mapping[str, Entry] = {
-    "paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden.")
-}
-SERVING: Mapping[str, Entry] = {
-    **ATTENDED,
-    "ersatter": optional("Den ledamot som ersättaren tjänstgör för."),
-}
+ATTENDED: Mapping[str, Entry] = {"paragrafer": optional("”§§ 61–70”, tomt när personen var med hela tiden.")}
+SERVING: Mapping[str, Entry] = {**ATTENDED, "ersatter": optional("Den ledamot som ersättaren tjänstgör för.")}
 
 PARAGRAPHS = Rows(
     "Protokollets paragrafer i ordning.",
@@ -44,9 +31,7 @@ PARAGRAPHS = Rows(
         "forslag_inledning": optional("”Förbundschefen föreslår”, tomt utan förslag."),
         "forslag": lines("Förslagets att-satser utan ordet ”att”."),
         "yrkanden": lines("Yrkanden, en mening per rad."),
-        "propositionsordning": lines(
-            "Hur ordföranden ställde frågan före första omröstningen, en mening per rad."
-        ),
+        "propositionsordning": lines("Hur ordföranden ställde frågan före första omröstningen, en mening per rad."),
         "omrostningar": Rows(
             "Omröstningar.",
             {
@@ -59,16 +44,12 @@ PARAGRAPHS = Rows(
                         "rost": expected("”Ja”, ”Nej” eller ”Avstår”."),
                     },
                 ),
-                "resultat": expected(
-                    "”Resultat: 5 ja, 3 nej, 1 avstår.”, med en rad för varje proposition efteråt."
-                ),
+                "resultat": expected("”Resultat: 5 ja, 3 nej, 1 avstår.”, med en rad för varje proposition efteråt."),
             },
         ),
         "beslut_inledning": optional("”Samordningsförbundet beslutar”, tomt när inget beslutas."),
         "beslut": lines("Beslutets att-satser utan ordet ”att”."),
-        "reservationer_rubrik": optional(
-            "”Reservationer”, eller vad raderna under den handlar om."
-        ),
+        "reservationer_rubrik": optional("”Reservationer”, eller vad raderna under den handlar om."),
         "reservationer": lines("Reservationer, den som inte deltar i beslutet, den som avstår."),
         "anteckningar": lines("Särskilda yttranden och protokollsanteckningar.", running=True),
         "bilagor": ANNEXES,
@@ -104,10 +85,7 @@ MINUTES_FIELDS: Mapping[str, Entry] = {
     ),
     "signatarer": Rows(
         "En plats per underskrift i sidfoten.",
-        {
-            "namn": expected("Namn."),
-            "initialer": handwritten("Initialer när protokollet justerats digitalt."),
-        },
+        {"namn": expected("Namn."), "initialer": handwritten("Initialer när protokollet justerats digitalt.")},
         Empty.GAP,
     ),
 }
@@ -121,16 +99,11 @@ POSTING_FIELDS: Mapping[str, Entry] = {
     "anslaget_tas_ned": handwritten("Dag då anslaget tas ned."),
     "forvaras": expected("Där protokollet förvaras."),
 }
-POSTING_PROOF = Group(
-    "Bevis om anslag.", {**POSTING_FIELDS, "underskrift": handwritten("Namnförtydligande.")}
-)
+POSTING_PROOF = Group("Bevis om anslag.", {**POSTING_FIELDS, "underskrift": handwritten("Namnförtydligande.")})
 NOTICE_BOARD = Group(
-    "Anslagstavlan.",
-    {"namn": expected("Anslagstavlans namn."), "plats": optional("Adress eller webbadress.")},
+    "Anslagstavlan.", {"namn": expected("Anslagstavlans namn."), "plats": optional("Adress eller webbadress.")}
 )
-CERTIFIER = Group(
-    "Den som intygar.", {"namn": handwritten("Namn."), "roll": handwritten("Befattning.")}
-)
+CERTIFIER = Group("Den som intygar.", {"namn": handwritten("Namn."), "roll": handwritten("Befattning.")})
 
 MINUTES_REQUIRED = (
     "forbund.namn",
@@ -180,9 +153,7 @@ KALLELSE = DocumentKind(
                 "val": optional("”Väljs: två ersättare, för 2017” i ett val."),
                 "foredragande": optional("”Föredragande: Lena Öberg, förbundschef”."),
                 "bakgrund": prose("Bakgrund."),
-                "foreslas_inledning": optional(
-                    "”Samordningsförbundet föreslås besluta” eller tomt."
-                ),
+                "foreslas_inledning": optional("”Samordningsförbundet föreslås besluta” eller tomt."),
                 "att": lines("Förslagets att-satser utan ordet ”att”."),
                 "punkter": lines("Informationspunkter."),
                 "bilagor": ANNEXES,
@@ -208,33 +179,19 @@ KALLELSE = DocumentKind(
 PROTOKOLL = DocumentKind(
     path="minutes/protokoll.docx",
     title="Protokoll",
-    about=Metadata(
-        keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"
-    ),
+    about=Metadata(keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"),
     fields={
         **MINUTES_FIELDS,
-        "beslutande": people(
-            "Tjänstgörande, ordföranden först.", Empty.GAP, {**SERVING, **_DETAILS}
-        ),
+        "beslutande": people("Tjänstgörande, ordföranden först.", Empty.GAP, {**SERVING, **_DETAILS}),
         "ej_tjanstgorande": people("Ersättare som inte tjänstgör.", more={**ATTENDED, **_DETAILS}),
-        "ovriga": people(
-            "Övriga som deltar.", more={"titel": optional("Titel."), **ATTENDED, **_DETAILS}
-        ),
+        "ovriga": people("Övriga som deltar.", more={"titel": optional("Titel."), **ATTENDED, **_DETAILS}),
         "franvarande": people("Ledamöter som inte är med.", more=_DETAILS),
         "kontrollsumma": SIGNED_FILE,
         "justeringens_plats_och_tid": optional("Var och när justeringen äger rum, om det är sagt."),
-        "justeras_senast": expected(
-            "Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."
-        ),
+        "justeras_senast": expected("Sista dag för justering, 14 dagar efter sammanträdet (regel K7)."),
         "anslag": POSTING_PROOF,
     },
-    required=(
-        *MINUTES_REQUIRED,
-        "signatarer.namn",
-        "justeras_senast",
-        "underskrifter.namn",
-        "anslag.forvaras",
-    ),
+    required=(*MINUTES_REQUIRED, "signatarer.namn", "justeras_senast", "underskrifter.namn", "anslag.forvaras"),
     styles=(*DEFAULT_STYLES, "Paragrafnummer", "Underskrift"),
     signed_footer=True,
     restating=(
@@ -249,17 +206,12 @@ PROTOKOLL = DocumentKind(
 PROTOKOLLSUTDRAG = DocumentKind(
     path="minutes/protokollsutdrag.docx",
     title="Protokollsutdrag",
-    about=Metadata(
-        keywords=("protokollsutdrag",),
-        title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}",
-    ),
+    about=Metadata(keywords=("protokollsutdrag",), title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}"),
     fields={
         **MINUTES_FIELDS,
         "justerat": handwritten("”Protokollet är justerat 2016-11-28.”"),
         "rattelser": lines("Rättelser av paragraferna, en mening per rad."),
-        "anslaget": optional(
-            "”Justeringen har tillkännagetts på förbundets anslagstavla 2016-11-29.”"
-        ),
+        "anslaget": optional("”Justeringen har tillkännagetts på förbundets anslagstavla 2016-11-29.”"),
         "bestyrkande": Group(
             "Bestyrkande av utdraget.",
             {

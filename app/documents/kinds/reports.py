@@ -11,10 +11,7 @@ _GENDERS = {
     "annat": expected("Antal med annat eller okänt kön."),
 }
 _TOTAL = {"alla": expected("Antal sammanlagt.")}
-_SPENDING = {
-    "beviljat": expected("Beviljat belopp."),
-    "anvant": expected("Använt enligt insatsägaren."),
-}
+_SPENDING = {"beviljat": expected("Beviljat belopp."), "anvant": expected("Använt enligt insatsägaren.")}
 _BUDGET_LINE = {**_ROW_LABEL, **_SPENDING, "kvar": expected("Beviljat minus använt.")}
 _YEAR_AMOUNTS = {**_SPENDING, "prognos": expected("Prognos för hela året.")}
 _PARTICIPANTS = {
@@ -60,9 +57,7 @@ INSATSRAPPORT = DocumentKind(
         "pengar": Rows("En beviljad kostnad ett år per rad.", _BUDGET_LINE),
         "summa": Group("Alla rader sammanlagt.", _BUDGET_LINE),
         "om_pengar": lines("Prognos och det som inte är använt."),
-        "texter": Rows(
-            "Insatsägarens egna ord.", {"rubrik": expected("Frågan."), "text": prose("Svaret.")}
-        ),
+        "texter": Rows("Insatsägarens egna ord.", {"rubrik": expected("Frågan."), "text": prose("Svaret.")}),
     },
     required=("rubrik", "huvudman", "period", "rattelse", "mal.bedomning", "pengar.anvant"),
 )
@@ -121,19 +116,13 @@ REKVISITION = DocumentKind(
     about=Metadata(keywords=("rekvisition",), subject="{dokumenttyp}", author="{mottagare}"),
     fields={
         **COMMON_FIELDS,
-        "belopp_rubrik": expected(
-            "”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."
-        ),
+        "belopp_rubrik": expected("”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."),
         "mottagare": expected("Insatsägaren, som får medlen."),
         "orgnr": optional("Insatsägarens organisationsnummer."),
         "konto": expected("”Bankgiro 670-6600”."),
         "referens": optional("Insatsägarens egen referens."),
         "beslutet": expected("Besluten som medlen kommer från: ”§ 62, 2017-02-24”."),
-        "rader": Rows(
-            "En kostnad ett år per rad.",
-            {"kostnad": expected("”Personal 2017”."), **_AMOUNTS},
-            Empty.GAP,
-        ),
+        "rader": Rows("En kostnad ett år per rad.", {"kostnad": expected("”Personal 2017”."), **_AMOUNTS}, Empty.GAP),
         "summa": Group("Radernas summor.", _AMOUNTS),
         "avser": prose("Vad beloppet avser."),
         "underlag": lines("De bifogade filernas namn."),

@@ -9,14 +9,10 @@ _CHAPTER_FIELDS = {
     "rubrik2": optional("En rubrik på andra nivån."),
     "rubrik3": optional("En rubrik på tredje nivån."),
     "rubrik4": optional("En rubrik på fjärde nivån."),
-    "ingress": optional(
-        "Ett ensamt stycke mellan en rubrik och en tabell, som det hålls ihop med."
-    ),
+    "ingress": optional("Ett ensamt stycke mellan en rubrik och en tabell, som det hålls ihop med."),
     "stycke": optional("Ett stycke löpande text. En bild sätts in i stället för stycket."),
     "punkt": optional("En punkt i en punktlista."),
-    "tabellrubrik": optional(
-        "Vad en tabell heter. Tabellen eller diagrammet sätts in efter stycket."
-    ),
+    "tabellrubrik": optional("Vad en tabell heter. Tabellen eller diagrammet sätts in efter stycket."),
     "anmarkning": optional("Det som står under en tabell eller en bild."),
 }
 
@@ -36,12 +32,9 @@ RAPPORT = DocumentKind(
         "omslagstext": optional("Bildtexten till framsidans bild."),
         "medlemmar": optional("Förbundets medlemmar, på en rad."),
         "innehall": Rows(
-            "Innehållsförteckningen.",
-            {"forteckning": optional("Hela förteckningen sätts in i stället för stycket.")},
+            "Innehållsförteckningen.", {"forteckning": optional("Hela förteckningen sätts in i stället för stycket.")}
         ),
-        "kapitel": Rows(
-            "Dokumentets delar i ordning; var och en har ett av fälten.", _CHAPTER_FIELDS
-        ),
+        "kapitel": Rows("Dokumentets delar i ordning; var och en har ett av fälten.", _CHAPTER_FIELDS),
         "underskrift": optional("Meningen ovanför underskrifterna."),
         "underskrifter": Rows(
             "De som undertecknar.",

@@ -76,9 +76,7 @@ class _Letterhead:
         sections = list(wordxml.iter_sections(self.document))
         self.page = Page.from_section(sections[0][0])
         self.styles = Styles(self.document)
-        self.stories = sections[-1][1] | {
-            (side, "first"): sections[0][1][side, "first"] for side in wordxml.SIDES
-        }
+        self.stories = sections[-1][1] | {(side, "first"): sections[0][1][side, "first"] for side in wordxml.SIDES}
 
 
 class _BrandingApplier:
@@ -99,17 +97,13 @@ class _BrandingApplier:
             typography = self.letterhead.styles.infer_typography()
             apply_typography(self.styles, typography, Styles(default_template).read_typography())
             self._apply_margins(
-                self.letterhead.page,
-                Page.from_section(next(wordxml.iter_sections(default_template))[0]),
+                self.letterhead.page, Page.from_section(next(wordxml.iter_sections(default_template))[0])
             )
         template_parts = [part for _, stories in sections for part in stories.values() if part]
         if any(has_logotype(part.element) for part in template_parts):
             return
         if self.letterhead:
-            template_theme, letterhead_theme = (
-                find_theme(self.document),
-                find_theme(self.letterhead.document),
-            )
+            template_theme, letterhead_theme = (find_theme(self.document), find_theme(self.letterhead.document))
             if template_theme and letterhead_theme and not letterhead_theme.rels:
                 template_theme._blob = letterhead_theme.blob  # noqa: SLF001 -- it has no setter
             if wordxml.has_even_pages(self.letterhead.document):
@@ -124,35 +118,22 @@ class _BrandingApplier:
         """Adopt the letterhead's margins and rescale, unless the template has its own."""
         sections = [section for section, _ in wordxml.iter_sections(self.document)]
         before = Page.from_section(sections[0])
-        if not before.has_same_side_margins(default) or any(
-            Page.from_section(other) != before for other in sections
-        ):
+        if not before.has_same_side_margins(default) or any(Page.from_section(other) != before for other in sections):
             return
         after = page.with_paper_size(before)
-        stories = {
-            part
-            for _, by_page in wordxml.iter_sections(self.document)
-            for part in by_page.values()
-            if part
-        }
+        stories = {part for _, by_page in wordxml.iter_sections(self.document) for part in by_page.values() if part}
         for root in (self.document.element, self.styles.root, *(part.element for part in stories)):
             page_layout.scale_widths(root, before, after)
         shrink_fixed_width_fonts(self.styles, after.text_width / before.text_width)
         for section in sections:
             after.write_margins(section)
 
-    def _rebuild_section(
-        self, section: Any, template_stories: wordxml.Stories, *, is_first: bool
-    ) -> None:
+    def _rebuild_section(self, section: Any, template_stories: wordxml.Stories, *, is_first: bool) -> None:
         """Create a new header and footer for each page type that the section uses."""
         for reference in find(section, "./w:headerReference | ./w:footerReference"):
             remove(reference)
         section.titlePg_val = is_first or wordxml.is_on(section, "./w:titlePg")
-        used = {
-            "default": True,
-            "first": section.titlePg_val,
-            "even": wordxml.has_even_pages(self.document),
-        }
+        used = {"default": True, "first": section.titlePg_val, "even": wordxml.has_even_pages(self.document)}
         for kind in (kind for kind in wordxml.PAGE_TYPES if used[kind]):
             source_kind = kind if is_first or kind != "first" else "default"
             parts = {side: self._add_part(section, side, kind) for side in wordxml.SIDES}
@@ -238,9 +219,7 @@ class _BrandingApplier:
         for shape in find(root, ".//w:pict/v:*[@style][not(@alt)]"):
             shape.set("alt", association_name)
 
-    def _add_template_lines(
-        self, part: XmlPart, side: str, template_part: XmlPart | None, clearance: int
-    ) -> None:
+    def _add_template_lines(self, part: XmlPart, side: str, template_part: XmlPart | None, clearance: int) -> None:
         """Insert the template's own lines, minus any name or address in the letterhead.
 
         They go between the letterhead's lines and the body text.
@@ -251,11 +230,7 @@ class _BrandingApplier:
         if CONTACT_DETAILS.search(letterhead_text) and side == "footer":
             for table in find(lines, _ADDRESS_TABLE):
                 remove(table)
-        if (
-            self.branding.name
-            and self.branding.name.casefold() in letterhead_text.casefold()
-            and side == "header"
-        ):
+        if self.branding.name and self.branding.name.casefold() in letterhead_text.casefold() and side == "header":
             for run in find(lines, "./w:p/w:r[count(w:t | w:tab) = 1][w:t = '{{forbund.namn}}']"):
                 remove(run)
         blocks = list(lines)
@@ -270,6 +245,4 @@ class _BrandingApplier:
 
 
 def _make_spacer(twips: int) -> Element:
-    return wordxml.make_element(
-        f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>'
-    )
+    return wordxml.make_element(f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>')

@@ -21,15 +21,7 @@ from app.documents.letterhead.styles import Styles
 from app.documents.letterhead.uploads import UnusableFileError, field_keyword, open_docx, to_bytes
 from app.documents.letterhead.wordxml import is_on, iter_sections, make_element, plain_text
 from app.documents.word import ooxml
-from app.documents.word.ooxml import (
-    NAMESPACES,
-    Element,
-    enclosing_paragraph,
-    find,
-    find_text,
-    qname,
-    remove,
-)
+from app.documents.word.ooxml import NAMESPACES, Element, enclosing_paragraph, find, find_text, qname, remove
 
 _MIN_TEXT_WIDTH = 5670  # twips of text: 10 cm
 _IMAGE_TYPES = {CT.PNG, CT.JPEG, CT.GIF, CT.BMP, CT.TIFF, CT.X_EMF, CT.X_WMF}
@@ -104,9 +96,7 @@ def clean_letterhead(content: bytes) -> tuple[bytes, LetterheadSummary]:
     header = first_stories["header", "first"]
     if header is None or not has_logotype(header.element):
         _move_logotype_to_header(document, section, header)
-    parts = {
-        part: None for _, stories in iter_sections(document) for part in stories.values() if part
-    }
+    parts = {part: None for _, stories in iter_sections(document) for part in stories.values() if part}
     removed = [text for part in parts for text in _clean_part(part)]
     header = next(iter_sections(document))[1]["header", "first"]
     return to_bytes(document), LetterheadSummary(
@@ -123,9 +113,7 @@ def has_visible_content(root: Element) -> bool:
     return bool(graphics or plain_text(root).strip())
 
 
-def _move_logotype_to_header(
-    document: WordDocument, section: Element, header: XmlPart | None
-) -> None:
+def _move_logotype_to_header(document: WordDocument, section: Element, header: XmlPart | None) -> None:
     """Move an image that comes before all body text into the first page's header."""
     paragraphs = document.element.body.iter(qname("w:p"))
     empty = list(takewhile(lambda paragraph: not plain_text(paragraph).strip(), paragraphs))
@@ -186,9 +174,7 @@ def _flatten_fields(root: Element) -> None:
     """Replace static fields with their text and page fields with a mark; blank the rest."""
     for simple in reversed(find(root, ".//w:fldSimple")):
         _clear_unless_static(simple.get(qname("w:instr"), ""), find(simple, ".//w:t"))
-        simple.append(
-            make_element(f"<w:r>{_page_mark_xml(simple.get(qname('w:instr'), ''))}</w:r>")
-        )
+        simple.append(make_element(f"<w:r>{_page_mark_xml(simple.get(qname('w:instr'), ''))}</w:r>"))
         ooxml.unwrap(simple)
     open_fields: list[tuple[list[str], list[Element]]] = []
     for element in find(root, ".//w:fldChar | .//w:instrText | .//w:t"):
@@ -224,12 +210,7 @@ def _remove_non_images(part: XmlPart) -> Iterator[str]:
         embedded.tag = qname("w:pict")
         embedded.attrib.clear()
     for shape in find(root, ".//v:*"):
-        for attribute in (
-            "src",
-            "href",
-            f"{{{NAMESPACES['o']}}}href",
-            f"{{{NAMESPACES['o']}}}althref",
-        ):
+        for attribute in ("src", "href", f"{{{NAMESPACES['o']}}}href", f"{{{NAMESPACES['o']}}}althref"):
             shape.attrib.pop(attribute, "")
     for element, attribute, rel_id in find_references(root):
         image = part.related_parts.get(rel_id)
@@ -264,17 +245,13 @@ def _remove_document_specific(paragraph: Element) -> Iterator[str]:
     start = 0
     for element, text in pieces if matches else ():
         if element.tag == qname("w:t"):
-            element.text = "".join(
-                char for offset, char in enumerate(text, start) if offset not in removed
-            )
+            element.text = "".join(char for offset, char in enumerate(text, start) if offset not in removed)
             element.set("{http://www.w3.org/XML/1998/namespace}space", "preserve")
         start += len(text)
     if matches and not has_visible_content(paragraph):
         for element, _ in pieces:
             remove(element)
-    yield from (
-        "sidnummer" if _PAGE_MARK in match[0] else f"”{match[0].strip()}”" for match in matches
-    )
+    yield from ("sidnummer" if _PAGE_MARK in match[0] else f"”{match[0].strip()}”" for match in matches)
 
 
 def _add_contact_fields(paragraph: Element) -> None:

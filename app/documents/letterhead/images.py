@@ -36,9 +36,7 @@ def clean_logotype(content: bytes) -> bytes:
     on_paper = Image.alpha_composite(Image.new("RGBA", image.size, "white"), image)
     bbox = on_paper.convert("L").point(lambda level: 255 * (level < _WHITE_THRESHOLD)).getbbox()
     if bbox is None:
-        raise UnusableFileError(
-            "bilden syns inte på vitt papper – välj logotypen i färg eller svart"
-        )
+        raise UnusableFileError("bilden syns inte på vitt papper – välj logotypen i färg eller svart")
     return _encode(image.crop(bbox), _LOGOTYPE_SIZE, "PNG")
 
 
@@ -99,9 +97,7 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
     """Decode an image; raise UnusableFileError if too large, unreadable or a vector file."""
     from PIL import Image  # noqa: PLC0415
 
-    too_large = UnusableFileError(
-        "bilden har för många bildpunkter – spara den högst 5 000 punkter bred"
-    )
+    too_large = UnusableFileError("bilden har för många bildpunkter – spara den högst 5 000 punkter bred")
     try:
         image = Image.open(BytesIO(content), formats=_FORMATS)
         if image.width * image.height > _MAX_PIXELS:
@@ -111,17 +107,10 @@ def _open_image(content: bytes, subject: str = "logotypen") -> Image:
         raise too_large from None
     except (OSError, ValueError, SyntaxError, EOFError):
         format_name = next(
-            (
-                label
-                for signature, label in _VECTOR_FORMATS.items()
-                if signature in content[:_SNIFF_SIZE]
-            ),
-            "",
+            (label for signature, label in _VECTOR_FORMATS.items() if signature in content[:_SNIFF_SIZE]), ""
         )
         if not format_name:
-            raise UnusableFileError(
-                "bilden går inte att läsa – spara den som PNG eller JPEG"
-            ) from None
+            raise UnusableFileError("bilden går inte att läsa – spara den som PNG eller JPEG") from None
         raise UnusableFileError(
             f"det är {format_name}, som inte kan visas i alla dokument – spara {subject} som "
             "PNG eller "
@@ -145,9 +134,7 @@ def _to_rgb(image: Image) -> Image:
     image = ImageChops.invert(image) if is_inverted else image
     try:
         srgb = ImageCms.createProfile("sRGB")
-        converted = ImageCms.profileToProfile(
-            image, BytesIO(profile or b""), srgb, outputMode="RGB"
-        )
+        converted = ImageCms.profileToProfile(image, BytesIO(profile or b""), srgb, outputMode="RGB")
     except ImageCms.PyCMSError:  # no usable ICC profile
         converted = None
     return converted or image.convert("RGB")

@@ -34,10 +34,7 @@ class Page:
         paths = {"width": "w:pgSz/@w:w", "height": "w:pgSz/@w:h"}
         paths |= {side: f"w:pgMar/@w:{side}" for side in _MARGINS}
         default = cls()
-        lengths = {
-            key: parse_length(find_text(section, path), getattr(default, key))
-            for key, path in paths.items()
-        }
+        lengths = {key: parse_length(find_text(section, path), getattr(default, key)) for key, path in paths.items()}
         lengths["left"] += parse_length(find_text(section, "w:pgMar/@w:gutter"))
         return cls(**{key: abs(length) for key, length in lengths.items()})
 
@@ -64,17 +61,11 @@ def scale_widths(root: Element, before: Page, after: Page) -> None:
     widths = ".//w:gridCol | .//w:tcW[@w:type = 'dxa'] | .//w:tblW[@w:type = 'dxa']"
     for path, attribute in ((widths, qname("w:w")), (".//w:tabs/w:tab", qname("w:pos"))):
         for element in find(root, path):
-            element.set(
-                attribute,
-                str(parse_length(element.get(attribute)) * after.text_width // before.text_width),
-            )
+            element.set(attribute, str(parse_length(element.get(attribute)) * after.text_width // before.text_width))
 
 
 def _drawing_size(drawing: Element) -> tuple[int, int]:
-    width, height = (
-        parse_length(find_text(drawing, f"wp:extent/@{side}")) // EMU_PER_TWIP
-        for side in ("cx", "cy")
-    )
+    width, height = (parse_length(find_text(drawing, f"wp:extent/@{side}")) // EMU_PER_TWIP for side in ("cx", "cy"))
     return width, height
 
 
@@ -89,21 +80,14 @@ def _page_offset(anchor: Element, axis: str, page: Page, *, line: int = 0) -> in
     """Return a floating object's distance from the left ("H") or top ("V") edge of the page."""
     width, height = _drawing_size(anchor)
     size, page_size, start_margin, end_margin = (
-        (width, page.width, page.left, page.right)
-        if axis == "H"
-        else (height, page.height, page.top, page.bottom)
+        (width, page.width, page.left, page.right) if axis == "H" else (height, page.height, page.top, page.bottom)
     )
     start, end = {
         "page": (0, page_size),
         **dict.fromkeys(("leftMargin", "topMargin", "insideMargin"), (0, start_margin)),
-        **dict.fromkeys(
-            ("rightMargin", "bottomMargin", "outsideMargin"), (page_size - end_margin, page_size)
-        ),
+        **dict.fromkeys(("rightMargin", "bottomMargin", "outsideMargin"), (page_size - end_margin, page_size)),
         **dict.fromkeys(("paragraph", "line"), (line, line + size)),
-    }.get(
-        find_text(anchor, f"wp:position{axis}/@relativeFrom"),
-        (start_margin, page_size - end_margin),
-    )
+    }.get(find_text(anchor, f"wp:position{axis}/@relativeFrom"), (start_margin, page_size - end_margin))
     aligned = {"center": (start + end - size) // 2, "right": end - size, "bottom": end - size}
     offset = parse_length(find_text(anchor, f"wp:position{axis}/wp:posOffset")) // EMU_PER_TWIP
     return aligned.get(find_text(anchor, f"wp:position{axis}/wp:align"), start + offset)
@@ -127,17 +111,13 @@ def move_floats(root: Element, before: Page, after: Page) -> None:
                 for child in list(position):
                     remove(child)
                 position.set("relativeFrom", "page")
-                position.append(
-                    make_element(f"<wp:posOffset>{offset * EMU_PER_TWIP}</wp:posOffset>")
-                )
+                position.append(make_element(f"<wp:posOffset>{offset * EMU_PER_TWIP}</wp:posOffset>"))
 
 
 def _min_height(block: Element) -> int:
     """Estimate the minimum height of a header, cell, row or paragraph."""
     if block.tag == qname("w:p"):
-        image_heights = [
-            _drawing_size(drawing)[1] for drawing in find(block, "./w:r/w:drawing/wp:inline")
-        ]
+        image_heights = [_drawing_size(drawing)[1] for drawing in find(block, "./w:r/w:drawing/wp:inline")]
         return max([_MIN_LINE_HEIGHT * (1 + len(find(block, "./w:r/w:br"))), *image_heights])
     if block.tag == qname("w:tr"):
         return max(map(_min_height, find(block, "./w:tc")), default=0)

@@ -21,23 +21,12 @@ Typography: TypeAlias = dict[tuple[str, str], str]
 
 _HEADINGS = ("heading 1", "heading 2", "heading 3")
 _DEFAULT_BLUES = {  # Word's default heading blues
-    *("365F91", "4F81BD", "243F60", "2E74B5", "1F4D78", "2F5496", "1F3763", "0F4761"),
+    *("365F91", "4F81BD", "243F60", "2E74B5", "1F4D78", "2F5496", "1F3763", "0F4761")
 }
-_THEME_SLOTS = {
-    "text1": "dk1",
-    "text2": "dk2",
-    "dark1": "dk1",
-    "dark2": "dk2",
-    "hyperlink": "hlink",
-}
+_THEME_SLOTS = {"text1": "dk1", "text2": "dk2", "dark1": "dk1", "dark2": "dk2", "hyperlink": "hlink"}
 _RGB = re.compile("[0-9A-F]{6}")
 _MAX_LUMINANCE = 0.36  # luminance; lighter text is hard to read on white
-_SIZE_LIMITS = {
-    "normal": (18, 26),
-    "heading 1": (24, 48),
-    "heading 2": (22, 36),
-    "heading 3": (20, 30),
-}
+_SIZE_LIMITS = {"normal": (18, 26), "heading 1": (24, 48), "heading 2": (22, 36), "heading 3": (20, 30)}
 _COLOUR_TOLERANCE = 0.02
 _MIN_SAMPLE_CHARS = 40  # less sample text than this is not representative
 _FIXED_WIDTH_STYLES = {"tabelltext", "header", "footer"}
@@ -60,19 +49,12 @@ class Styles:
     def __init__(self, document: WordDocument) -> None:
         self.body: Element = document.element.body
         self.root: Element = document.styles.element
-        lists = [
-            part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)
-        ]
+        lists = [part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)]
         self.lists: Element = lists[0].element if lists else make_element("<w:numbering/>")
         theme = find_theme(document)
         self.theme = parse_part(theme.blob if theme else None)
-        self.by_id = {
-            find_text(style, "@w:styleId"): style for style in find(self.root, "./w:style")
-        }
-        self.ids = {
-            find_text(style, "w:name/@w:val").lower(): style_id
-            for style_id, style in self.by_id.items()
-        }
+        self.by_id = {find_text(style, "@w:styleId"): style for style in find(self.root, "./w:style")}
+        self.ids = {find_text(style, "w:name/@w:val").lower(): style_id for style_id, style in self.by_id.items()}
         default_id = find_text(self.root, "w:style[@w:type = 'paragraph'][@w:default]/@w:styleId")
         self.ids["normal"] = default_id or self.ids.get("normal", "")
 
@@ -96,9 +78,7 @@ class Styles:
         return {
             (style, prop): setting
             for style in ("normal", *(heading for heading in _HEADINGS if heading in self.ids))
-            for prop, setting in self._resolve_format(
-                self.inheritance_chain(self.ids[style])
-            ).items()
+            for prop, setting in self._resolve_format(self.inheritance_chain(self.ids[style])).items()
         }
 
     def infer_typography(self) -> Typography:
@@ -111,9 +91,7 @@ class Styles:
         for run, run_format in self._iter_sample_runs():
             char_counts[run_format["font"], run_format["size"]] += len(find_text(run, "w:t"))
         if char_counts.total() >= _MIN_SAMPLE_CHARS:
-            typography["normal", "font"], typography["normal", "size"] = char_counts.most_common(1)[
-                0
-            ][0]
+            typography["normal", "font"], typography["normal", "size"] = char_counts.most_common(1)[0][0]
         for style in _HEADINGS[1:]:
             used = self.ids.get(style) in {
                 find_text(reference, "@w:val") for reference in find(self.body, ".//w:pStyle")
@@ -135,12 +113,8 @@ class Styles:
     def _iter_sample_runs(self) -> Iterator[tuple[Element, dict[str, str]]]:
         """Yield the body's first runs with their formats, skipping headings and bold."""
         for run in find(self.body, "./w:p/w:r[w:t]")[:200]:
-            chain = self.inheritance_chain(
-                find_text(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"]
-            )
-            is_heading = any(
-                find(style, "./w:pPr/w:outlineLvl | ./w:name[@w:val = 'Title']") for style in chain
-            )
+            chain = self.inheritance_chain(find_text(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"])
+            is_heading = any(find(style, "./w:pPr/w:outlineLvl | ./w:name[@w:val = 'Title']") for style in chain)
             if not (is_heading or is_on(run, "./w:rPr/w:b")):
                 yield run, self._resolve_format([run, *chain])
 
@@ -164,22 +138,13 @@ class Styles:
         """Resolve a colour to hex RGB. As in Word, a theme colour takes precedence."""
         theme_name = find_text(colour, "@w:themeColor")
         slots = find(self.theme, ".//a:clrScheme/*")
-        slot = next(
-            (
-                s
-                for s in slots
-                if str(s.tag).endswith("}" + _THEME_SLOTS.get(theme_name, theme_name))
-            ),
-            None,
-        )
+        slot = next((s for s in slots if str(s.tag).endswith("}" + _THEME_SLOTS.get(theme_name, theme_name))), None)
         base = "" if slot is None else find_text(slot, "a:srgbClr/@val | a:sysClr/@lastClr").upper()
         explicit = find_text(colour, "@w:val").upper()
         if not _RGB.fullmatch(base):
             return explicit if _RGB.fullmatch(explicit) else "000000"
         hue, lightness, saturation = colorsys.rgb_to_hls(*_parse_rgb(base))
-        shade, tint = (
-            _parse_channel(find_text(colour, f"@w:theme{suffix}")) for suffix in ("Shade", "Tint")
-        )
+        shade, tint = (_parse_channel(find_text(colour, f"@w:theme{suffix}")) for suffix in ("Shade", "Tint"))
         mixed = colorsys.hls_to_rgb(hue, lightness * shade * tint + 1 - tint, saturation)
         # Word rounds differently, so prefer the value it stored when the two nearly agree.
         if _RGB.fullmatch(explicit) and math.dist(mixed, _parse_rgb(explicit)) < _COLOUR_TOLERANCE:
@@ -280,16 +245,11 @@ def import_styles(root: Element, source: Styles, target: Styles) -> list[Element
     styles_by_id = {_PREFIX: _make_defaults_style(source)}
     for reference in find(root, ".//w:pStyle | .//w:rStyle | .//w:tblStyle"):
         chain = source.inheritance_chain(find_text(reference, "@w:val"))
-        styles_by_id |= {
-            _PREFIX + find_text(style, "@w:styleId"): _copy_with_prefix(style, source)
-            for style in chain
-        }
+        styles_by_id |= {_PREFIX + find_text(style, "@w:styleId"): _copy_with_prefix(style, source) for style in chain}
         reference.set(qname("w:val"), _PREFIX + (find_text(reference, "@w:val") if chain else ""))
         if not chain and reference.tag != qname("w:pStyle"):
             remove(reference)
-    added = {
-        style_id: style for style_id, style in styles_by_id.items() if style_id not in target.by_id
-    }
+    added = {style_id: style for style_id, style in styles_by_id.items() if style_id not in target.by_id}
     target.by_id |= added
     target.root.extend(added.values())
     return list(added.values())
@@ -301,9 +261,7 @@ def _apply_table_spacing(paragraph: Any, source: Styles) -> None:
     A table style overrides the document defaults, but those are imported as a paragraph style,
     which would override the table style instead.
     """
-    table_styles = source.inheritance_chain(
-        find_text(paragraph, "ancestor::w:tbl[1]/w:tblPr/w:tblStyle/@w:val")
-    )
+    table_styles = source.inheritance_chain(find_text(paragraph, "ancestor::w:tbl[1]/w:tblPr/w:tblStyle/@w:val"))
     layers = [paragraph, *source.inheritance_chain(paragraph.style), *table_styles]
     nearest = next((layer for layer in layers if find(layer, "./w:pPr/w:spacing")), None)
     if nearest in table_styles:
@@ -318,9 +276,7 @@ def _make_defaults_style(source: Styles) -> Element:
     )
     for properties in find(style, "./w:pPr | ./w:rPr"):
         for default in find(source.root, "./w:docDefaults/*/*/*"):
-            get_or_add = getattr(
-                properties, f"get_or_add_{str(default.tag).partition('}')[2]}", None
-            )
+            get_or_add = getattr(properties, f"get_or_add_{str(default.tag).partition('}')[2]}", None)
             if get_or_add and find(default, "..")[0].tag == properties.tag:
                 get_or_add().attrib.update(default.attrib)
     return style

@@ -15,10 +15,7 @@ from app.documents.word.ooxml import Element, find, find_text, remove
 _EMU_PER_POINT = 12700  # EMU
 _DEFAULT_INSETS = {"lIns": 91440, "tIns": 45720, "rIns": 91440, "bIns": 45720}  # Word's defaults
 _TEXT_ANCHORS = {"ctr": "middle", "b": "bottom"}
-_FLOWS = {
-    "vert": "layout-flow:vertical",
-    "vert270": "layout-flow:vertical;mso-layout-flow-alt:bottom-to-top",
-}
+_FLOWS = {"vert": "layout-flow:vertical", "vert270": "layout-flow:vertical;mso-layout-flow-alt:bottom-to-top"}
 _Z_INDEX = 251_700_000  # above the z-indexes that Word assigns
 
 
@@ -27,8 +24,7 @@ def convert_to_vml(root: Element) -> None:
     for anchor in find(root, ".//wp:anchor[a:graphic/*/wps:wsp/wps:txbx/w:txbxContent]"):
         shape = find(anchor, "./a:graphic/*/wps:wsp")[0]
         insets = (
-            parse_length(find_text(shape, f"wps:bodyPr/@{side}"), default)
-            for side, default in _DEFAULT_INSETS.items()
+            parse_length(find_text(shape, f"wps:bodyPr/@{side}"), default) for side, default in _DEFAULT_INSETS.items()
         )
         box = make_element(
             f'<w:r><w:pict><v:rect filled="f" stroked="f" style="{_vml_style(anchor, shape)}">'

@@ -51,9 +51,7 @@ def reject_if_corrupt() -> Iterator[None]:
     try:
         yield
     except (*_OPEN_ERRORS, LookupError, XmlchemyError) as error:
-        raise UnusableFileError(
-            "den verkar vara skadad – öppna den i Word och spara den på nytt"
-        ) from error
+        raise UnusableFileError("den verkar vara skadad – öppna den i Word och spara den på nytt") from error
 
 
 def open_docx(content: bytes) -> WordDocument:
@@ -64,16 +62,13 @@ def open_docx(content: bytes) -> WordDocument:
     """
     if content.startswith(OLE_MAGIC[:4]):
         raise UnusableFileError(
-            "filen är i ett äldre format eller har ett lösenord – spara den i Word som .docx "
-            "eller .dotx utan lösenord"
+            "filen är i ett äldre format eller har ett lösenord – spara den i Word som .docx eller .dotx utan lösenord"
         )
     try:
         document = Document(_convert_to_docx(content))
         section_count = len(document.sections)
     except _OPEN_ERRORS as error:
-        raise UnusableFileError(
-            "filen är inget Word-dokument – välj en .docx eller .dotx"
-        ) from error
+        raise UnusableFileError("filen är inget Word-dokument – välj en .docx eller .dotx") from error
     if not section_count:
         document.element.body.get_or_add_sectPr()
     return document
@@ -84,9 +79,7 @@ def _convert_to_docx(content: bytes) -> BytesIO:
     stream = BytesIO()
     with zipfile.ZipFile(BytesIO(content)) as source, zipfile.ZipFile(stream, "w") as target:
         if sum(entry.file_size for entry in source.infolist()) > MAX_UNPACKED_SIZE:
-            raise UnusableFileError(
-                "filen är för stor för att vara en mall – förminska bilderna i den"
-            )
+            raise UnusableFileError("filen är för stor för att vara en mall – förminska bilderna i den")
         types = source.read(_CONTENT_TYPES)
         if _MACROS.search(types):
             raise UnusableFileError("filen innehåller makron – spara den som .docx eller .dotx")
@@ -127,9 +120,7 @@ def _find_external_content(part: Part) -> Iterator[str]:
     for rel in part.rels.values():
         if rel.reltype.endswith(_EMBEDDED_RELS):
             yield "mallen har ett infogat objekt eller dokument – ta bort det, eller gör en bild"
-        elif rel.is_external and not (
-            rel.reltype == RT.HYPERLINK and _SAFE_LINK.match(rel.target_ref)
-        ):
+        elif rel.is_external and not (rel.reltype == RT.HYPERLINK and _SAFE_LINK.match(rel.target_ref)):
             yield f"mallen är länkad till ”{rel.target_ref[:80]}” – bryt länken i Word"
     if "wordprocessingml" in part.content_type and part.content_type.endswith("+xml"):
         root = parse_part(part.blob)

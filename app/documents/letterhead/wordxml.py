@@ -40,8 +40,7 @@ def is_on(element: Element, path: str) -> bool:
 def plain_text(root: Element) -> str:
     """Return the text with one line per paragraph."""
     return "\n".join(
-        "".join(text.text or "" for text in find(paragraph, ".//w:t"))
-        for paragraph in root.iter(qname("w:p"))
+        "".join(text.text or "" for text in find(paragraph, ".//w:t")) for paragraph in root.iter(qname("w:p"))
     )
 
 
@@ -61,7 +60,4 @@ def iter_sections(document: WordDocument) -> Iterator[tuple[Element, Stories]]:
                 defined[side, page] = part if isinstance(part, XmlPart) else None
         is_distinct = {"first": is_on(section, "./w:titlePg"), "even": has_even_pages(document)}
         effective = {page: page if is_distinct.get(page) else "default" for page in PAGE_TYPES}
-        yield (
-            section,
-            {(s, page): defined.get((s, effective[page])) for s in SIDES for page in PAGE_TYPES},
-        )
+        yield (section, {(s, page): defined.get((s, effective[page])) for s in SIDES for page in PAGE_TYPES})

@@ -14,9 +14,7 @@ _TOLERANCE = 1  # points
 _DOT_LEADER = re.compile(r"\.{3,}")
 
 
-def tag_annotation(
-    pdf: pikepdf.Pdf, annotation: pikepdf.Object, page: pikepdf.Object, role: pikepdf.Name
-) -> None:
+def tag_annotation(pdf: pikepdf.Pdf, annotation: pikepdf.Object, page: pikepdf.Object, role: pikepdf.Name) -> None:
     """Append the annotation to the document's structure tree, in an element of its own."""
     root = pdf.Root.StructTreeRoot
     parent_tree = pikepdf.NumberTree(root.ParentTree)  # maps content to structure elements
@@ -68,21 +66,15 @@ def _remove_duplicates(page: pikepdf.Page) -> None:
     duplicates = {
         link.objgen
         for link in links
-        if "/StructParent" not in link
-        and any(_contains(outer, pikepdf.Rectangle(link.Rect)) for outer in tagged)
+        if "/StructParent" not in link and any(_contains(outer, pikepdf.Rectangle(link.Rect)) for outer in tagged)
     }
     if duplicates:
         annotations: Any = page.obj.Annots
-        page.obj.Annots = pikepdf.Array(
-            [entry for entry in annotations if entry.objgen not in duplicates]
-        )
+        page.obj.Annots = pikepdf.Array([entry for entry in annotations if entry.objgen not in duplicates])
 
 
 def _contains(outer: pikepdf.Rectangle, inner: pikepdf.Rectangle) -> bool:
-    margins = (
-        *(inner.llx - outer.llx, inner.lly - outer.lly),
-        *(outer.urx - inner.urx, outer.ury - inner.ury),
-    )
+    margins = (*(inner.llx - outer.llx, inner.lly - outer.lly), *(outer.urx - inner.urx, outer.ury - inner.ury))
     return min(margins) > -_TOLERANCE
 
 
@@ -96,10 +88,7 @@ def _read_words(content: bytes, page_number: int, links: list[Any]) -> list[str]
         # A little inside the box, or the neighbouring letters come along.
         lines = [
             text.get_text_bounded(
-                box.llx + _TOLERANCE,
-                box.lly + _TOLERANCE,
-                box.urx - _TOLERANCE,
-                box.ury - _TOLERANCE,
+                box.llx + _TOLERANCE, box.lly + _TOLERANCE, box.urx - _TOLERANCE, box.ury - _TOLERANCE
             )
             for box in boxes
         ]

@@ -86,9 +86,7 @@ class _Source:
     charts: tuple[str, ...]  # the alt text of each
 
 
-def to_archival_pdf(
-    content: bytes, *, suffix: str = ".docx", title: str = "", timeout: float = 120
-) -> bytes:
+def to_archival_pdf(content: bytes, *, suffix: str = ".docx", title: str = "", timeout: float = 120) -> bytes:
     """Convert a Word file to PDF/A-2b and PDF/UA-1, with title, language and bookmarks.
 
     ``title`` is used if the file has none; ``timeout`` is in seconds. LibreOffice's output is
@@ -118,9 +116,7 @@ def _set_docx_title(content: bytes, title: str) -> bytes:
     with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w") as after:
         for entry in before.infolist():
             part = before.read(entry)
-            after.writestr(
-                entry, _set_core_title(part, title) if entry.filename == _CORE_PART else part
-            )
+            after.writestr(entry, _set_core_title(part, title) if entry.filename == _CORE_PART else part)
     return stream.getvalue()
 
 
@@ -158,11 +154,7 @@ def _read_source(content: bytes) -> _Source:
 def _main_part(archive: zipfile.ZipFile) -> str:
     """Return the name of the main document part; Word for the web calls it document2.xml."""
     relations = _parse_xml(archive.read("_rels/.rels"))
-    matches = (
-        relation
-        for relation in relations
-        if (relation.get("Type") or "").endswith("/officeDocument")
-    )
+    matches = (relation for relation in relations if (relation.get("Type") or "").endswith("/officeDocument"))
     target = next(matches, relations).get("Target") or "word/document.xml"
     return target.removeprefix("/")
 
@@ -305,9 +297,7 @@ def _header_images(headers: Iterable[etree._Element]) -> Iterator[tuple[float, f
         for size in header.iter(f"{_WP}extent"):
             properties = next(size.itersiblings(f"{_WP}docPr"), size)
             sides = (size.get(side, "") for side in ("cx", "cy"))
-            width, height = (
-                int(side) / _EMU_PER_POINT if side.isdecimal() else 0 for side in sides
-            )
+            width, height = (int(side) / _EMU_PER_POINT if side.isdecimal() else 0 for side in sides)
             if (alt_text := properties.get("descr")) and width < _MAX_LOGO_ASPECT * height:
                 yield width, height, alt_text
 
@@ -343,9 +333,7 @@ def _tag_logo(pdf: pikepdf.Pdf, headers: Iterable[etree._Element]) -> None:
     tree: Any = pdf.Root.StructTreeRoot
     document, parents = tree.K[0], tree.ParentTree.Nums[1]  # the page's elements, by MCID
     figure, mcid = pikepdf.Name.Figure, len(parents)
-    element = pikepdf.Dictionary(
-        Type=pikepdf.Name.StructElem, S=figure, P=document, Pg=page.obj, K=mcid, Alt=alt_text
-    )
+    element = pikepdf.Dictionary(Type=pikepdf.Name.StructElem, S=figure, P=document, Pg=page.obj, K=mcid, Alt=alt_text)
     parents.append(pdf.make_indirect(element))
     document.K = pikepdf.Array([parents[mcid], *document.K])
     instructions[index] = ([figure, pikepdf.Dictionary(MCID=mcid)], pikepdf.Operator("BDC"))
@@ -357,10 +345,7 @@ def _chart_alt_texts(body: etree._Element) -> tuple[str, ...]:
     return tuple(
         properties.get("descr", "")
         for properties in body.iter(f"{_WP}docPr")
-        if any(
-            next(sibling.iter("{*}chart"), None) is not None
-            for sibling in properties.itersiblings()
-        )
+        if any(next(sibling.iter("{*}chart"), None) is not None for sibling in properties.itersiblings())
     )
 
 
@@ -378,11 +363,7 @@ def _descendants(element: Any) -> Iterator[Any]:
 def _set_chart_alt_texts(pdf: pikepdf.Pdf, charts: Sequence[str]) -> None:
     """Set the charts' alt text, if there are exactly as many figures without one."""
     elements = _descendants(pdf.Root.StructTreeRoot) if charts else ()
-    unlabelled = [
-        element
-        for element in elements
-        if element.S == "/Figure" and not str(element.get("/Alt", ""))
-    ]
+    unlabelled = [element for element in elements if element.S == "/Figure" and not str(element.get("/Alt", ""))]
     if len(unlabelled) == len(charts):
         for figure, alt_text in zip(unlabelled, charts, strict=True):
             figure.Alt = alt_text

@@ -59,10 +59,7 @@ def compare_pdfs(first: bytes, second: bytes) -> PdfComparison:
             original, changed = open_pdf(first), open_pdf(second)
             if len(changed) < len(original):
                 raise UnreadablePdf(f"{len(changed)} pages instead of {len(original)}")
-            added = (
-                " ".join(_extract_words(changed[index]))
-                for index in range(len(original), len(changed))
-            )
+            added = (" ".join(_extract_words(changed[index])) for index in range(len(original), len(changed)))
             return PdfComparison(tuple(_compare_pages(original, changed)), tuple(added))
     except PdfiumError as error:
         raise UnreadablePdf(str(error)) from error
@@ -73,10 +70,7 @@ def _compare_pages(original: PdfDocument, changed: PdfDocument) -> Iterator[Page
         before, after = _extract_words(original[index]), _extract_words(changed[index])
         lost_pixels = new_pixels = _MIN_PIXELS
         if _page_size(original[index]) == _page_size(changed[index]):
-            old_image, new_image = (
-                _render_grayscale(original[index]),
-                _render_grayscale(changed[index]),
-            )
+            old_image, new_image = (_render_grayscale(original[index]), _render_grayscale(changed[index]))
             lost_pixels, new_pixels = (
                 _count_darker_pixels(old_image, new_image),
                 _count_darker_pixels(new_image, old_image),

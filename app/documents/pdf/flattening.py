@@ -56,14 +56,8 @@ def _is_visible(content: Any, hidden: Mapping[tuple[int, int], str]) -> bool:
     if groups is None:
         return True
     members = list(groups) if isinstance(groups, pikepdf.Array) else [groups]
-    states = [
-        group.objgen not in hidden for group in members if isinstance(group, pikepdf.Dictionary)
-    ]
-    policies = {
-        "/AllOn": all(states),
-        "/AnyOff": not all(states),
-        "/AllOff": not any(states),
-    }
+    states = [group.objgen not in hidden for group in members if isinstance(group, pikepdf.Dictionary)]
+    policies = {"/AllOn": all(states), "/AnyOff": not all(states), "/AllOff": not any(states)}
     return not states or policies.get(str(content.get("/P")), any(states))
 
 
@@ -85,21 +79,13 @@ def remove_hidden_layers(pdf: pikepdf.Pdf, is_visible: VisibilityTest) -> None:
         page.obj.Resources = page.get("/Resources") or pikepdf.Dictionary()
         page.contents_coalesce()
         if "/Contents" in page:
-            page.obj.Contents = pdf.make_stream(
-                _filter_content(page, page.obj, is_visible, visited)
-            )
-        annotations = [
-            annotation
-            for annotation in page.get("/Annots", ())
-            if is_visible(annotation.get("/OC"))
-        ]
+            page.obj.Contents = pdf.make_stream(_filter_content(page, page.obj, is_visible, visited))
+        annotations = [annotation for annotation in page.get("/Annots", ()) if is_visible(annotation.get("/OC"))]
         page.obj.Annots = pikepdf.Array(annotations)
     del pdf.Root.OCProperties
 
 
-def _filter_content(
-    source: Any, owner: Any, is_visible: VisibilityTest, visited: set[tuple[int, int]]
-) -> bytes:
+def _filter_content(source: Any, owner: Any, is_visible: VisibilityTest, visited: set[tuple[int, int]]) -> bytes:
     """Return a content stream without hidden layers, and prune its XObjects in place.
 
     ``source`` is a page or a form XObject. Operators that set position, colour or clipping are
@@ -119,9 +105,7 @@ def _filter_content(
         elif operator == _END_MARKED and visibility:
             visibility.pop()
         xobject_name = str(operands[0]) if operator == Operator("Do") else ""
-        if all(visibility) and (
-            not xobject_name or is_visible(xobjects.get(xobject_name, {}).get("/OC"))
-        ):
+        if all(visibility) and (not xobject_name or is_visible(xobjects.get(xobject_name, {}).get("/OC"))):
             remaining.append((operands, operator))
             used.add(xobject_name)
         else:
@@ -164,10 +148,7 @@ def flatten_pdf(content: bytes) -> bytes:
     """
     try:
         with pikepdf.open(BytesIO(content)) as pdf:
-            has_hidden_layers, has_form = (
-                get_visibility_test(pdf) is not None,
-                "/AcroForm" in pdf.Root,
-            )
+            has_hidden_layers, has_form = (get_visibility_test(pdf) is not None, "/AcroForm" in pdf.Root)
         if not (has_hidden_layers or has_form):
             return content
         return _flatten_layers_and_fields(_generate_appearances(content) if has_form else content)
@@ -194,9 +175,7 @@ def _flatten_fields(pdf: pikepdf.Pdf) -> None:
     other_annotations_by_page = []
     for page in pdf.pages:
         annotations = list(page.obj.get("/Annots", ()))
-        fields = [
-            annotation for annotation in annotations if annotation.get("/Subtype") == "/Widget"
-        ]
+        fields = [annotation for annotation in annotations if annotation.get("/Subtype") == "/Widget"]
         other_annotations_by_page.append(
             [annotation for annotation in annotations if annotation.get("/Subtype") != "/Widget"]
         )
@@ -258,9 +237,7 @@ def _display_value(widget: DictionaryObject) -> str | list[str]:
         export_value, label = option if isinstance(option, list) else (option, option)
         labels[export_value] = label
     if labels:
-        widget[NameObject("/Opt")] = ArrayObject(
-            TextStringObject(label) for label in labels.values()
-        )
+        widget[NameObject("/Opt")] = ArrayObject(TextStringObject(label) for label in labels.values())
     if isinstance(value, list):
         return [str(labels.get(selected, selected)) for selected in value]
     return str(labels.get(value, value)) if isinstance(value, str) else ""

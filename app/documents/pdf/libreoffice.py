@@ -33,10 +33,7 @@ _PROFILE_SETTINGS = (
     ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
     ("/org.openoffice.Office.Common/Font/Substitution", "Replacement", "true"),
 )
-_SETTING_XML = (
-    '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse">'
-    "<value>{value}</value></prop></item>"
-)
+_SETTING_XML = '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse"><value>{value}</value></prop></item>'
 _FONT_SUBSTITUTES = {  # substitutes for letterhead fonts that servers seldom have
     "Liberation Serif": (
         *("Garamond", "Adobe Garamond Pro", "Book Antiqua", "Palatino Linotype", "Georgia"),
@@ -64,11 +61,7 @@ _PROFILE_XML = (
     '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
 )
 # Each LibreOffice component is a separate package in Debian and Ubuntu.
-_COMPONENT_SUFFIXES = {
-    "writer": (".docx", ".odt"),
-    "calc": (".xlsx", ".ods"),
-    "impress": (".pptx", ".odp"),
-}
+_COMPONENT_SUFFIXES = {"writer": (".docx", ".odt"), "calc": (".xlsx", ".ods"), "impress": (".pptx", ".odp")}
 _PROBE_CONTENT = b"Klubba"  # any working installation can convert this
 # Exit statuses: negative for the launcher itself, above 128 when it reports on the real program.
 _KILLED = {-signal.SIGKILL, -signal.SIGTERM, 128 + signal.SIGKILL, 128 + signal.SIGTERM}
@@ -114,9 +107,7 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
         raise ConverterUnavailableError("documents.pdf_no_program")
     for component in list_missing_components(program):
         if suffix.lower() in _COMPONENT_SUFFIXES[component]:
-            raise ConverterUnavailableError(
-                "documents.pdf_no_part", package=f"libreoffice-{component}-nogui"
-            )
+            raise ConverterUnavailableError("documents.pdf_no_part", package=f"libreoffice-{component}-nogui")
     if suffix.lower() == ".docx":
         content = put_headers_first(content)
     error = ConversionError("documents.pdf_failed")
@@ -153,16 +144,10 @@ def list_missing_components(program: str) -> list[str]:
     registry = Path(program).resolve().parent.parent / "share" / "registry"
     if not (registry / "main.xcd").exists():  # unknown layout: let the conversion find out
         return []
-    return [
-        component
-        for component in _COMPONENT_SUFFIXES
-        if not (registry / f"{component}.xcd").exists()
-    ]
+    return [component for component in _COMPONENT_SUFFIXES if not (registry / f"{component}.xcd").exists()]
 
 
-def _try_convert(
-    program: str, content: bytes, suffix: str, timeout: float, options: str = ""
-) -> bytes:
+def _try_convert(program: str, content: bytes, suffix: str, timeout: float, options: str = "") -> bytes:
     """Run one conversion in a temporary directory; b"" if it produced no PDF."""
     with storage.temp_directory("pdf") as folder:
         source = folder / f"fil{suffix}"
@@ -247,14 +232,10 @@ def _write_profile(profile: Path) -> None:
     items = "".join(_SETTING_XML.format(path=p, name=n, value=v) for p, n, v in _PROFILE_SETTINGS)
     items += _font_substitutions()
     (profile / "user").mkdir(parents=True)
-    (profile / "user" / "registrymodifications.xcu").write_text(
-        _PROFILE_XML.format(items=items), encoding="utf-8"
-    )
+    (profile / "user" / "registrymodifications.xcu").write_text(_PROFILE_XML.format(items=items), encoding="utf-8")
 
 
-def _run_libreoffice(
-    program: str, folder: Path, source: Path, timeout: float, options: str
-) -> None:
+def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, options: str) -> None:
     """Convert ``source`` into ``folder``/ut; raise if it times out or is killed.
 
     LibreOffice runs in its own process group, so that a timeout also kills its children.
@@ -334,13 +315,9 @@ def check_fonts() -> Iterator[CheckResult]:
         message = "Det gick inte att se vilka teckensnitt som finns."
         yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fontconfig.")
         return
-    font_names = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(
-        _METRIC_COMPATIBLE
-    )
+    font_names = _fonts_used_in((ROOT / "docs_templates").glob("*/*.docx")) | set(_METRIC_COMPATIBLE)
     matches = {name: _match_font(name) for name in sorted(font_names)}
-    missing = {
-        name: family for name, family in matches.items() if not _is_metric_compatible(name, family)
-    }
+    missing = {name: family for name, family in matches.items() if not _is_metric_compatible(name, family)}
     if not missing and find_missing_characters("☐"):
         message = "Inget teckensnitt har kryssrutor, så blanketter och enkäter blir fel i PDF."
         yield CheckResult(FONTS, HealthState.WARNING, message, "Installera fonts-dejavu-core.")
@@ -352,9 +329,7 @@ def check_fonts() -> Iterator[CheckResult]:
     substitutions = ", ".join(f"{name} blir {family}" for name, family in missing.items())
     packages = {_METRIC_COMPATIBLE.get(name, (f"teckensnittet {name}",))[0] for name in missing}
     message = f"Rader och sidor bryts inte i PDF som i Word: {substitutions}."
-    yield CheckResult(
-        FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}."
-    )
+    yield CheckResult(FONTS, HealthState.WARNING, message, f"Installera {' '.join(sorted(packages))}.")
 
 
 def _fonts_used_in(templates: Iterable[Path]) -> set[str]:

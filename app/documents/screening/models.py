@@ -16,10 +16,7 @@ class FindingApproval(Base):
     """A user's approval to send out a finding. Records where it was, never its text."""
 
     __tablename__ = "release"
-    __table_args__ = (
-        enum_check("what", SensitiveKind),
-        CheckConstraint("reason <> ''", name="has_reason"),
-    )
+    __table_args__ = (enum_check("what", SensitiveKind), CheckConstraint("reason <> ''", name="has_reason"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)  # of the finding

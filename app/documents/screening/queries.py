@@ -17,16 +17,12 @@ def finding_key(finding: SensitiveFinding) -> str:
     return finding.key(settings().secret_key)
 
 
-def list_unapproved_findings(
-    session: Session, findings: Iterable[SensitiveFinding]
-) -> list[SensitiveFinding]:
+def list_unapproved_findings(session: Session, findings: Iterable[SensitiveFinding]) -> list[SensitiveFinding]:
     """Return the findings that have not been approved, in order and without duplicates."""
     by_key = {finding_key(finding): finding for finding in findings}
     if not by_key:
         return []
-    approved_keys = set(
-        session.scalars(select(FindingApproval.key).where(FindingApproval.key.in_(by_key)))
-    )
+    approved_keys = set(session.scalars(select(FindingApproval.key).where(FindingApproval.key.in_(by_key))))
     return [finding for key, finding in by_key.items() if key not in approved_keys]
 
 
@@ -39,11 +35,7 @@ def list_file_findings(session: Session, files: dict[str, str]) -> list[Sensitiv
     """Return the stored findings for files, given as {SHA-256: display name}."""
     scans = session.scalars(select(FileScan).where(FileScan.sha256.in_(files)))
     by_sha256 = {scan.sha256: scan.finds for scan in scans}
-    return [
-        to_file_finding(sha256, name, *row)
-        for sha256, name in files.items()
-        for row in by_sha256.get(sha256, ())
-    ]
+    return [to_file_finding(sha256, name, *row) for sha256, name in files.items() for row in by_sha256.get(sha256, ())]
 
 
 def to_file_finding(sha256: str, name: str, kind: str, place: str, text: str) -> SensitiveFinding:
@@ -57,16 +49,10 @@ def scan_generated_documents(
     """Find personnummer in the data that the attached documents were rendered from."""
     checksums = [attachment["sha256"] for attachment in attachments]
     contexts = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(checksums)))
-    return [
-        finding
-        for context in contexts
-        for finding in scan_data(context, place=place, where="Meddelandet")
-    ]
+    return [finding for context in contexts for finding in scan_data(context, place=place, where="Meddelandet")]
 
 
-def find_unscanned_file(
-    session: Session, media_types: Iterable[str], *, since: datetime
-) -> FileVersion | None:
+def find_unscanned_file(session: Session, media_types: Iterable[str], *, since: datetime) -> FileVersion | None:
     """Return the newest unscanned annex of these types stored from ``since``, or None."""
     is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
     return session.scalar(

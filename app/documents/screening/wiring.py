@@ -5,9 +5,7 @@ from flask import Flask
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 
-SENTENCES = {
-    "release.holds_number": "Skriv inget personnummer här. Texten visas i loggen.",
-}
+SENTENCES = {"release.holds_number": "Skriv inget personnummer här. Texten visas i loggen."}
 
 
 def init_app(_app: Flask) -> None:

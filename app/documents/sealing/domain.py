@@ -12,12 +12,7 @@ STATE_LABELS = {
     JobState.DONE: "Klar",
     JobState.FAILED: "Misslyckades",
 }
-STATE_STYLES = {
-    JobState.QUEUED: "coming",
-    JobState.RUNNING: "current",
-    JobState.DONE: "done",
-    JobState.FAILED: "late",
-}
+STATE_STYLES = {JobState.QUEUED: "coming", JobState.RUNNING: "current", JobState.DONE: "done", JobState.FAILED: "late"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,12 +45,9 @@ SENTENCES = {
         "som sköter servern se efter att filen och lösenordet är rätt."
     ),
     "sealing.key_expired": (
-        "Dokumentet kan inte förseglas, eftersom förbundets certifikat inte gäller i dag. Skaffa "
-        "ett nytt certifikat."
+        "Dokumentet kan inte förseglas, eftersom förbundets certifikat inte gäller i dag. Skaffa ett nytt certifikat."
     ),
-    "sealing.no_timestamp": (
-        "Dokumentet kan inte tidsstämplas, eftersom tjänsten för tidsstämplar inte svarar."
-    ),
+    "sealing.no_timestamp": ("Dokumentet kan inte tidsstämplas, eftersom tjänsten för tidsstämplar inte svarar."),
     "sealing.not_sealed": "Dokumentet gick inte att försegla. Be den som sköter servern om hjälp.",
 }
 

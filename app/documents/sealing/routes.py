@@ -22,13 +22,7 @@ from app.kernel.database import db
 from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    redirect_to,
-    stream_stored,
-    too_large_message,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, redirect_to, stream_stored, too_large_message
 from app.kernel.text.swedish import pluralize
 
 
@@ -53,9 +47,7 @@ def _get_export_or_404(export_id: int) -> PdfExport:
     session = db.session()
     export = queries.get_export(session, export_id)
     authorize(VIEW_EXPORT, export)
-    if not require_actor().may(RETRY_EXPORT, export) and not services.may_read(
-        session, require_actor(), export
-    ):
+    if not require_actor().may(RETRY_EXPORT, export) and not services.may_read(session, require_actor(), export):
         raise NotFound
     return export
 
@@ -130,8 +122,7 @@ def sealing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     blocked = [export for export in exports if export.state is state_machine.JobState.QUEUED]
     failed_tasks = [
         Task(
-            text=f"Skapa PDF:en av {export.source.document.title} på nytt: det förra försöket "
-            "misslyckades",
+            text=f"Skapa PDF:en av {export.source.document.title} på nytt: det förra försöket misslyckades",
             href=url_for("sealing.pdf", export_id=export.id),
         )
         for export in exports

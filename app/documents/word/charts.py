@@ -51,9 +51,7 @@ def _legend_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     for series, strength in zip(chart["serier"], cycle(_SHADES)):
         square = f'<w:rPr><w:color w:val="{_shade(colour, strength or 1)}"/></w:rPr>'
         runs += f"<w:r>{square}{TEXT_TAG}{'■' if strength else '□'}</w:t></w:r>"
-        runs += (
-            f"<w:r>{TEXT_TAG}\u00a0{escape(remove_unprintable(series['rubrik']))}\u2003</w:t></w:r>"
-        )
+        runs += f"<w:r>{TEXT_TAG}\u00a0{escape(remove_unprintable(series['rubrik']))}\u2003</w:t></w:r>"
     style = state.look.style_xml("Tabelltext")
     return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
@@ -69,18 +67,12 @@ def add_chart_parts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence
         blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
         target = name.removeprefix("word/")
         relationship = f'<Relationship Id="diagram{number}" Type="{RT.CHART}" Target="{target}"/>'
-        blobs[rels_name] = blobs[rels_name].replace(
-            b"</Relationships>", f"{relationship}</Relationships>".encode()
-        )
+        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", f"{relationship}</Relationships>".encode())
     return Parts(blobs, parts.types)
 
 
 def _shade(colour: str, strength: float) -> str:
-    return (
-        bytes(255 - round((255 - channel) * strength) for channel in bytes.fromhex(colour))
-        .hex()
-        .upper()
-    )
+    return bytes(255 - round((255 - channel) * strength) for channel in bytes.fromhex(colour)).hex().upper()
 
 
 def _fill(colour: str, strength: float = 1) -> str:
@@ -97,10 +89,7 @@ def _points(values: Sequence[object]) -> str:
 
 
 def _str_ref_xml(cells: str, texts: Sequence[str]) -> str:
-    short = [
-        text if len(text) <= MAX_LABEL_CHARS else f"{text[: MAX_LABEL_CHARS - 1]}…"
-        for text in texts
-    ]
+    short = [text if len(text) <= MAX_LABEL_CHARS else f"{text[: MAX_LABEL_CHARS - 1]}…" for text in texts]
     return f"<c:strRef><c:f>Blad1!{cells}</c:f><c:strCache>{_points(short)}</c:strCache></c:strRef>"
 
 
@@ -149,9 +138,7 @@ def _series_xml(index: int, chart: Mapping[str, Any], colour: str, font: str) ->
 
 def _height(chart: Mapping[str, Any]) -> int:
     series_count = len(chart["serier"])
-    return min(
-        _MAX_HEIGHT, _PADDING + len(chart["etiketter"]) * (_BAR_HEIGHT * series_count + _BAR_GAP)
-    )
+    return min(_MAX_HEIGHT, _PADDING + len(chart["etiketter"]) * (_BAR_HEIGHT * series_count + _BAR_GAP))
 
 
 def _plot_layout_xml(chart: Mapping[str, Any], width: int) -> str:
@@ -177,9 +164,7 @@ def _axis_limits(chart: Mapping[str, Any]) -> str:
 
 def _chart_part_xml(chart: Mapping[str, Any], state: RenderState) -> str:
     colour, indexes = state.look.colour("Diagram"), range(len(chart["serier"]))
-    font = (
-        f"{_fill(state.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(state.look.font)}/>"
-    )
+    font = f"{_fill(state.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(state.look.font)}/>"
     text_props = _text_props_xml(font)
     return (
         '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'

@@ -14,14 +14,7 @@ from lxml import etree
 from app.documents.word import exhibits, pictures, vocabulary
 from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part, qname
 from app.documents.word.prose import spans_xml, split_spans, table_xml
-from app.documents.word.vocabulary import (
-    NewList,
-    RenderState,
-    Shape,
-    TemplateStyles,
-    Value,
-    ValuePath,
-)
+from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
 
@@ -46,9 +39,7 @@ def _write_literal(xml: str, state: RenderState) -> None:
 def _write_field(field_path: ValuePath, state: RenderState) -> None:
     """Write a field's value, current line or visible gap, with its item's bookmark."""
     xml = state.render_field(field_path) if state.line is None else state.line
-    if (
-        bookmark := state.current_item(field_path).get("bokmarke")
-    ) and bookmark not in state.bookmarks:
+    if (bookmark := state.current_item(field_path).get("bokmarke")) and bookmark not in state.bookmarks:
         state.bookmarks.add(bookmark)
         xml = exhibits.add_bookmark(bookmark, xml)
     state.out.append(xml)
@@ -60,20 +51,12 @@ def _write_rich_text(field_path: ValuePath, run_props: str, state: RenderState) 
     ``run_props`` is the ``<w:rPr>`` of the enclosing run.
     """
     text, block = state.get(field_path), state.current_item(field_path)
-    if (
-        not isinstance(text, str)
-        or vocabulary.is_empty(text)
-        or (state.line is not None and "\n" in text)
-    ):
+    if not isinstance(text, str) or vocabulary.is_empty(text) or (state.line is not None and "\n" in text):
         _write_field(field_path, state)
         return
     if "nummer" in block and not state.has_lists:
         state.out.append(format_label(block))
-    state.out.append(
-        spans_xml(
-            split_spans(remove_unprintable(text), block.get("utseende", ())), run_props, state
-        )
-    )
+    state.out.append(spans_xml(split_spans(remove_unprintable(text), block.get("utseende", ())), run_props, state))
 
 
 def _write_drawing_id(state: RenderState) -> None:
@@ -139,9 +122,7 @@ def _write_numbering(paths: ValuePaths, steps: list[Step], state: RenderState) -
     level, number = block.get("niva", 0), block.get("nummer")
     if state.has_lists and ("niva" in block or number is not None):
         instance = state.list_for_item(level, number, lettered="bokstav" in block)
-        state.out.append(
-            f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>'
-        )
+        state.out.append(f'<w:numPr><w:ilvl w:val="{level}"/><w:numId w:val="{instance}"/></w:numPr>')
     else:
         run_steps(steps, state)
 
@@ -234,9 +215,7 @@ def _open_run_props(literal: str, previous: str) -> str:
     return f"{properties}{closing_tag}" if properties.startswith("<w:rPr>") else ""
 
 
-def _compile_instruction(
-    instruction: str, stack: list[list[Step]], shape: Shape, run_props: str
-) -> None:
+def _compile_instruction(instruction: str, stack: list[list[Step]], shape: Shape, run_props: str) -> None:
     """Compile one instruction: append a step, or open or close a branch."""
     command, *args = instruction.split(" ")
     if command == "close":
@@ -248,13 +227,9 @@ def _compile_instruction(
         stack.append(nested)
     elif command == "field":
         field_path = ValuePath.parse(args[0], shape.lists)
-        is_rich_text = (
-            field_path.keys[-1] in vocabulary.BLOCK_KEYS or field_path.path in shape.running
-        )
+        is_rich_text = field_path.keys[-1] in vocabulary.BLOCK_KEYS or field_path.path in shape.running
         stack[-1].append(
-            partial(_write_rich_text, field_path, run_props)
-            if is_rich_text
-            else partial(_write_field, field_path)
+            partial(_write_rich_text, field_path, run_props) if is_rich_text else partial(_write_field, field_path)
         )
     elif command == "id":
         stack[-1].append(_write_drawing_id)
@@ -311,9 +286,7 @@ def read_styles(parts: Parts) -> TemplateStyles:
 
 def _iter_text_widths(parts: Parts) -> Iterator[int]:
     """Yield the text width of each section in twips."""
-    for section in find(
-        parse_part(parts.blob_by_type("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"
-    ):
+    for section in find(parse_part(parts.blob_by_type("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"):
         margins = (_find_int(section, f"w:pgMar/@w:{side}") for side in ("left", "right", "gutter"))
         yield _find_int(section, "w:pgSz/@w:w") - sum(margins)
 
@@ -365,15 +338,13 @@ class Numbering:
         """Return the numbering part with ``new_lists`` added, numbered from ``next_num_id``."""
         head, end, tail = self._xml.rpartition(_NUM_END)
         instances_xml = "".join(
-            self._num_xml(num_id, new_list)
-            for num_id, new_list in enumerate(new_lists, start=self.next_num_id)
+            self._num_xml(num_id, new_list) for num_id, new_list in enumerate(new_lists, start=self.next_num_id)
         )
         builtin_kinds = {new_list.instance for new_list in new_lists} & _BUILTIN_LISTS.keys()
         if builtin_kinds:
             first, num, rest = head.partition("<w:num ")
             lists = "".join(
-                _abstract_num_xml(self._builtin_id(kind), *_BUILTIN_LISTS[kind])
-                for kind in sorted(builtin_kinds)
+                _abstract_num_xml(self._builtin_id(kind), *_BUILTIN_LISTS[kind]) for kind in sorted(builtin_kinds)
             )
             head = f"{first}{lists}{num}{rest}"
         return f"{head}{end}{instances_xml}{tail}".encode()
@@ -391,9 +362,7 @@ class Numbering:
         return max((int(key or 0) for key, _ in self._formats), default=0) - kind
 
     def _is_numbered(self, instance: int, level: int) -> bool:
-        return (
-            self._formats.get((self._abstract_ids.get(instance, ""), level), "bullet") != "bullet"
-        )
+        return self._formats.get((self._abstract_ids.get(instance, ""), level), "bullet") != "bullet"
 
 
 def _abstract_num_xml(abstract_id: int, num_format: str, *labels: str) -> str:
@@ -404,8 +373,7 @@ def _abstract_num_xml(abstract_id: int, num_format: str, *labels: str) -> str:
         for level, label in enumerate(labels)
     )
     return (
-        f'<w:abstractNum w:abstractNumId="{abstract_id}"><w:multiLevelType w:val="multilevel"/>'
-        f"{levels}</w:abstractNum>"
+        f'<w:abstractNum w:abstractNumId="{abstract_id}"><w:multiLevelType w:val="multilevel"/>{levels}</w:abstractNum>'
     )
 
 

@@ -33,9 +33,7 @@ _W15 = "http://schemas.microsoft.com/office/word/2012/wordml"
 
 
 def _run_xml(text: str, run_props: str = "") -> str:
-    return (
-        f"<w:r>{run_props}{TEXT_TAG}{escape(remove_unprintable(text))}</w:t></w:r>" if text else ""
-    )
+    return f"<w:r>{run_props}{TEXT_TAG}{escape(remove_unprintable(text))}</w:t></w:r>" if text else ""
 
 
 def _bookmark_name(bookmark: int) -> str:
@@ -43,9 +41,7 @@ def _bookmark_name(bookmark: int) -> str:
 
 
 def _link_xml(bookmark: int, content: str) -> str:
-    return (
-        f'<w:hyperlink w:anchor="{_bookmark_name(bookmark)}" w:history="1">{content}</w:hyperlink>'
-    )
+    return f'<w:hyperlink w:anchor="{_bookmark_name(bookmark)}" w:history="1">{content}</w:hyperlink>'
 
 
 def add_bookmark(number: int, xml: str) -> str:
@@ -84,20 +80,12 @@ def toc_xml(entries: Sequence[Data], state: RenderState) -> str:
     lines = []
     for position, entry in enumerate(entries, start=1):
         target = _bookmark_name(entry["bokmarke"])
-        number = (
-            entry["nummer"]
-            and _begin_field(f"REF {target} \\n") + _run_xml(entry["nummer"]) + _END_FIELD
-        )
+        number = entry["nummer"] and _begin_field(f"REF {target} \\n") + _run_xml(entry["nummer"]) + _END_FIELD
         separator = _TAB if entry["nummer"][:1].isdigit() else _run_xml(number and " ")
-        page = _alternate_content(
-            others=_TAB + _begin_field(f"PAGEREF {target} \\h") + _run_xml(" ") + _END_FIELD
-        )
+        page = _alternate_content(others=_TAB + _begin_field(f"PAGEREF {target} \\h") + _run_xml(" ") + _END_FIELD)
         line = _link_xml(entry["bokmarke"], f"{number}{separator}{_run_xml(entry['rubrik'])}{page}")
         if position == 1:
-            line = (
-                _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u', ' w:dirty="true"'))
-                + line
-            )
+            line = _alternate_content(_begin_field('TOC \\o "1-2" \\h \\z \\u', ' w:dirty="true"')) + line
         if position == len(entries):
             line += _alternate_content(_END_FIELD)
         style = state.look.style_xml(f"toc {entry['niva']}")
@@ -119,9 +107,7 @@ def exhibit_xml(table: Data, state: RenderState) -> str:
     if "diagram" in table:
         return chart_xml(table["diagram"], state, keep_next=has_remark)
     continued = _caption_xml(f"{table['namn']}, fortsättning", state)
-    tables = continued.join(
-        _table_xml(table, group, state) for group in _group_columns(table, state.look.width)
-    )
+    tables = continued.join(_table_xml(table, group, state) for group in _group_columns(table, state.look.width))
     return tables + ("" if has_remark else _SPACER)
 
 
@@ -142,9 +128,7 @@ def _measure_column(table: Data, column: int) -> tuple[int, int]:
     texts = [row["celler"][column] for row in table["rader"] if not _is_spanning_row(row)]
     longest = max(map(_text_width, texts), default=0)
     words = [_text_width(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
-    minimum = max(
-        min(max(words), _WRAP_CHARS), longest if head["tal"] else min(longest, _WRAP_CHARS)
-    )
+    minimum = max(min(max(words), _WRAP_CHARS), longest if head["tal"] else min(longest, _WRAP_CHARS))
     spare = int(bool(column) and not head["tal"])
     is_numeric = all(other["tal"] for other in table["kolumner"][2:])
     has_sentences = longest > _SENTENCE_CHARS // 2 and not head["tal"] and not is_numeric
@@ -160,10 +144,7 @@ def _group_columns(table: Data, width: int) -> Iterator[_ColumnGroup]:
     """Split the columns into groups that fit the page, choosing font style and widths."""
     char_counts = [_measure_column(table, column) for column in range(len(table["kolumner"]))]
     for style, char_width in _CHAR_WIDTHS.items():  # noqa: B007 -- the last style tried is used below
-        minimum = [
-            _MIN_LABEL_WIDTH,
-            *(_CELL_MARGINS + char_width * chars for chars, _ in char_counts[1:]),
-        ]
+        minimum = [_MIN_LABEL_WIDTH, *(_CELL_MARGINS + char_width * chars for chars, _ in char_counts[1:])]
         if sum(minimum) <= width:
             break
     groups = [[0]]
@@ -210,16 +191,10 @@ def _keep_with_next(table: Data, group: _ColumnGroup) -> list[bool]:
     rows, char_width = table["rader"], _CHAR_WIDTHS[group.style]
     columns = list(zip(group.columns, group.widths, strict=True))
     lines = sum(
-        1
-        + max(
-            char_width * len(row["celler"][column_index]) // width
-            for column_index, width in columns
-        )
+        1 + max(char_width * len(row["celler"][column_index]) // width for column_index, width in columns)
         for row in rows
     )
-    is_numeric = (
-        sum(column["tal"] for column in table["kolumner"]) * 2 >= len(table["kolumner"]) - 1
-    )
+    is_numeric = sum(column["tal"] for column in table["kolumner"]) * 2 >= len(table["kolumner"]) - 1
     is_short = lines <= (_UNSPLIT_NUMERIC_LINES if is_numeric else _UNSPLIT_LINES)
     keep_next = [
         is_short

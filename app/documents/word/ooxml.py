@@ -255,8 +255,7 @@ def rels_part_name(part: str) -> str:
 def add_hyperlinks(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
     """Add external hyperlinks to a .rels part. ``links`` maps URL to relationship id."""
     added = "".join(
-        f'<Relationship Id="{rel_id}" Type="{RT.HYPERLINK}" Target={quoteattr(url)} '
-        'TargetMode="External"/>'
+        f'<Relationship Id="{rel_id}" Type="{RT.HYPERLINK}" Target={quoteattr(url)} TargetMode="External"/>'
         for url, rel_id in links.items()
     )
     return rels_xml.replace(b"</Relationships>", f"{added}</Relationships>".encode())
@@ -265,9 +264,7 @@ def add_hyperlinks(rels_xml: bytes, links: Mapping[str, str]) -> bytes:
 def build_docx(parts: Parts, properties: Properties) -> bytes:
     """Build the .docx file. The same parts and properties give identical bytes."""
     generated = {
-        **dict.fromkeys(
-            parts.names_by_type("core-properties+xml"), _core_properties_xml(properties)
-        ),
+        **dict.fromkeys(parts.names_by_type("core-properties+xml"), _core_properties_xml(properties)),
         **dict.fromkeys(parts.names_by_type("extended-properties+xml"), _APP_PROPERTIES),
     }
     timestamp = max(properties.created.astimezone(UTC), _ZIP_EPOCH).timetuple()[:6]
@@ -292,12 +289,9 @@ def _core_properties_xml(properties: Properties) -> bytes:
         "dc:language": LANGUAGE,
         "cp:lastModifiedBy": properties.author,
     }
-    xml = "".join(
-        f"<{tag}>{escape(remove_unprintable(text))}</{tag}>" for tag, text in fields.items() if text
-    )
+    xml = "".join(f"<{tag}>{escape(remove_unprintable(text))}</{tag}>" for tag, text in fields.items() if text)
     dates = "".join(
-        f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{timestamp}</dcterms:{tag}>'
-        for tag in ("created", "modified")
+        f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{timestamp}</dcterms:{tag}>' for tag in ("created", "modified")
     )
     core = (
         '<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/'
@@ -359,7 +353,5 @@ def join_split_tokens(paragraph: Element) -> None:
         first, span = owners[match.start()], match.end() - match.start()
         owners[match.start() : match.end()] = [first] * span
     for index, element in enumerate(elements):
-        element.text = "".join(
-            char for char, owner in zip(text, owners, strict=True) if owner == index
-        )
+        element.text = "".join(char for char, owner in zip(text, owners, strict=True) if owner == index)
         element.set(_XML_SPACE, "preserve")

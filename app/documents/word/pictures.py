@@ -57,9 +57,7 @@ def picture_xml(picture: Mapping[str, Any], alt_text: str, state: RenderState) -
     )
 
 
-def add_picture_parts(
-    parts: Parts, images: Mapping[str, str], read_picture: Callable[[str], bytes]
-) -> Parts:
+def add_picture_parts(parts: Parts, images: Mapping[str, str], read_picture: Callable[[str], bytes]) -> Parts:
     """Return the parts with a new one for each picture; ``images`` has media types by SHA-256."""
     blobs = dict(parts.blobs)
     rels_name = rels_part_name(parts.names_by_type("document.main+xml")[0])
@@ -68,10 +66,6 @@ def add_picture_parts(
         blobs[f"word/{target}"] = read_picture(sha256)
         override = f'<Override PartName="/word/{target}" ContentType="{media_type}"/></Types>'
         blobs[_CONTENT_TYPES] = blobs[_CONTENT_TYPES].replace(b"</Types>", override.encode())
-        relationship = (
-            f'<Relationship Id="klubbabild{number}" Type="{RT.IMAGE}" Target="{target}"/>'
-        )
-        blobs[rels_name] = blobs[rels_name].replace(
-            b"</Relationships>", f"{relationship}</Relationships>".encode()
-        )
+        relationship = f'<Relationship Id="klubbabild{number}" Type="{RT.IMAGE}" Target="{target}"/>'
+        blobs[rels_name] = blobs[rels_name].replace(b"</Relationships>", f"{relationship}</Relationships>".encode())
     return Parts(blobs, parts.types)

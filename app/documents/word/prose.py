@@ -16,14 +16,7 @@ from app.documents.word.vocabulary import TEXT_TAG, RenderState, Value
 from app.documents.word.vocabulary import escape as xml_escape
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.editor_tree import get_kind
-from app.kernel.text.notation import (
-    YEAR,
-    Notation,
-    is_amount,
-    is_valid_link,
-    normalize_link,
-    parse_notation,
-)
+from app.kernel.text.notation import YEAR, Notation, is_amount, is_valid_link, normalize_link, parse_notation
 from app.kernel.text.rich_text import RichText
 
 _BARE_LINK = re.compile(
@@ -47,9 +40,7 @@ def split_spans(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterato
     if text and not all_formats:
         yield Span(text)
         return
-    edges = sorted(
-        {0, len(text), *(edge for fmt in all_formats for edge in (fmt["fran"], fmt["till"]))}
-    )
+    edges = sorted({0, len(text), *(edge for fmt in all_formats for edge in (fmt["fran"], fmt["till"]))})
     for start, end in pairwise(edges):
         active = [fmt for fmt in all_formats if fmt["fran"] <= start and end <= fmt["till"]]
         link = next((fmt["lank"] for fmt in active if is_valid_link(fmt.get("lank", ""))), "")
@@ -57,9 +48,7 @@ def split_spans(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterato
         yield Span(text[start:end], bold, italic, link)
 
 
-def _find_bare_links(
-    text: str, formats: Sequence[Mapping[str, Any]]
-) -> Iterator[Mapping[str, Any]]:
+def _find_bare_links(text: str, formats: Sequence[Mapping[str, Any]]) -> Iterator[Mapping[str, Any]]:
     if "@" not in text and "://" not in text and "www." not in text:  # fast path
         return
     links = [(fmt["fran"], fmt["till"]) for fmt in formats if "lank" in fmt]
@@ -112,15 +101,11 @@ def parse_table(block: Mapping[str, Any]) -> ProseTable:
     padded = [tuple(row + [()] * (column_count - len(row))) for row in rows]
     heads = padded.pop(0) if block["tabell"]["rubrikrad"] else ()
     columns = zip(*padded, strict=True)
-    amounts = frozenset(
-        index for index, column in enumerate(columns) if _has_amounts(column, first=not index)
-    )
+    amounts = frozenset(index for index, column in enumerate(columns) if _has_amounts(column, first=not index))
     return ProseTable(heads, tuple(padded), amounts)
 
 
-def _slice_formats(
-    formats: Sequence[Mapping[str, Any]], start: int, end: int
-) -> list[Mapping[str, Any]]:
+def _slice_formats(formats: Sequence[Mapping[str, Any]], start: int, end: int) -> list[Mapping[str, Any]]:
     return [
         {**fmt, "fran": fmt["fran"] - start, "till": fmt["till"] - start}
         for fmt in formats
@@ -206,13 +191,9 @@ def layout_blocks(blocks: Sequence[Any] | None) -> list[PageBlock]:
     open_lists: list[list[ListItem]] = []  # the lists that the next item may continue
     for block in map(line_to_block, blocks or ()):
         if block.get("punkt"):
-            list_item = ListItem(
-                _block_html(block, "punkt"), block.get("nummer"), "bokstav" in block
-            )
+            list_item = ListItem(_block_html(block, "punkt"), block.get("nummer"), "bokstav" in block)
             del open_lists[block.get("niva", 0) + 1 :]
-            if not open_lists or (
-                len(open_lists) == 1 and _is_other_list_type(open_lists[0], list_item)
-            ):
+            if not open_lists or (len(open_lists) == 1 and _is_other_list_type(open_lists[0], list_item)):
                 open_lists = [[]]
                 parts.append({"points": open_lists[0]})
             open_lists[-1].append(list_item)
@@ -256,10 +237,7 @@ def _table_context(block: Mapping[str, Any]) -> PageBlock:
     return {
         "caption": table.caption,
         "headed": bool(table.heads),
-        "columns": [
-            {"label": cell_text(head), "num": index in table.amounts}
-            for index, head in enumerate(heads)
-        ],
+        "columns": [{"label": cell_text(head), "num": index in table.amounts} for index, head in enumerate(heads)],
         "rows": [[_spans_html(cell) for cell in row] for row in table.rows],
     }
 
@@ -279,14 +257,9 @@ _GRID_WIDTH = 9000  # shared among the columns; the table itself fills its conta
 _MAX_COLUMN_CHARS = 40  # longer content does not widen a column
 _WORD_MAX_COLUMNS, _COLUMNS_PER_PART = 63, 8
 _BORDER = 'w:val="single" w:sz="4" w:space="0" w:color="B9C4C8"'
-_BORDERS = (
-    f"<w:tblBorders><w:top {_BORDER}/><w:bottom {_BORDER}/><w:insideH {_BORDER}/></w:tblBorders>"
-)
+_BORDERS = f"<w:tblBorders><w:top {_BORDER}/><w:bottom {_BORDER}/><w:insideH {_BORDER}/></w:tblBorders>"
 # Word merges adjacent tables, and a cell must end with a paragraph.
-_SPACER = (
-    '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="120" w:lineRule="exact"/></w:pPr>'
-    "</w:p>"
-)
+_SPACER = '<w:p><w:pPr><w:spacing w:before="0" w:after="0" w:line="120" w:lineRule="exact"/></w:pPr></w:p>'
 
 
 def spans_xml(spans: Iterable[Span], run_props: str, state: RenderState) -> str:
@@ -362,12 +335,7 @@ def _table_part_xml(table: ProseTable, state: RenderState) -> str:
 
 
 def _row_xml(
-    row: Sequence[Cell],
-    widths: Sequence[int],
-    amounts: Container[int],
-    state: RenderState,
-    *,
-    head: bool,
+    row: Sequence[Cell], widths: Sequence[int], amounts: Container[int], state: RenderState, *, head: bool
 ) -> str:
     style_id = "Tabellrubrik" if head else "Tabelltext"
     style = f'<w:pStyle w:val="{style_id}"/>' if style_id in state.look.identities.values() else ""
@@ -377,11 +345,7 @@ def _row_xml(
     cells = ""
     for index, (cell, width) in enumerate(zip(row, widths, strict=True)):
         align = '<w:jc w:val="right"/>' if index in amounts else ""
-        inner = (
-            f"<w:r>{props}{TEXT_TAG}{spans_xml(cell, props, state)}</w:t></w:r>"
-            if cell_text(cell)
-            else ""
-        )
+        inner = f"<w:r>{props}{TEXT_TAG}{spans_xml(cell, props, state)}</w:t></w:r>" if cell_text(cell) else ""
         cells += (
             f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/></w:tcPr>'
             f"<w:p><w:pPr>{style}{keep_next}{spacing}{align}</w:pPr>{inner}</w:p></w:tc>"

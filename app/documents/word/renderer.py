@@ -82,9 +82,7 @@ def render(
 def _compile_template(template: bytes, shape: Shape) -> _CompiledTemplate:
     parts = compiler.clamp_tab_stops(ooxml.open_parts(template))
     numbering, stories = preprocess_stories(parts, shape)
-    programs = {
-        name: compiler.compile_steps(_XML_DECLARATION + xml, shape) for name, xml in stories.items()
-    }
+    programs = {name: compiler.compile_steps(_XML_DECLARATION + xml, shape) for name, xml in stories.items()}
     return _CompiledTemplate(parts, numbering, compiler.read_styles(parts), programs)
 
 
@@ -93,10 +91,7 @@ def preprocess_stories(parts: ooxml.Parts, shape: Shape) -> tuple[Numbering, dic
 
     Return the template's numbering and, by part name, the XML with its processing instructions.
     """
-    numbering, stories = (
-        Numbering(parts.blob_by_type("styles+xml"), parts.blob_by_type("numbering+xml")),
-        {},
-    )
+    numbering, stories = (Numbering(parts.blob_by_type("styles+xml"), parts.blob_by_type("numbering+xml")), {})
     for name in parts.stories:
         root = ooxml.parse_story(parts.blobs[name])
         Preprocessor(shape, numbering.for_paragraph).process_part(root)

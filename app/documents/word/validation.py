@@ -53,9 +53,7 @@ def validate_template(
     faults += _page_faults(document, signed_footer=signed_footer)
     if faults or sample is None:
         return faults
-    return find_leftover_braces(
-        render(template, sample, properties=_TRIAL_PROPERTIES, vocabulary=vocabulary).content
-    )
+    return find_leftover_braces(render(template, sample, properties=_TRIAL_PROPERTIES, vocabulary=vocabulary).content)
 
 
 def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) -> Iterator[str]:
@@ -66,17 +64,11 @@ def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) 
         for number, paragraph in enumerate(root.iter(ooxml.PARAGRAPH), start=1):
             ooxml.join_split_tokens(paragraph)
             location = f"{place}, stycke {number}"
-            yield from (
-                f"{location}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary)
-            )
-            used_paths.update(
-                token.path for token in ooxml.parse_tokens(ooxml.paragraph_text(paragraph))
-            )
+            yield from (f"{location}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary))
+            used_paths.update(token.path for token in ooxml.parse_tokens(ooxml.paragraph_text(paragraph)))
         yield from (f"{place}: {fault}" for fault in _block_faults(root))
     yield from (
-        f"fältet {{{{{path}}}}} saknas i mallen men är obligatoriskt"
-        for path in required
-        if path not in used_paths
+        f"fältet {{{{{path}}}}} saknas i mallen men är obligatoriskt" for path in required if path not in used_paths
     )
 
 
@@ -84,10 +76,7 @@ def _label_stories(parts: Parts) -> Iterator[tuple[str, str]]:
     """Yield the Swedish label and the part name of each story (body, header, footer, notes)."""
     counts: dict[str, int] = {}
     for part in parts.stories:
-        kind = next(
-            (label for suffix, label in _STORY_NAMES.items() if parts.types[part].endswith(suffix)),
-            "noter",
-        )
+        kind = next((label for suffix, label in _STORY_NAMES.items() if parts.types[part].endswith(suffix)), "noter")
         counts[kind] = counts.get(kind, 0) + 1
         numbered = kind in ("sidhuvud", "sidfot")
         yield f"{kind} {counts[kind]}" if numbered else kind, part
@@ -117,9 +106,7 @@ def _token_fault(token: Token, vocabulary: Vocabulary) -> str | None:
         return f"”{token.path}” är ett villkor – skriv {{{{#{token.path}}}}} i ett eget stycke"
     first_field = next(iter(entry.entries))
     description = "en lista" if isinstance(entry, Rows) else "en grupp"
-    return (
-        f"”{token.path}” är {description} – skriv till exempel {{{{{token.path}.{first_field}}}}}"
-    )
+    return f"”{token.path}” är {description} – skriv till exempel {{{{{token.path}.{first_field}}}}}"
 
 
 def _suggest_name(unknown: str, names: Iterable[str]) -> str:
@@ -134,10 +121,7 @@ def _suggest_name(unknown: str, names: Iterable[str]) -> str:
 def _mixed_list_faults(tokens: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str]:
     """Report a paragraph that uses fields from several lists that are not nested."""
     lists = {
-        max(
-            (p for p in preprocessor.parent_paths(token.path) if p in vocabulary.shape.lists),
-            default="",
-        )
+        max((p for p in preprocessor.parent_paths(token.path) if p in vocabulary.shape.lists), default="")
         for token in tokens
     } - {""}
     parents = {outer for path in lists for outer in preprocessor.parent_paths(path)}
@@ -169,10 +153,7 @@ def _style_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) -
             hint = f" – närmast finns ”{matches[0]}”" if matches else ""
             yield f"formatmallen ”{style}” saknas{hint}"
     language = "w:docDefaults/w:rPrDefault/w:rPr/w:lang/@w:val"
-    if (
-        ooxml.find_text(ooxml.parse_part(parts.blob_by_type("styles+xml")), language)
-        != ooxml.LANGUAGE
-    ):
+    if ooxml.find_text(ooxml.parse_part(parts.blob_by_type("styles+xml")), language) != ooxml.LANGUAGE:
         yield "språket i dokumentets standardformat ska vara svenska (sv-SE)"
 
 
@@ -181,9 +162,7 @@ def _page_faults(document: WordDocument, *, signed_footer: bool) -> Iterator[str
     has_even_pages = document.settings.odd_and_even_pages_header_footer
     for number, section in enumerate(document.sections, start=1):
         has_first_page = section.different_first_page_header_footer
-        for kind, prefix in compress(
-            _PAGE_PREFIXES.items(), (True, has_first_page, has_even_pages)
-        ):
+        for kind, prefix in compress(_PAGE_PREFIXES.items(), (True, has_first_page, has_even_pages)):
             location = f"avsnitt {number}, {kind}"
             footer = _header_footer_text(document, number - 1, f"{prefix}footer")
             header = _header_footer_text(document, number - 1, f"{prefix}header")
@@ -207,9 +186,7 @@ def _header_footer_text(document: WordDocument, number: int, attribute: str) -> 
 def _all_text(root: Element) -> str:
     """Join the text and the field codes, with a line break before each paragraph."""
     pieces: list[str] = []
-    for element in root.iter(
-        ooxml.PARAGRAPH, ooxml.TEXT, qname("w:instrText"), qname("w:fldSimple")
-    ):
+    for element in root.iter(ooxml.PARAGRAPH, ooxml.TEXT, qname("w:instrText"), qname("w:fldSimple")):
         if element.tag == ooxml.PARAGRAPH:
             pieces.append("\n")
         elif element.tag == qname("w:fldSimple"):
@@ -269,11 +246,7 @@ def iter_texts(value: Value) -> Iterable[str]:
 def find_missing_texts(texts: Iterable[str], *, document: bytes, reference: bytes) -> list[str]:
     """Return the texts that the reference document contains and the other one lacks."""
     document_text, reference_text = _extract_text(document), _extract_text(reference)
-    return [
-        text
-        for text in dict.fromkeys(texts)
-        if text in reference_text and text not in document_text
-    ]
+    return [text for text in dict.fromkeys(texts) if text in reference_text and text not in document_text]
 
 
 def _extract_text(document: bytes) -> str:

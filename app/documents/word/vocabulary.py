@@ -105,19 +105,13 @@ class Vocabulary:
     def shape(self) -> Shape:
         lists = frozenset(path for path, entry in self.paths.items() if isinstance(entry, Rows))
         running = frozenset(
-            f"{path}.text"
-            for path, entry in self.paths.items()
-            if isinstance(entry, Rows) and entry.running
+            f"{path}.text" for path, entry in self.paths.items() if isinstance(entry, Rows) and entry.running
         )
-        return Shape(
-            lists, self._paths_with(Empty.OPTIONAL), self._paths_with(Empty.BY_HAND), running
-        )
+        return Shape(lists, self._paths_with(Empty.OPTIONAL), self._paths_with(Empty.BY_HAND), running)
 
     def _paths_with(self, empty: Empty) -> frozenset[str]:
         return frozenset(
-            path
-            for path, entry in self.paths.items()
-            if isinstance(entry, (Text, Rows)) and entry.empty is empty
+            path for path, entry in self.paths.items() if isinstance(entry, (Text, Rows)) and entry.empty is empty
         )
 
 
@@ -166,9 +160,7 @@ def escape(text: str) -> str:
     """Escape text for a ``<w:t>`` element. Line breaks and tabs become elements."""
     xml = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
     if "\n" in xml or "\t" in xml:
-        xml = xml.replace("\n", f"</w:t><w:br/>{TEXT_TAG}").replace(
-            "\t", f"</w:t><w:tab/>{TEXT_TAG}"
-        )
+        xml = xml.replace("\n", f"</w:t><w:br/>{TEXT_TAG}").replace("\t", f"</w:t><w:tab/>{TEXT_TAG}")
     return xml
 
 
@@ -192,10 +184,7 @@ def as_items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
         return [value]
     if not isinstance(value, Sequence) or isinstance(value, str):
         return []
-    return [
-        item if type(item) is dict or isinstance(item, Mapping) else {"text": item}
-        for item in value
-    ]
+    return [item if type(item) is dict or isinstance(item, Mapping) else {"text": item} for item in value]
 
 
 @dataclass(frozen=True, slots=True)

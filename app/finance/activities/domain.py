@@ -22,9 +22,7 @@ class Activities:
     def find_target(self, activity_id: int, year: int) -> int | None:
         """Return the id of the activity that a project is directly joined to in a year."""
         targets = self.joins.get(activity_id, {})
-        return targets.get(
-            max((first_year for first_year in targets if first_year <= year), default=0)
-        )
+        return targets.get(max((first_year for first_year in targets if first_year <= year), default=0))
 
     def resolve(self, activity_id: int | None, year: int) -> Activity | None:
         """Follow the joins and return the activity that this one counts as in a year."""
@@ -37,7 +35,5 @@ class Activities:
 
     def find_partner(self, project_id: int, year: int) -> Activity | None:
         """Return the activity that a project is joined with in a year, in either direction."""
-        joined_ids = (
-            other_id for other_id in self.joins if self.find_target(other_id, year) == project_id
-        )
+        joined_ids = (other_id for other_id in self.joins if self.find_target(other_id, year) == project_id)
         return self.get(self.find_target(project_id, year) or next(joined_ids, None))

@@ -20,9 +20,7 @@ class StoredActivity(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str]
     direction: Mapped[InitiativeDirection]
-    application_id: Mapped[int | None] = mapped_column(
-        ForeignKey("application.id", ondelete="SET NULL"), unique=True
-    )
+    application_id: Mapped[int | None] = mapped_column(ForeignKey("application.id", ondelete="SET NULL"), unique=True)
 
 
 class ActivityJoin(Base):

@@ -11,12 +11,7 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import Activity, build_project_activity
-from app.funding.ledger.queries import (
-    add_activity_columns,
-    build_initiative_activity,
-    read_grants,
-    to_activity,
-)
+from app.funding.ledger.queries import add_activity_columns, build_initiative_activity, read_grants, to_activity
 from app.kernel.database import db
 
 _YEARS_OF_LATE_BILLS = 2
@@ -42,11 +37,7 @@ def read_activities(session: Session) -> Activities:
         joins: dict[int, dict[int, int | None]] = {}
         for row in db.fetch_rows(session, _select_stored_activities()):
             is_granted = row.first_application_id is not None
-            by_id[row.id] = (
-                to_activity(row)
-                if is_granted
-                else build_project_activity(row.name, row.id, row.direction)
-            )
+            by_id[row.id] = to_activity(row) if is_granted else build_project_activity(row.name, row.id, row.direction)
             if row.year:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
         return Activities(by_id, joins)
@@ -56,9 +47,7 @@ def read_activities(session: Session) -> Activities:
 
 def list_projects(session: Session) -> list[Activity]:
     """Return the association's own projects, by name."""
-    projects = (
-        activity for activity in read_activities(session).by_id.values() if activity.project_id
-    )
+    projects = (activity for activity in read_activities(session).by_id.values() if activity.project_id)
     return sorted(projects, key=lambda activity: activity.sort_key)
 
 
@@ -77,8 +66,7 @@ def list_granted_activities(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
     initiatives = db.execute(session, _select_initiatives_with_possible_costs(year=year)).scalars()
     signed = [
-        replace(build_initiative_activity(initiative), case_number=initiative.case.number)
-        for initiative in initiatives
+        replace(build_initiative_activity(initiative), case_number=initiative.case.number) for initiative in initiatives
     ]
     granted = read_grants(session, [year]).list_activities(year, [Measure.GRANTED])
     unsigned = (activity for activity in granted if not activity.initiative_id)

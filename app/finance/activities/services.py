@@ -20,9 +20,7 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
         return activity.project_id if activity else None
     counters.lock(session, "activities")
     if activity.is_funded:
-        existing_id = session.scalar(
-            select(StoredActivity.id).filter_by(application_id=activity.application_id)
-        )
+        existing_id = session.scalar(select(StoredActivity.id).filter_by(application_id=activity.application_id))
     else:
         namesakes = (
             project.project_id
@@ -32,9 +30,7 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
         existing_id = next(namesakes, None)
     if existing_id:
         return existing_id
-    row = StoredActivity(
-        name=activity.name, direction=activity.direction, application_id=activity.application_id
-    )
+    row = StoredActivity(name=activity.name, direction=activity.direction, application_id=activity.application_id)
     session.add(row)
     session.flush()
     return row.id
@@ -54,9 +50,7 @@ def set_direction(session: Session, activity: Activity | None, line: str | None)
         session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)
 
 
-def join_project(
-    session: Session, project_id: int, year: int, other_activity: Activity | None
-) -> None:
+def join_project(session: Session, project_id: int, year: int, other_activity: Activity | None) -> None:
     """Count an own project and another activity as one from a year on; None separates them.
 
     A project counts as the grant that it is joined with. Another project counts as this one.
@@ -68,9 +62,7 @@ def join_project(
     if other_activity and other_activity.project_id:
         _set_join_target(session, other_activity.project_id, year, project_id)
     is_granted = other_activity is not None and other_activity.is_funded
-    _set_join_target(
-        session, project_id, year, store_activity(session, other_activity) if is_granted else None
-    )
+    _set_join_target(session, project_id, year, store_activity(session, other_activity) if is_granted else None)
 
 
 def _set_join_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:

@@ -40,9 +40,7 @@ def _suggest_placements(parsed: ParsedFile, accounts: Balances) -> dict[str, out
     """Map each account to the report line that is suggested for it."""
     chart, lines = charts.detect_chart(parsed), all_lines()
     keys = accounts.opening | accounts.amounts
-    return {
-        key: outcome.LinePlacement(charts.suggest_line(parsed, chart, key, lines)) for key in keys
-    }
+    return {key: outcome.LinePlacement(charts.suggest_line(parsed, chart, key, lines)) for key in keys}
 
 
 def _compute_year_result(parsed: ParsedFile, year: Balances) -> int:
@@ -78,18 +76,13 @@ def _file_as_json(parsed: ParsedFile) -> dict[str, Any]:
         "headings": parsed.headings,
         "unread": parsed.unread,
         "remarks": parsed.remarks,
-        "years": {
-            index: _year_as_json(parsed, year) for index, year in _list_years_with_amounts(parsed)
-        },
+        "years": {index: _year_as_json(parsed, year) for index, year in _list_years_with_amounts(parsed)},
     }
 
 
 def _list_years_with_amounts(parsed: ParsedFile) -> list[tuple[int, Balances]]:
     """Return (year index, balances) for the years that have amounts, latest first."""
-    return sorted(
-        ((index, balances) for index, balances in parsed.years.items() if balances.amounts),
-        reverse=True,
-    )
+    return sorted(((index, balances) for index, balances in parsed.years.items() if balances.amounts), reverse=True)
 
 
 def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
@@ -108,9 +101,7 @@ def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
                 "closing": _format_amount(amounts.get(account, 0)),
                 "suggested_line": placement.line,
                 "objects": {
-                    key: _format_amount(parts[account])
-                    for key, parts in sorted(year.parts.items())
-                    if account in parts
+                    key: _format_amount(parts[account]) for key, parts in sorted(year.parts.items()) if account in parts
                 },
             }
             for account, placement in sorted(_suggest_placements(parsed, year).items())
@@ -132,8 +123,5 @@ def _format_text_report(parsed: ParsedFile) -> Iterator[str]:
             yield f"  {parsed.format_label(account):<50.50}{_format_amount(ore):>16}"
             for key, parts in sorted(year.parts.items()):
                 if account in parts:
-                    yield (
-                        "    varav "
-                        f"{parsed.format_label(key):<42.42}{_format_amount(parts[account]):>16}"
-                    )
+                    yield (f"    varav {parsed.format_label(key):<42.42}{_format_amount(parts[account]):>16}")
         yield f"  Årets resultat: {format_kronor(_compute_year_result(parsed, year))}"

@@ -27,9 +27,7 @@ def parse_books_file(content: bytes) -> ParsedFile:
         raise DomainError("books.too_large")
     if not content.strip():
         raise DomainError("books.empty")
-    parsed = checks.validate_file(
-        sie.parse_sie(content) if sie.is_sie(content) else _parse_balance_list(content)
-    )
+    parsed = checks.validate_file(sie.parse_sie(content) if sie.is_sie(content) else _parse_balance_list(content))
     return replace(
         parsed,
         program=_clean_name(parsed.program),
@@ -64,6 +62,4 @@ def _parse_balance_list(content: bytes) -> ParsedFile:
 
 def _clean_name(text: str) -> str:
     """Shorten a name to one line and mask any personnummer in it (rule GDPR)."""
-    return sensitive.mask_personal_numbers(
-        cleaning.clean_line(_CONTROL_CHARACTERS.sub(" ", text[:_MAX_NAME_LENGTH]))
-    )
+    return sensitive.mask_personal_numbers(cleaning.clean_line(_CONTROL_CHARACTERS.sub(" ", text[:_MAX_NAME_LENGTH])))

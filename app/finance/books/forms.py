@@ -14,13 +14,7 @@ from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  #
 from wtforms.validators import Optional, ValidationError
 
 from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks
-from app.finance.books.domain.lines import (
-    NOTE_SECTIONS,
-    SECTION_LABELS,
-    BookLine,
-    StatementSection,
-    normalize_name,
-)
+from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection, normalize_name
 from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.parsed import dimension_of
 from app.finance.books.domain.suggestions import suggest_project_name
@@ -94,17 +88,13 @@ class PeriodForm(VersionForm):
             year_index=book.year_index,
             ends_on=saved_end or checks.propose_end_date(parsed),
             previous_year_confirmed=(
-                book.previous_year_confirmed
-                if saved_end
-                else checks.is_previous_year_likely_complete(parsed)
+                book.previous_year_confirmed if saved_end else checks.is_previous_year_likely_complete(parsed)
             ),
             chart=book.chart.value,
             dimension=book.dimension,
         )
         self.book = book
-        end_dates = {
-            index: balances.ends_on for index, balances in parsed.years.items() if balances.ends_on
-        }
+        end_dates = {index: balances.ends_on for index, balances in parsed.years.items() if balances.ends_on}
         if end_dates.keys() == {0, -1}:
             self.year_index.choices = {
                 "0": str(end_dates[0].year),
@@ -165,9 +155,7 @@ class _PlacingSelect:
         for group, choices in groupby(field.choices, attrgetter("optgroup")):
             pairs = map(attrgetter("value", "label"), choices)
             options = "".join(starmap(self._render_option, pairs))
-            html.append(
-                f'<optgroup label="{escape(group)}">{options}</optgroup>' if group else options
-            )
+            html.append(f'<optgroup label="{escape(group)}">{options}</optgroup>' if group else options)
         sorted_attributes = sorted({"name": field.name, "id": field.id, **attributes}.items())
         params = " ".join(f'{name}="{escape(text)}"' for name, text in sorted_attributes)
         return Markup(f"<select {params}>{mark_selected(''.join(html), field.data)}</select>")  # noqa: S704 -- every part is escaped
@@ -186,11 +174,7 @@ class PlacingForm(InlineConflictForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         placements = {row.key: self._read_placement(row) for row in self.rows if row.line.raw_data}
-        return {
-            "version": self.expected_version,
-            "places": placements,
-            "everywhere": self.everywhere.data,
-        }
+        return {"version": self.expected_version, "places": placements, "everywhere": self.everywhere.data}
 
     def _read_placement(self, row: PlacementRow) -> LinePlacement:
         activity_value = (row.initiative and row.initiative.data) or ""
@@ -201,9 +185,7 @@ def _activity_choice_value(activity: Activity | None) -> str:
     return str(activity.initiative_id or activity.key) if activity else ""
 
 
-def _find_new_project(
-    name: str, placement: LinePlacement, known_names: Collection[str]
-) -> Activity | None:
+def _find_new_project(name: str, placement: LinePlacement, known_names: Collection[str]) -> Activity | None:
     """Return a new project to offer: the suggested one, or else one with an unused name."""
     if placement.activity and not (placement.activity.is_funded or placement.activity.project_id):
         return placement.activity
@@ -229,23 +211,16 @@ def build_placing_form(
         for activity, text in activities.items()
     }
     line_choices = {
-        line.key: SelectChoice(line.key, line.name, optgroup=SECTION_LABELS[line.section])
-        for line in lines.values()
+        line.key: SelectChoice(line.key, line.name, optgroup=SECTION_LABELS[line.section]) for line in lines.values()
     }
     names = {normalize_name(activity.name) for activity in activities}
     placed_keys = book.placed_keys
     for key in book.keys_to_place:
         placement, label = placements[key], parsed.format_label(key)
-        allowed_choices = [
-            line_choices[line.key] for line in charts.list_allowed_lines(parsed, key, lines)
-        ]
+        allowed_choices = [line_choices[line.key] for line in charts.list_allowed_lines(parsed, key, lines)]
         choices = _build_line_choices(book, key, allowed_choices, is_placed=key in placed_keys)
         fields[_build_field_name("rad", key)] = SelectField(
-            f"Rad för {label}",
-            [Optional()],
-            choices=choices,
-            default=placement.line or "",
-            widget=widget,
+            f"Rad för {label}", [Optional()], choices=choices, default=placement.line or "", widget=widget
         )
         section = lines[placement.line].section if placement.line else None
         is_cost = StatementSection.COST in (section, charts.guess_section(parsed, book.chart, key))
@@ -285,9 +260,7 @@ def build_placing_form(
 
 def _build_field_name(kind: str, key: str) -> str:
     """Build a field name such as "rad-4010", escaping characters that an id cannot hold."""
-    escaped_chars = (
-        char if char.isascii() and char.isalnum() else f"_{ord(char)}_" for char in key
-    )
+    escaped_chars = (char if char.isascii() and char.isalnum() else f"_{ord(char)}_" for char in key)
     return f"{kind}-{''.join(escaped_chars)}"
 
 
@@ -328,17 +301,11 @@ class TypedYearForm(EditForm):
 
     income = MoneyField(KEY_FIGURE_LABELS["income"], _NOT_NEGATIVE)
     cost = MoneyField(KEY_FIGURE_LABELS["cost"], _ANY, description="Med eller utan minustecken.")
-    result = MoneyField(
-        KEY_FIGURE_LABELS["result"], _ANY, description="Ett underskott skrivs med minus."
-    )
-    equity = MoneyField(
-        KEY_FIGURE_LABELS["equity"], _ANY, description="Vid årets slut, med årets resultat."
-    )
+    result = MoneyField(KEY_FIGURE_LABELS["result"], _ANY, description="Ett underskott skrivs med minus.")
+    equity = MoneyField(KEY_FIGURE_LABELS["equity"], _ANY, description="Vid årets slut, med årets resultat.")
     assets = MoneyField(KEY_FIGURE_LABELS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
     staff = WholeNumberField(
-        KEY_FIGURE_LABELS["staff"],
-        _NOT_NEGATIVE,
-        description="Personer vid årets slut, inte årsarbetare.",
+        KEY_FIGURE_LABELS["staff"], _NOT_NEGATIVE, description="Personer vid årets slut, inte årsarbetare."
     )
 
     @property

@@ -4,15 +4,7 @@ from datetime import date
 from functools import cached_property
 from typing import Any
 
-from sqlalchemy import (
-    BigInteger,
-    CheckConstraint,
-    ForeignKey,
-    Index,
-    LargeBinary,
-    UniqueConstraint,
-    text,
-)
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, LargeBinary, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
@@ -32,9 +24,7 @@ class Book(Base):
         enum_check("state", BookState),
         enum_check("chart", AccountChart),
         CheckConstraint("state = 'read' OR ends_on IS NOT NULL", name="confirmed"),
-        Index(
-            "uq_book_in_use", "ends_on", unique=True, sqlite_where=_IN_USE, postgresql_where=_IN_USE
-        ),
+        Index("uq_book_in_use", "ends_on", unique=True, sqlite_where=_IN_USE, postgresql_where=_IN_USE),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -7,19 +7,7 @@ from datetime import date
 from functools import cache
 from itertools import product
 
-from sqlalchemy import (
-    ColumnElement,
-    Select,
-    Text,
-    cast,
-    exists,
-    func,
-    literal,
-    null,
-    or_,
-    select,
-    union_all,
-)
+from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import PartyType
@@ -50,9 +38,7 @@ def load_lines(session: Session) -> dict[str, BookLine]:
 
     def iter_added_lines() -> Iterator[BookLine]:
         for row in db.fetch_rows(session, _select_added_lines()):
-            custom_line = row.section and BookLine(
-                custom_line_key(row.id), row.name, row.section, row.activity_id
-            )
+            custom_line = row.section and BookLine(custom_line_key(row.id), row.name, row.section, row.activity_id)
             yield custom_line or build_member_line(row.id, row.name)
 
     return db.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
@@ -112,9 +98,7 @@ def _select_placements(*, book_ids: Sequence[int]) -> db.Statement:
 
 
 def _map_placements_by_key(book: Book, activities: Activities) -> dict[str, LinePlacement]:
-    return {
-        row.key: LinePlacement(row.line, activities.get(row.activity_id)) for row in book.placements
-    }
+    return {row.key: LinePlacement(row.line, activities.get(row.activity_id)) for row in book.placements}
 
 
 def _load_placed_book(session: Session, book: Book) -> _PlacedBook:
@@ -130,46 +114,26 @@ def load_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
 def _load_books_in_use(session: Session, first_year: int, last_year: int) -> list[_PlacedBook]:
     """Return the books in use for a range of years, in order, memoized per year."""
     books_by_year: dict[int, list[_PlacedBook]] = db.memoize(session, "books in use", dict)
-    if uncached_years := [
-        year for year in range(first_year, last_year + 1) if year not in books_by_year
-    ]:
-        statement = _select_books_in_use(
-            first=date(uncached_years[0], 1, 1), last=date(uncached_years[-1], 12, 31)
-        )
+    if uncached_years := [year for year in range(first_year, last_year + 1) if year not in books_by_year]:
+        statement = _select_books_in_use(first=date(uncached_years[0], 1, 1), last=date(uncached_years[-1], 12, 31))
         books_in_use = db.execute(session, statement).scalars().all()
-        placements_by_book: dict[int, dict[str, LinePlacement]] = {
-            book.id: {} for book in books_in_use
-        }
+        placements_by_book: dict[int, dict[str, LinePlacement]] = {book.id: {} for book in books_in_use}
         activities = read_activities(session) if books_in_use else Activities({}, {})
         make_placement = cache(LinePlacement)  # most accounts share the same few lines
         for row in db.fetch_rows(session, _select_placements(book_ids=[*placements_by_book])):
-            placements_by_book[row.book_id][row.key] = make_placement(
-                row.line, activities.get(row.activity_id)
-            )
+            placements_by_book[row.book_id][row.key] = make_placement(row.line, activities.get(row.activity_id))
         for year in uncached_years:
             year_books = (book for book in books_in_use if book.ends_on.year == year)
-            books_by_year[year] = [
-                _PlacedBook(book, placements_by_book[book.id], activities) for book in year_books
-            ]
-    return [
-        placed_book
-        for year in range(first_year, last_year + 1)
-        for placed_book in books_by_year[year]
-    ]
+            books_by_year[year] = [_PlacedBook(book, placements_by_book[book.id], activities) for book in year_books]
+    return [placed_book for year in range(first_year, last_year + 1) for placed_book in books_by_year[year]]
 
 
 def compute_book_outcome(
-    book: Book,
-    lines_by_key: dict[str, BookLine],
-    activities: Activities,
-    *,
-    before: bool = False,
+    book: Book, lines_by_key: dict[str, BookLine], activities: Activities, *, before: bool = False
 ) -> BookOutcome | None:
     """Compute a book's outcome for its year, or the year ``before``; None if it has none."""
     return _get_cached_outcome(
-        _PlacedBook(book, _map_placements_by_key(book, activities), activities),
-        lines_by_key,
-        before=before,
+        _PlacedBook(book, _map_placements_by_key(book, activities), activities), lines_by_key, before=before
     )
 
 
@@ -202,8 +166,7 @@ def _compute_outcome(
         return None
     year, activities = book.ends_on.year - before, placed_book.activities
     resolved_activities = {
-        activities.get(project_id): activities.resolve(project_id, year)
-        for project_id in activities.joins
+        activities.get(project_id): activities.resolve(project_id, year) for project_id in activities.joins
     }
     placements = {
         key: replace(placement, activity=resolved_activities[placement.activity])
@@ -212,17 +175,13 @@ def _compute_outcome(
         for key, placement in placed_book.places.items()
     }
     line_activities = find_line_activities(lines_by_key, activities, year)
-    mapping = BookMapping(
-        placements, lines_by_key, book.parsed.names, book.dimension, line_activities
-    )
+    mapping = BookMapping(placements, lines_by_key, book.parsed.names, book.dimension, line_activities)
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
     if balances.opening:
         posts = mapping.build_posts(Balances(closing=balances.opening))
         opening = BookOutcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
-    return BookOutcome(
-        year, ends_on, book.id, before, mapping.build_posts(balances), opening, balances.starts_on
-    )
+    return BookOutcome(year, ends_on, book.id, before, mapping.build_posts(balances), opening, balances.starts_on)
 
 
 def map_outcomes_by_end_date(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
@@ -237,9 +196,7 @@ def map_outcomes_by_end_date(session: Session, years: Collection[int]) -> dict[d
     years_with_books = {db.or_404(placed_book.book.ends_on).year for placed_book in placed_books}
     for before, placed_book in product((False, True), reversed(placed_books)):
         ends_on = db.or_404(placed_book.book.ends_on)
-        if before and (
-            ends_on.year - 1 in years_with_books or not placed_book.book.previous_year_confirmed
-        ):
+        if before and (ends_on.year - 1 in years_with_books or not placed_book.book.previous_year_confirmed):
             continue
         day = date(ends_on.year - 1, 12, 31) if before else ends_on
         if (
@@ -267,8 +224,7 @@ def find_last_booked_day(session: Session, year: int) -> date | None:
 def map_outcomes_by_year(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
     """Return the latest outcome of each given year, omitting years without books."""
     return {
-        period_outcome.year: period_outcome
-        for period_outcome in map_outcomes_by_end_date(session, set(years)).values()
+        period_outcome.year: period_outcome for period_outcome in map_outcomes_by_end_date(session, set(years)).values()
     }
 
 
@@ -304,9 +260,7 @@ def find_typed_year(session: Session, year: int) -> TypedYear | None:
 
 def find_first_years(session: Session) -> tuple[int | None, int | None]:
     """Return the earliest year with books in use, and the earliest with entered figures."""
-    first_end_date = session.scalar(
-        select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE)
-    )
+    first_end_date = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
     first_typed_year = session.scalar(select(func.min(TypedYear.year)))
     return first_end_date.year if first_end_date else None, first_typed_year
 
@@ -332,9 +286,7 @@ def find_book_in_use_ending_on(session: Session, day: date | None) -> Book | Non
 
 def find_duplicate_in_use(session: Session, book: Book) -> Book | None:
     """Return a book in use that was imported from an identical file."""
-    return session.scalars(
-        select(Book).filter_by(state=BookState.IN_USE, sha256=book.sha256)
-    ).first()
+    return session.scalars(select(Book).filter_by(state=BookState.IN_USE, sha256=book.sha256)).first()
 
 
 def find_pending_book(session: Session, year: int) -> Book | None:
@@ -345,9 +297,7 @@ def find_pending_book(session: Session, year: int) -> Book | None:
 
 @db.prepared
 def _select_pending_book(*, first: date, last: date) -> Select[Book]:
-    statement = select(Book).where(
-        Book.state.in_(PENDING_STATES), Book.ends_on.between(first, last)
-    )
+    statement = select(Book).where(Book.state.in_(PENDING_STATES), Book.ends_on.between(first, last))
     return statement.order_by(Book.id.desc()).limit(1)
 
 
@@ -363,20 +313,13 @@ def find_inherited_placements(session: Session, book: Book) -> dict[str, LinePla
     day = book.ends_on or date.max
     other_books = [other_book for other_book in list_books(session) if other_book is not book]
     other_books.sort(
-        key=lambda other_book: (
-            other_book.state is not BookState.IN_USE,
-            abs((other_book.ends_on or date.min) - day),
-        )
+        key=lambda other_book: (other_book.state is not BookState.IN_USE, abs((other_book.ends_on or date.min) - day))
     )
     placements: dict[str, LinePlacement] = {}
     new_keys, activities = set(book.new), read_activities(session)
     for other_book in other_books:
         for key, placement in _map_placements_by_key(other_book, activities).items():
-            if (
-                key in new_keys
-                and key not in placements
-                and other_book.has_placed_same_account(book, key)
-            ):
+            if key in new_keys and key not in placements and other_book.has_placed_same_account(book, key):
                 placements[key] = placement
     return placements
 
@@ -392,10 +335,7 @@ def suggest_placements(session: Session, book: Book) -> dict[str, LinePlacement]
     if not book.new:
         return {}
     lines_by_key, activities = load_lines(session), list_activity_choices(session, book)
-    return {
-        key: suggest_placement(book.parsed, book.chart, key, lines_by_key, activities)
-        for key in book.new
-    }
+    return {key: suggest_placement(book.parsed, book.chart, key, lines_by_key, activities) for key in book.new}
 
 
 def describe_placement(placement: LinePlacement, lines_by_key: Mapping[str, BookLine]) -> str:
@@ -450,10 +390,7 @@ def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[check
             if placement.line and lines_by_key[placement.line].section is StatementSection.EQUITY
         ]
         return checks.list_opening_gaps(
-            closing_balances,
-            opening_balances,
-            previous_book.parsed.names | book.parsed.names,
-            equity_keys,
+            closing_balances, opening_balances, previous_book.parsed.names | book.parsed.names, equity_keys
         )
     # The accounts differ (a new bookkeeper), so only the section totals can be compared.
     previous_outcome, current_outcome = (
@@ -480,27 +417,17 @@ def find_books_to_review(
         for placed_book in _load_books_in_use(session, year - 1, year + 1)
         if placed_book.book.id in book_ids
     )
-    suggestions_by_book = (
-        (placed.book, _list_placement_suggestions(session, placed)) for placed in used_books
-    )
-    return [
-        (book, book_suggestions)
-        for book, book_suggestions in suggestions_by_book
-        if book_suggestions
-    ]
+    suggestions_by_book = ((placed.book, _list_placement_suggestions(session, placed)) for placed in used_books)
+    return [(book, book_suggestions) for book, book_suggestions in suggestions_by_book if book_suggestions]
 
 
-def _list_placement_suggestions(
-    session: Session, placed_book: _PlacedBook
-) -> list[charts.PlacementSuggestion]:
+def _list_placement_suggestions(session: Session, placed_book: _PlacedBook) -> list[charts.PlacementSuggestion]:
     """Suggest detail lines, except for placements that were reviewed in any book."""
     book = placed_book.book
     if book.places_reviewed:
         return []
     line_by_account = {key: place.line for key, place in placed_book.places.items() if place.line}
-    candidates = [
-        *charts.suggest_detail_lines(book.parsed, book.chart, line_by_account, load_lines(session))
-    ]
+    candidates = [*charts.suggest_detail_lines(book.parsed, book.chart, line_by_account, load_lines(session))]
     if not candidates:
         return []
     statement = (
@@ -510,8 +437,4 @@ def _list_placement_suggestions(
         .where(Placement.key.in_([place.account for place in candidates]))
     )
     reviewed_placements = {(row.key, row.line) for row in session.execute(statement)}
-    return [
-        place
-        for place in candidates
-        if (place.account, place.current.key) not in reviewed_placements
-    ]
+    return [place for place in candidates if (place.account, place.current.key) not in reviewed_placements]

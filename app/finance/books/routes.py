@@ -11,21 +11,8 @@ from flask import Blueprint, flash, render_template, request, url_for
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.activities.queries import read_activities
 from app.finance.books import domain, forms, queries, services
-from app.finance.books.domain import (
-    KEEP_BOOKS,
-    PENDING_STATES,
-    SEE_BOOKS,
-    BookState,
-    book_tables,
-    checks,
-    outcome,
-)
-from app.finance.books.domain.lines import (
-    EQUITY_BROUGHT,
-    LINE_PREFIX,
-    SECTION_LABELS,
-    StatementSection,
-)
+from app.finance.books.domain import KEEP_BOOKS, PENDING_STATES, SEE_BOOKS, BookState, book_tables, checks, outcome
+from app.finance.books.domain.lines import EQUITY_BROUGHT, LINE_PREFIX, SECTION_LABELS, StatementSection
 from app.finance.books.models import Book
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Table
@@ -76,10 +63,7 @@ def bring() -> ViewResponse:
             with db.transaction() as session:
                 book = services.add_book(session, actor=require_actor(), upload=uploaded)
             if duplicate := queries.find_duplicate_in_use(db.session(), book):
-                flash(
-                    f"Samma fil är redan inläst, och används som {duplicate.display_name}.",
-                    "warning",
-                )
+                flash(f"Samma fil är redan inläst, och används som {duplicate.display_name}.", "warning")
             return _redirect_to_next_step(book)
     return _render_index(form)
 
@@ -89,18 +73,12 @@ def _render_index(form: forms.FileForm) -> ViewResponse:
     books_in_use = [book for book in books if book.state is BookState.IN_USE]
     return form.render(
         "finance/books/index.html",
-        waiting=[
-            _build_list_row(book, book.place) for book in books if book.state in PENDING_STATES
-        ],
+        waiting=[_build_list_row(book, book.place) for book in books if book.state in PENDING_STATES],
         used=[
             _build_list_row(book, url_for(".year", year=day.year, till=day))
-            for day, book in sorted(
-                ((book.ends_on, book) for book in books_in_use if book.ends_on), reverse=True
-            )
+            for day, book in sorted(((book.ends_on, book) for book in books_in_use if book.ends_on), reverse=True)
         ],
-        replaced=[
-            _build_list_row(book, book.place) for book in books if book.state is BookState.REPLACED
-        ],
+        replaced=[_build_list_row(book, book.place) for book in books if book.state is BookState.REPLACED],
         most=MAX_UPLOAD_SIZE,
         too_large=_TOO_LARGE,
     )
@@ -158,23 +136,16 @@ def place(book_id: int) -> ViewResponse:
     form = forms.build_placing_form(book, placements, queries.load_lines(session), choices)
     is_submitted = form.validate_on_submit()
     changed_books = (
-        form.run_for_result(
-            services.place_accounts, actor=require_actor(), book=book, **form.service_kwargs
-        )
+        form.run_for_result(services.place_accounts, actor=require_actor(), book=book, **form.service_kwargs)
         if is_submitted
         else None
     )
     if changed_books is not None:
         if changed_books:
-            book_names = join_words(
-                sorted({other_book.display_name for other_book in changed_books})
-            )
+            book_names = join_words(sorted({other_book.display_name for other_book in changed_books}))
             flash(f"Kopplingen är ändrad också i {book_names}.", "info")
         if unplaced_count := len(book.unplaced):
-            flash(
-                f"Sparat. {pluralize(unplaced_count, 'Ett konto', 'konton')} saknar ännu rad.",
-                "warning",
-            )
+            flash(f"Sparat. {pluralize(unplaced_count, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
         else:
             flash("Kopplingen är sparad.", "success")
         return _redirect_to_next_step(book)
@@ -193,27 +164,20 @@ def show(book_id: int) -> ViewResponse:
     session = db.session()
     book, lines = queries.get_book(session, book_id), queries.load_lines(session)
     activities = read_activities(session)
-    outcomes = (
-        queries.compute_book_outcome(book, lines, activities, before=before)
-        for before in (False, True)
-    )
+    outcomes = (queries.compute_book_outcome(book, lines, activities, before=before) for before in (False, True))
     years = list(filter(None, outcomes))
     book_in_use = queries.find_book_in_use_ending_on(session, book.ends_on)
     return render_template(
         "finance/books/show.html",
         book=book,
         form=VersionForm(version=book.version_id),
-        tables=[]
-        if book.unplaced
-        else book_tables.build_statement_tables(years, lines, lambda _year, _key: ""),
+        tables=[] if book.unplaced else book_tables.build_statement_tables(years, lines, lambda _year, _key: ""),
         former=book_in_use if book_in_use is not book else None,
         consequences=list(_describe_consequences(book)),
         breaks=queries.list_opening_gaps_for_book(session, book),
         is_of_other_organisation=queries.has_other_organisation_number(session, book),
         chart=domain.CHART_LABELS[book.chart],
-        balance_label=checks.YEAR_BALANCE_LABELS[
-            checks.classify_balance(book.parsed.years[book.year_index])
-        ],
+        balance_label=checks.YEAR_BALANCE_LABELS[checks.classify_balance(book.parsed.years[book.year_index])],
         events=audit_log.list_entries(session, book),
     )
 
@@ -235,28 +199,14 @@ def _describe_consequences(book: Book) -> Iterator[str]:
         if current.compared:
             yield f"Filen ersätter jämförelsetalen för hela {year} ur {current_book.filename}."
         elif current.ends_on > book.ends_on:
-            yield (
-                f"{current_book.filename} går till {current.ends_on} och förblir årets senaste fil."
-            )
-        elif (
-            parsed.made_on
-            and current_book.parsed.made_on
-            and parsed.made_on < current_book.parsed.made_on
-        ):
+            yield (f"{current_book.filename} går till {current.ends_on} och förblir årets senaste fil.")
+        elif parsed.made_on and current_book.parsed.made_on and parsed.made_on < current_book.parsed.made_on:
             yield (
                 f"Filen skapades {parsed.made_on} och är äldre än {current_book.filename} "
                 f"({current_book.parsed.made_on}), som används nu."
             )
-    previous, book_in_use = (
-        outcomes.get(year - 1),
-        queries.find_book_in_use_ending_on(session, book.ends_on),
-    )
-    if (
-        previous
-        and book_in_use
-        and previous.book_id == book_in_use.id
-        and not book.previous_year_confirmed
-    ):
+    previous, book_in_use = (outcomes.get(year - 1), queries.find_book_in_use_ending_on(session, book.ends_on))
+    if previous and book_in_use and previous.book_id == book_in_use.id and not book.previous_year_confirmed:
         yield (
             f"Beloppen för {year - 1} kommer ur jämförelsetalen i {book_in_use.filename}, "
             "och används "
@@ -287,9 +237,7 @@ def use(book_id: int) -> ViewResponse:
     """Put a book into use."""
     book = _run_book_service(services.use_book, book_id)
     day = db.or_404(book.ends_on)
-    return flash_and_redirect(
-        f"{capfirst(book.display_name)} används nu.", ".year", year=day.year, till=day
-    )
+    return flash_and_redirect(f"{capfirst(book.display_name)} används nu.", ".year", year=day.year, till=day)
 
 
 @pages.post(f"{_FILE}/jamforelsetal")
@@ -314,18 +262,14 @@ def withdraw(book_id: int) -> ViewResponse:
 def forget(book_id: int) -> ViewResponse:
     """Delete the original file but keep its balances."""
     _run_book_service(services.delete_original_file, book_id)
-    return flash_and_redirect(
-        "Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id
-    )
+    return flash_and_redirect("Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id)
 
 
 @pages.post(f"{_FILE}/ta-bort")
 @requires(KEEP_BOOKS)
 def remove(book_id: int) -> ViewResponse:
     """Remove a file that is not used."""
-    return flash_and_redirect(
-        f"{_run_book_service(services.remove_book, book_id).filename} är borttagen.", ".index"
-    )
+    return flash_and_redirect(f"{_run_book_service(services.remove_book, book_id).filename} är borttagen.", ".index")
 
 
 _YEAR = "/<int(min=2000, max=2100):year>"
@@ -343,36 +287,25 @@ class _YearSelection:
         """Select a year's outcome by the ``till`` argument, and one to compare it with."""
         outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
         year_outcomes = {
-            str(day): period_outcome
-            for day, period_outcome in outcomes_by_end.items()
-            if day.year == year
+            str(day): period_outcome for day, period_outcome in outcomes_by_end.items() if day.year == year
         }
-        selected = year_outcomes.get(request.args.get("till", "")) or next(
-            reversed(year_outcomes.values()), None
-        )
+        selected = year_outcomes.get(request.args.get("till", "")) or next(reversed(year_outcomes.values()), None)
         if selected is None:
             return cls([], [])
         # Compare a part-year with the same part of last year, if there is such a book.
-        previous_outcomes = [
-            period_outcome for day, period_outcome in outcomes_by_end.items() if day.year < year
-        ]
+        previous_outcomes = [period_outcome for day, period_outcome in outcomes_by_end.items() if day.year < year]
         same_period = [
             period_outcome
             for period_outcome in previous_outcomes
             if period_outcome.ends_on.month == selected.ends_on.month
         ]
-        return cls(
-            [selected, *(same_period or previous_outcomes)[-1:]], list(year_outcomes.values())
-        )
+        return cls([selected, *(same_period or previous_outcomes)[-1:]], list(year_outcomes.values()))
 
 
 def _outcome_url(endpoint: str, book_outcome: outcome.BookOutcome, **values: Any) -> str:
     """Build the URL of a year page for the period that an outcome covers."""
     return url_for(
-        endpoint,
-        year=book_outcome.year,
-        till=None if book_outcome.whole_year else book_outcome.ends_on,
-        **values,
+        endpoint, year=book_outcome.year, till=None if book_outcome.whole_year else book_outcome.ends_on, **values
     )
 
 
@@ -396,9 +329,7 @@ def year(year: int) -> ViewResponse:
     if not selection.years:
         next_outcome = queries.find_outcome(session, year + 1)
         source_book = (
-            queries.get_book(session, next_outcome.book_id)
-            if next_outcome and not next_outcome.compared
-            else None
+            queries.get_book(session, next_outcome.book_id) if next_outcome and not next_outcome.compared else None
         )
         return render_template(
             "finance/books/no_year.html",
@@ -451,11 +382,7 @@ def line(year: int, key: str) -> ViewResponse:
     if key not in SECTION_LABELS:
         raise NotFound
     section = StatementSection(key)
-    name = (
-        "Eget kapital före årets resultat"
-        if section is StatementSection.EQUITY
-        else SECTION_LABELS[section]
-    )
+    name = "Eget kapital före årets resultat" if section is StatementSection.EQUITY else SECTION_LABELS[section]
     return _render_accounts_page(
         year, name, lambda post: post.line.section is section, equity=key == StatementSection.EQUITY
     )
@@ -465,9 +392,7 @@ def line(year: int, key: str) -> ViewResponse:
 @requires(SEE_BOOKS)
 def initiative(year: int, initiative_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an initiative."""
-    activity = build_initiative_activity(
-        initiative_queries.get_initiative(db.session(), initiative_id)
-    )
+    activity = build_initiative_activity(initiative_queries.get_initiative(db.session(), initiative_id))
     return _render_accounts_page(year, activity.name, lambda post: post.purpose == activity)
 
 
@@ -480,26 +405,18 @@ def project(year: int, project_id: int) -> ViewResponse:
 
 
 def _render_accounts_page(
-    year: int,
-    name: str,
-    include_post: Callable[[outcome.AccountPost], bool],
-    *,
-    equity: bool = False,
+    year: int, name: str, include_post: Callable[[outcome.AccountPost], bool], *, equity: bool = False
 ) -> ViewResponse:
     selection = _YearSelection.from_request(year)
     if not selection.years:
-        return render_template(
-            "finance/books/no_year.html", year=year, waiting=None, unconfirmed=None
-        )
+        return render_template("finance/books/no_year.html", year=year, waiting=None, unconfirmed=None)
     book_outcome = selection.years[0]
     return render_template(
         "finance/books/behind.html",
         name=name,
         period=outcome.format_period(book_outcome.ends_on),
         book=queries.get_book(db.session(), book_outcome.book_id),
-        accounts=book_tables.build_accounts_table(
-            "Konton", selection.years, include_post, equity=equity
-        ),
+        accounts=book_tables.build_accounts_table("Konton", selection.years, include_post, equity=equity),
         back=_outcome_url(".year", book_outcome),
         excel=_outcome_url(".workbook", book_outcome),
     )
@@ -535,9 +452,7 @@ def own_line(line_id: int) -> ViewResponse:
 def remove_line(line_id: int) -> ViewResponse:
     """Remove one of the association's own lines, if it is unused."""
     with db.transaction() as session:
-        services.remove_line(
-            session, actor=require_actor(), row=queries.get_own_line(session, line_id)
-        )
+        services.remove_line(session, actor=require_actor(), row=queries.get_own_line(session, line_id))
     return flash_and_redirect("Raden är borttagen.", ".own_lines")
 
 

@@ -15,12 +15,7 @@ from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
-from app.finance.books.domain.lines import (
-    SECTION_LABELS,
-    StatementSection,
-    custom_line_key,
-    normalize_name,
-)
+from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key, normalize_name
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
@@ -64,9 +59,7 @@ def parse_upload(filename: str, content: bytes, *, keep: bool = True) -> ParsedU
     """Parse and hash an uploaded file; raises DomainError if it is unusable."""
     parsed = checks.trim_for_storage(documents.parse_books_file(content))
     packed = zlib.compress(content) if keep else None
-    return ParsedUpload(
-        clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed
-    )
+    return ParsedUpload(clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed)
 
 
 def _lock_books(session: Session, book: Book | None = None, version: int = 0) -> None:
@@ -76,12 +69,8 @@ def _lock_books(session: Session, book: Book | None = None, version: int = 0) ->
         raise DomainError("books.changed")
 
 
-def _transition_book(
-    session: Session, actor: Actor, book: Book, event: BookEvent, audit_message: str
-) -> None:
-    audit_log.Transitioner(domain.BOOK)(
-        session, actor, book, event, audit_message, len(book.unplaced)
-    )
+def _transition_book(session: Session, actor: Actor, book: Book, event: BookEvent, audit_message: str) -> None:
+    audit_log.Transitioner(domain.BOOK)(session, actor, book, event, audit_message, len(book.unplaced))
 
 
 def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
@@ -113,16 +102,11 @@ def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
     return book
 
 
-def _find_chart_of_similar_book(
-    parsed: ParsedFile, existing_books: list[Book]
-) -> AccountChart | None:
+def _find_chart_of_similar_book(parsed: ParsedFile, existing_books: list[Book]) -> AccountChart | None:
     """Return the chart of a book in use with the same accounts, so placements carry over."""
     in_use = (book for book in existing_books if book.state is BookState.IN_USE)
     similar_books = (book for book in in_use if book.parsed.chart == parsed.chart)
-    return next(
-        (book.chart for book in similar_books if charts.shares_most_accounts(parsed, book.parsed)),
-        None,
-    )
+    return next((book.chart for book in similar_books if charts.shares_most_accounts(parsed, book.parsed)), None)
 
 
 def _repair_names(names: dict[str, str], existing_books: list[Book]) -> dict[str, str]:
@@ -131,14 +115,9 @@ def _repair_names(names: dict[str, str], existing_books: list[Book]) -> dict[str
     def repair_name(key: str, name: str) -> str:
         pattern = re.escape(name).replace(REPLACEMENT_CHARACTER, f"[^{REPLACEMENT_CHARACTER}]")
         earlier_names = (book.parsed.names.get(key, "") for book in existing_books)
-        return next(
-            (candidate for candidate in earlier_names if re.fullmatch(pattern, candidate)), name
-        )
+        return next((candidate for candidate in earlier_names if re.fullmatch(pattern, candidate)), name)
 
-    return {
-        key: repair_name(key, name) if REPLACEMENT_CHARACTER in name else name
-        for key, name in names.items()
-    }
+    return {key: repair_name(key, name) if REPLACEMENT_CHARACTER in name else name for key, name in names.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,16 +131,12 @@ class Period:
     previous_year_confirmed: bool = False
 
 
-def confirm_period(
-    session: Session, *, actor: Actor, book: Book, version: int, period: Period
-) -> None:
+def confirm_period(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
     """Save a book's period, and copy placements from the other books."""
     _lock_books(session, book, version)
     if book.state not in domain.PENDING_STATES or period.year_index not in book.parsed.years:
         raise DomainError("transition.not_allowed")
-    checks.require_valid_end_date(
-        book.parsed.years[period.year_index], period.ends_on, clock.today()
-    )
+    checks.require_valid_end_date(book.parsed.years[period.year_index], period.ends_on, clock.today())
     book.ends_on, book.year_index = period.ends_on, period.year_index
     book.chart, book.dimension = period.chart, period.dimension
     book.previous_year_confirmed = period.previous_year_confirmed and book.has_previous_year
@@ -170,22 +145,14 @@ def confirm_period(
     for key in book.new:
         if key in inherited_placements:
             _set_placement(session, book, key, inherited_placements[key])
-    comparison_note = (
-        ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
-    )
-    _record_audit(
-        session, actor, book, "confirm", f"angav att filen är {book.display_name}{comparison_note}"
-    )
+    comparison_note = ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
+    _record_audit(session, actor, book, "confirm", f"angav att filen är {book.display_name}{comparison_note}")
     if book.state is BookState.PLACED and book.new:
-        _transition_book(
-            session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att koppla"
-        )
+        _transition_book(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att koppla")
     _mark_placed_if_complete(session, actor, book)
 
 
-def confirm_previous_year(
-    session: Session, *, actor: Actor, book: Book, version: int, confirmed: bool
-) -> None:
+def confirm_previous_year(session: Session, *, actor: Actor, book: Book, version: int, confirmed: bool) -> None:
     """Save whether a book's comparison figures cover the whole previous year."""
     _lock_books(session, book, version)
     if book.ends_on is None or not book.has_previous_year:
@@ -195,9 +162,7 @@ def confirm_previous_year(
         _require_no_locked_document(session, _days_read_from_comparison(session, book))
     book.previous_year_confirmed = confirmed
     answer = "gäller" if confirmed else "inte gäller"
-    _record_audit(
-        session, actor, book, "confirm", f"angav att jämförelsetalen {answer} hela {year}"
-    )
+    _record_audit(session, actor, book, "confirm", f"angav att jämförelsetalen {answer} hela {year}")
 
 
 def _days_read_from_comparison(session: Session, book: Book) -> list[date]:
@@ -213,9 +178,7 @@ def _require_no_locked_document(session: Session, days: list[date]) -> None:
             raise DomainError("books.under_document", title=title)
 
 
-def _set_placement(
-    session: Session, book: Book, key: str, placement: outcome.LinePlacement
-) -> None:
+def _set_placement(session: Session, book: Book, key: str, placement: outcome.LinePlacement) -> None:
     """Create or update a key's placement, storing its activity if it is new."""
     activity_id = store_activity(session, placement.activity)
     row = next((existing for existing in book.placements if existing.key == key), None)
@@ -226,9 +189,7 @@ def _set_placement(
 
 def _mark_placed_if_complete(session: Session, actor: Actor, book: Book) -> None:
     if book.state is BookState.READ and not book.new:
-        _transition_book(
-            session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.display_name}"
-        )
+        _transition_book(session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.display_name}")
 
 
 def place_accounts(
@@ -258,9 +219,7 @@ def place_accounts(
         elif key in saved_placements:
             raise DomainError("books.needs_line", key=key)
     other_books = (
-        [other_book for other_book in queries.list_books(session) if other_book is not book]
-        if everywhere
-        else []
+        [other_book for other_book in queries.list_books(session) if other_book is not book] if everywhere else []
     )
     _apply_placements(session, actor, book, changed)
     book.places_reviewed = True
@@ -294,9 +253,7 @@ def _resolve_placement(
         line = next(iter(_list_same_name_line_keys(session, name, section)), None) or add_line(
             session, actor=actor, name=name, section=section, activity=owner
         )
-    elif line and line not in {
-        allowed_line.key for allowed_line in charts.list_allowed_lines(book.parsed, key, lines)
-    }:
+    elif line and line not in {allowed_line.key for allowed_line in charts.list_allowed_lines(book.parsed, key, lines)}:
         raise DomainError("books.wrong_line", key=book.parsed.format_label(key))
     set_direction(session, activity, line)
     return outcome.LinePlacement(line, activity)
@@ -307,11 +264,7 @@ def _apply_placements(
 ) -> bool:
     """Save and audit the placements that differ; return whether there were any."""
     saved_placements = queries.load_placements(session, book)
-    placements = {
-        key: placement
-        for key, placement in placements.items()
-        if placement != saved_placements.get(key)
-    }
+    placements = {key: placement for key, placement in placements.items() if placement != saved_placements.get(key)}
     if not placements:
         return False
     describe = partial(queries.describe_placement, lines_by_key=queries.load_lines(session))
@@ -323,13 +276,9 @@ def _apply_placements(
     for key, placement in placements.items():
         _set_placement(session, book, key, placement)
     flag_modified(book, "state")  # bump the version, so that open pages become stale
-    subject = pluralize(
-        len(placements), book.parsed.format_label(next(iter(placements))), "konton och objekt"
-    )
+    subject = pluralize(len(placements), book.parsed.format_label(next(iter(placements))), "konton och objekt")
     new_labels = {key: describe(placement) for key, placement in placements.items()}
-    _record_audit(
-        session, actor, book, "placed", f"kopplade {subject}", replaced=replaced, now=new_labels
-    )
+    _record_audit(session, actor, book, "placed", f"kopplade {subject}", replaced=replaced, now=new_labels)
     return True
 
 
@@ -338,9 +287,7 @@ def use_book(session: Session, *, actor: Actor, book: Book, version: int) -> Non
     _lock_books(session, book, version)
     domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
     if replaced_book := queries.find_book_in_use_ending_on(session, book.ends_on):
-        _transition_book(
-            session, actor, replaced_book, BookEvent.REPLACE, f"ersatte filen med {book.filename}"
-        )
+        _transition_book(session, actor, replaced_book, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
     _transition_book(session, actor, book, BookEvent.USE, f"började använda {book.display_name}")
 
 
@@ -349,9 +296,7 @@ def withdraw_book(session: Session, *, actor: Actor, book: Book, version: int) -
     _lock_books(session, book, version)
     days = [book.ends_on or date.min, *_days_read_from_comparison(session, book)]
     _require_no_locked_document(session, days)
-    _transition_book(
-        session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.display_name}"
-    )
+    _transition_book(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.display_name}")
 
 
 def remove_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
@@ -367,9 +312,7 @@ def delete_original_file(session: Session, *, actor: Actor, book: Book, version:
     """Delete the stored original file with its vouchers, and keep the balances."""
     _lock_books(session, book, version)
     book.packed = None
-    _record_audit(
-        session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar"
-    )
+    _record_audit(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
 
 
 def _list_same_name_line_keys(session: Session, name: str, section: StatementSection) -> list[str]:
@@ -378,9 +321,7 @@ def _list_same_name_line_keys(session: Session, name: str, section: StatementSec
     return [line.key for line in lines if normalize_name(line.name) == normalize_name(name)]
 
 
-def _require_unique_line_name(
-    session: Session, name: str, section: StatementSection, ignored_key: str = ""
-) -> None:
+def _require_unique_line_name(session: Session, name: str, section: StatementSection, ignored_key: str = "") -> None:
     """Take the books lock, and reject a name that the section already has."""
     _lock_books(session)
     if set(_list_same_name_line_keys(session, name, section)) - {ignored_key}:
@@ -388,12 +329,7 @@ def _require_unique_line_name(
 
 
 def add_line(
-    session: Session,
-    *,
-    actor: Actor,
-    name: str,
-    section: StatementSection,
-    activity: Activity | None = None,
+    session: Session, *, actor: Actor, name: str, section: StatementSection, activity: Activity | None = None
 ) -> str:
     """Add a line of the association's own to a note, and return its key."""
     _require_unique_line_name(session, name, section)
@@ -408,9 +344,7 @@ def rename_line(session: Session, *, actor: Actor, own_line: OwnLine, name: str)
     """Rename an own line, in every year."""
     _require_unique_line_name(session, name, own_line.section, custom_line_key(own_line.id))
     if name != own_line.name:
-        _record_audit(
-            session, actor, own_line, "line_renamed", f"döpte om raden {own_line.name} till {name}"
-        )
+        _record_audit(session, actor, own_line, "line_renamed", f"döpte om raden {own_line.name} till {name}")
         own_line.name = name
 
 
@@ -418,11 +352,7 @@ def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
     """Remove an own line, unless a book or a budget uses it."""
     _lock_books(session)
     key = custom_line_key(row.id)
-    books = [
-        book
-        for book in queries.list_books(session)
-        if key in {placement.line for placement in book.placements}
-    ]
+    books = [book for book in queries.list_books(session) if key in {placement.line for placement in book.placements}]
     used_in = [book.display_name for book in books]
     if budget := budget_queries.name_budget_using_line(session, key):
         used_in.append(budget)
@@ -442,24 +372,13 @@ def save_key_figures(
     if row is None:
         session.add(row := TypedYear(year=year))
     texts = [
-        (
-            name,
-            KEY_FIGURE_LABELS[name],
-            _format_key_figure(name, figure),
-            _format_key_figure(name, getattr(row, name)),
-        )
+        (name, KEY_FIGURE_LABELS[name], _format_key_figure(name, figure), _format_key_figure(name, getattr(row, name)))
         for name, figure in figures.items()
     ]
     if changes := editing.save(session, row, figures, version=version, texts=texts):
         replaced = [(label, old) for label, old in changes["replaced"] if old]
-        _record_audit(
-            session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced
-        )
+        _record_audit(session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced)
 
 
 def _format_key_figure(name: str, figure: int | None) -> str:
-    return (
-        editing.format_value(figure)
-        if figure is None or name == "staff"
-        else format_kronor(figure, unit=False)
-    )
+    return editing.format_value(figure) if figure is None or name == "staff" else format_kronor(figure, unit=False)

@@ -41,9 +41,7 @@ def build_budget_document(session: Session, budget: Budget) -> WholeDocument:
         state=capfirst(plan.words),
         day=budget.decided_on or clock.today(),
         case_number=_case_number(queries.find_budget_year(session, budget.year)),
-        chapters=mask_chapters(
-            [Chapter("Budget och plan", tuple(filter(None, parts)))], list_secret_names(session)
-        ),
+        chapters=mask_chapters([Chapter("Budget och plan", tuple(filter(None, parts)))], list_secret_names(session)),
     )
 
 
@@ -53,9 +51,7 @@ def build_member_views_document(session: Session, year: int) -> WholeDocument:
     It is a single chapter, so it has no front page.
     """
     overview, *member_chapters = queries.build_views_chapters(session, year)
-    member_parts = (
-        part for chapter in member_chapters for part in (f"**{chapter.heading}**", *chapter.parts)
-    )
+    member_parts = (part for chapter in member_chapters for part in (f"**{chapter.heading}**", *chapter.parts))
     return WholeDocument(
         kind="Medlemssamråd",
         title=f"Medlemssamråd om budgeten för {year}",
@@ -66,30 +62,16 @@ def build_member_views_document(session: Session, year: int) -> WholeDocument:
 
 
 def build_request_context(
-    session: Session,
-    contribution_year: ContributionYear,
-    member: MemberShare,
-    request: Request,
-    contact_name: str,
+    session: Session, contribution_year: ContributionYear, member: MemberShare, request: Request, contact_name: str
 ) -> dict[str, Any]:
     """Build the MEDLEMSBIDRAG template context for one member's contribution request."""
-    shares, (ore, _) = (
-        queries.list_member_shares(contribution_year),
-        request.by_member[member.member_id],
-    )
+    shares, (ore, _) = (queries.list_member_shares(contribution_year), request.by_member[member.member_id])
     adoption_text = queries.describe_adoption(session, contribution_year.year)
     association_details = build_letterhead(organisation.get_association(session))
     return {
         "forbund": association_details,
         "fragor": ", ".join(
-            filter(
-                None,
-                [
-                    contact_name or "Kansliet",
-                    association_details["telefon"],
-                    association_details["epost"],
-                ],
-            )
+            filter(None, [contact_name or "Kansliet", association_details["telefon"], association_details["epost"]])
         ),
         "dokumenttyp": "Begäran",
         "organ": "Kansliet",
@@ -107,8 +89,7 @@ def build_request_context(
         "tidigare": format_kronor(member.decided - member.to_request),
         "kvar": format_kronor(member.to_request - ore),
         "medlemmar": [
-            {"namn": share.name, "andel": share.share, "belopp": format_kronor(share.decided)}
-            for share in shares
+            {"namn": share.name, "andel": share.share, "belopp": format_kronor(share.decided)} for share in shares
         ],
         "summa": format_kronor(sum(share.decided for share in shares)),
     }

@@ -47,8 +47,7 @@ class BudgetForm(EditForm):
         description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
     )
     pasted = LongTextField(
-        "Rader från Excel",
-        description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över.",
+        "Rader från Excel", description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över."
     )
     whole = BooleanField("Tabellen är hela budgeten: töm de rader som inte finns med", default=True)
 
@@ -65,24 +64,17 @@ class BudgetForm(EditForm):
 
     def read_draft(self) -> dict[str, Any]:
         """Return the entered amounts, reserved rows and comment; set errors on bad new rows."""
-        amounts = {
-            item: self._read_yearly_amounts(map(item.field, plan.YEAR_OFFSETS))
-            for item in self.items
-        }
+        amounts = {item: self._read_yearly_amounts(map(item.field, plan.YEAR_OFFSETS)) for item in self.items}
         reserved = [item.name for item in self.planned if self[f"own-{item.key}"].data]
         items_by_choice = {_choice_value(item): item for item in self.items if item.name}
         for prefix in (f"new-{number}" for number in self.extra):
-            yearly_amounts = self._read_yearly_amounts(
-                f"{prefix}-{year_offset}" for year_offset in plan.YEAR_OFFSETS
-            )
+            yearly_amounts = self._read_yearly_amounts(f"{prefix}-{year_offset}" for year_offset in plan.YEAR_OFFSETS)
             name_field, line_field = self[f"{prefix}-name"], self[f"{prefix}-line"]
             item = plan.BudgetItem(line_field.data or "", name_field.data or "")
             if not any(yearly_amounts):
                 continue
             if existing_item := items_by_choice.get(item.line):
-                amounts[existing_item] = tuple(
-                    map(sum, zip(amounts[existing_item], yearly_amounts, strict=True))
-                )
+                amounts[existing_item] = tuple(map(sum, zip(amounts[existing_item], yearly_amounts, strict=True)))
             elif not item.name:
                 name_field.errors = ["Skriv vad den nya raden heter."]
             elif not item.line:
@@ -99,29 +91,17 @@ class BudgetForm(EditForm):
 
         Unknown names become new rows.
         """
-        merged, items_by_name = (
-            MultiDict(formdata),
-            pasting.map_items_by_name(self.items, self.lines),
-        )
+        merged, items_by_name = (MultiDict(formdata), pasting.map_items_by_name(self.items, self.lines))
         merged["pasted"], year_offsets = (
             "",
             {year_offset for pasted_row in pasted.rows for year_offset in pasted_row.amounts},
         )
-        merged["stated"] = (
-            str(pasted.result) if self.whole.data and pasted.result is not None else ""
-        )
+        merged["stated"] = str(pasted.result) if self.whole.data and pasted.result is not None else ""
         if self.whole.data:
-            for name in (
-                item.field(year_offset) for item in self.items for year_offset in year_offsets
-            ):
+            for name in (item.field(year_offset) for item in self.items for year_offset in year_offsets):
                 merged[name] = ""
         next_row_number = max(
-            (
-                year_offset + 1
-                for year_offset in self.extra
-                if merged.get(f"new-{year_offset}-name")
-            ),
-            default=0,
+            (year_offset + 1 for year_offset in self.extra if merged.get(f"new-{year_offset}-name")), default=0
         )
         ore_by_field: dict[str, int] = {}
         new_row_prefixes: dict[tuple[str, bool], str] = {}
@@ -136,17 +116,9 @@ class BudgetForm(EditForm):
                 merged[f"{prefix}-name"] = row.label
                 merged[f"{prefix}-line"] = _choice_value(guessed_item) if guessed_item else ""
             for year_offset, ore in row.amounts.items():
-                name = (
-                    item.field(year_offset)
-                    if item
-                    else f"{new_row_prefixes[row.label, row.odd]}-{year_offset}"
-                )
+                name = item.field(year_offset) if item else f"{new_row_prefixes[row.label, row.odd]}-{year_offset}"
                 ore_by_field[name] = ore_by_field.get(name, 0) + abs(ore)
-                merged[name] = (
-                    money.format_kronor(ore_by_field[name], unit=False)
-                    if ore_by_field[name]
-                    else ""
-                )
+                merged[name] = money.format_kronor(ore_by_field[name], unit=False) if ore_by_field[name] else ""
         return merged
 
 
@@ -188,16 +160,10 @@ def build_budget_form(
     **data: Any,
 ) -> BudgetForm:
     """Build the budget form with a row for each of ``amounts``, plus empty new rows."""
-    submitted_numbers = [
-        coerce_id(name.split("-")[1]) for name in formdata or () if name.startswith("new-")
-    ]
-    new_row_numbers = range(
-        min(max(submitted_numbers, default=-1) + 1 + new_row_count, plan.MAX_ROWS)
-    )
+    submitted_numbers = [coerce_id(name.split("-")[1]) for name in formdata or () if name.startswith("new-")]
+    new_row_numbers = range(min(max(submitted_numbers, default=-1) + 1 + new_row_count, plan.MAX_ROWS))
     fields = {
-        item.field(year_offset): _build_amount_field(
-            f"{item.label(lines)} {year + year_offset}", years[year_offset]
-        )
+        item.field(year_offset): _build_amount_field(f"{item.label(lines)} {year + year_offset}", years[year_offset])
         for item, years in amounts.items()
         for year_offset in plan.YEAR_OFFSETS
     }
@@ -212,18 +178,11 @@ def build_budget_form(
         fields[f"new-{number}-name"] = TextField(f"Namn på ny rad {number + 1}", limit=_NAME_LIMIT)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
         fields |= {
-            f"new-{number}-{year_offset}": _build_amount_field(
-                f"Ny rad {number + 1}, {year + year_offset}"
-            )
+            f"new-{number}-{year_offset}": _build_amount_field(f"Ny rad {number + 1}, {year + year_offset}")
             for year_offset in plan.YEAR_OFFSETS
         }
     form = BudgetForm.with_fields(fields, formdata, **data)
-    form.items, form.lines, form.extra, form.planned = (
-        list(amounts),
-        lines,
-        new_row_numbers,
-        planned,
-    )
+    form.items, form.lines, form.extra, form.planned = (list(amounts), lines, new_row_numbers, planned)
     return form
 
 
@@ -236,14 +195,8 @@ class TieForm(InlineConflictForm):
 class ForecastForm(InlineConflictForm):
     """The office's own forecast for a row."""
 
-    ore = MoneyField(
-        "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
-    )
-    why = TextField(
-        "Underlag för prognosen",
-        limit=_MESSAGE_LIMIT,
-        description="Syns för styrelsen och revisorerna.",
-    )
+    ore = MoneyField("Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba.")
+    why = TextField("Underlag för prognosen", limit=_MESSAGE_LIMIT, description="Syns för styrelsen och revisorerna.")
 
 
 class ProposeForm(VersionForm):
@@ -256,9 +209,7 @@ class DecisionForm(VersionForm):
     """A decision that was taken outside Klubba."""
 
     day = DateField("Beslutsdatum", "Ange dagen då styrelsen beslutade.")
-    reference = TextField(
-        "Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME_LIMIT
-    )
+    reference = TextField("Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME_LIMIT)
 
 
 class KeyForm(InlineConflictForm):
@@ -270,9 +221,7 @@ class KeyForm(InlineConflictForm):
         description="Från alla medlemmar för hela året, alltså dubbelt så mycket som statens del.",
     )
     basis = RadioField(
-        "Nyckeln anges i",
-        choices={str(key): label for key, label in BASIS_LABELS.items()},
-        default=Basis.PER_CENT,
+        "Nyckeln anges i", choices={str(key): label for key, label in BASIS_LABELS.items()}, default=Basis.PER_CENT
     )
     linked_prefixes = ("basis", "key-")
     members: Sequence[Member]
@@ -304,9 +253,7 @@ class RequestForm(VersionForm):
     """The amount requested from each member, the due date and the account."""
 
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
-    giro_kind = RadioField(
-        "Förbundets konto", choices={giro_kind: giro_kind for giro_kind in GIROS}
-    )
+    giro_kind = RadioField("Förbundets konto", choices={giro_kind: giro_kind for giro_kind in GIROS})
     giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME_LIMIT)
     message = PrintedTextField("Egen text i begäran", limit=_MESSAGE_LIMIT)
 
@@ -327,12 +274,8 @@ def build_request_form(
     """Build the request form, prefilled with each member's next instalment."""
     fields: dict[str, Field] = {}
     for share in shares:
-        fields[f"ore-{share.member_id}"] = MoneyField(
-            "Belopp", default=share.next_instalment(instalment_count) or None
-        )
-        fields[f"email-{share.member_id}"] = EmailField(
-            "E-post", default=emails.get(share.member_id)
-        )
+        fields[f"ore-{share.member_id}"] = MoneyField("Belopp", default=share.next_instalment(instalment_count) or None)
+        fields[f"email-{share.member_id}"] = EmailField("E-post", default=emails.get(share.member_id))
     return RequestForm.with_fields(fields, **data)
 
 
@@ -370,14 +313,9 @@ class SendOutForm(ConfirmForm):
         return kwargs | {"emails": emails}
 
 
-def build_send_out_form(
-    members: Iterable[Member], emails: Mapping[int, str], **data: Any
-) -> SendOutForm:
+def build_send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
     """Build the form with an e-mail field for each member."""
-    fields = {
-        f"email-{member.id}": EmailField(member.name, default=emails.get(member.id))
-        for member in members
-    }
+    fields = {f"email-{member.id}": EmailField(member.name, default=emails.get(member.id)) for member in members}
     return SendOutForm.with_fields(fields | {"members": members}, **data)
 
 
@@ -391,25 +329,17 @@ class AnswerForm(InlineConflictForm):
     """A member's view, submitted through its link."""
 
     stance = RadioField(
-        "Svar",
-        [InputRequired("Välj ett svar.")],
-        choices={str(key): label for key, label in STANCE_LABELS.items()},
+        "Svar", [InputRequired("Välj ett svar.")], choices={str(key): label for key, label in STANCE_LABELS.items()}
     )
     text = LongTextField(
-        "Synpunkter",
-        limit=_LONG_TEXT_LIMIT,
-        description="Svaret går till styrelsen och är allmän handling.",
+        "Synpunkter", limit=_LONG_TEXT_LIMIT, description="Svaret går till styrelsen och är allmän handling."
     )
-    answered_by = TextField(
-        "Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME_LIMIT
-    )
+    answered_by = TextField("Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME_LIMIT)
 
     @property
     def answer(self) -> Answer:
         day = self["answered_on"].data if "answered_on" in self else clock.today()
-        return Answer(
-            Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day
-        )
+        return Answer(Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day)
 
 
 class TypedAnswerForm(AnswerForm):

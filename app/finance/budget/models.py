@@ -41,10 +41,7 @@ class Budget(Base):
     __table_args__ = (
         enum_check("state", BudgetState),
         UniqueConstraint("year", "number"),
-        CheckConstraint(
-            "state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')",
-            name="has_decision",
-        ),
+        CheckConstraint("state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')", name="has_decision"),
         CheckConstraint("adopted_by_id IS NULL OR state = 'adopted'", name="adopted_by"),
         Index("uq_budget_open", "year", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN),
     )
@@ -152,9 +149,7 @@ class Contribution(Base):
     email: Mapped[str] = mapped_column(default="")
 
     member: Mapped[MemberOrganisation] = relationship(lazy="joined")
-    entries: Mapped[list[ContributionEntry]] = relationship(
-        order_by="ContributionEntry.id", lazy="selectin"
-    )
+    entries: Mapped[list[ContributionEntry]] = relationship(order_by="ContributionEntry.id", lazy="selectin")
 
     @property
     def ore(self) -> int:
@@ -209,10 +204,7 @@ class Consultation(Base):
     proposal: Mapped[FileVersion] = relationship(foreign_keys=[proposal_id])
     annex: Mapped[FileVersion | None] = relationship(foreign_keys=[annex_id])
     views: Mapped[list[MemberView]] = relationship(
-        order_by="MemberView.id",
-        cascade="all, delete-orphan",
-        lazy="selectin",
-        back_populates="consultation",
+        order_by="MemberView.id", cascade="all, delete-orphan", lazy="selectin", back_populates="consultation"
     )
 
 
@@ -263,6 +255,4 @@ reject_when(
         "OR NEW.reference <> OLD.reference OR NEW.decided_on <> OLD.decided_on)",
     ),
 )
-reject_when(
-    Budget, "adopted_by_id_stays", "DELETE", dict.fromkeys(DRIVERS, "OLD.adopted_by_id IS NOT NULL")
-)
+reject_when(Budget, "adopted_by_id_stays", "DELETE", dict.fromkeys(DRIVERS, "OLD.adopted_by_id IS NOT NULL"))

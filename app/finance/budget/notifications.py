@@ -32,9 +32,7 @@ def queue_contribution_request(
         giro=contributions.giro,
     )
     people = [(request["mottagare"], entry.sent_to)]
-    queue_reminder_email(
-        session, ReminderEmail(people, email), contributions, [to_attachment(file)]
-    )
+    queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
 
 
 def queue_contribution_reminder(
@@ -50,9 +48,7 @@ def queue_contribution_reminder(
         ore=ore,
     )
     people = [(request["mottagare"], address)]
-    queue_reminder_email(
-        session, ReminderEmail(people, email), contributions, [to_attachment(file)]
-    )
+    queue_reminder_email(session, ReminderEmail(people, email), contributions, [to_attachment(file)])
 
 
 def queue_contribution_withdrawn(
@@ -60,10 +56,7 @@ def queue_contribution_withdrawn(
 ) -> None:
     """Queue an e-mail telling a member that a payment request has been voided."""
     email = render_email(
-        "finance/budget/email/contribution_withdrawn.txt",
-        year=contributions.year,
-        entry=entry,
-        member=member,
+        "finance/budget/email/contribution_withdrawn.txt", year=contributions.year, entry=entry, member=member
     )
     queue_reminder_email(session, ReminderEmail([(member, entry.sent_to)], email), contributions)
 
@@ -90,6 +83,4 @@ def queue_consultation_receipt(session: Session, view: MemberView, answer: str) 
         member=view.member.name,
         answer=answer,
     )
-    queue_reminder_email(
-        session, ReminderEmail([(view.member.name, view.email)], email), view.consultation
-    )
+    queue_reminder_email(session, ReminderEmail([(view.member.name, view.email)], email), view.consultation)

@@ -19,13 +19,7 @@ from app.finance.budget import models
 from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, analysis, consulting, sharing
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.budget.domain.sharing import EntryKind, Member, MemberShare
-from app.finance.budget.models import (
-    Budget,
-    BudgetYear,
-    Consultation,
-    Contribution,
-    ContributionYear,
-)
+from app.finance.budget.models import Budget, BudgetYear, Consultation, Contribution, ContributionYear
 from app.funding.figures.domain.exhibits import Chapter, Table
 from app.funding.ledger.domain.activities import build_funded_activity
 from app.funding.rulings.queries import select_granted_years
@@ -55,10 +49,7 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
         current_year + 1,
         *extra_years,
     }
-    return sorted(
-        (year for year in candidates if FIRST_YEAR <= year <= current_year + YEARS_AHEAD),
-        reverse=True,
-    )
+    return sorted((year for year in candidates if FIRST_YEAR <= year <= current_year + YEARS_AHEAD), reverse=True)
 
 
 @db.prepared
@@ -97,9 +88,7 @@ def find_budget_year_by_case(session: Session, case_id: int) -> BudgetYear | Non
 def list_proposed_cases(session: Session) -> list[int]:
     """Return the case ids of the years that have a proposed budget version, by year."""
     proposed = select(Budget.year).where(Budget.state == BudgetState.PROPOSED)
-    cases = (
-        select(BudgetYear.case_id).where(BudgetYear.year.in_(proposed)).order_by(BudgetYear.year)
-    )
+    cases = select(BudgetYear.case_id).where(BudgetYear.year.in_(proposed)).order_by(BudgetYear.year)
     return [case_id for case_id in session.scalars(cases) if case_id]
 
 
@@ -115,9 +104,7 @@ def list_versions(session: Session, year: int) -> Sequence[Budget]:
 
 def get_version(session: Session, year: int, number: int) -> Budget:
     """Return one version; raises NotFound."""
-    return db.or_404(
-        next((budget for budget in list_versions(session, year) if budget.number == number), None)
-    )
+    return db.or_404(next((budget for budget in list_versions(session, year) if budget.number == number), None))
 
 
 def find_open_version(session: Session, year: int) -> Budget | None:
@@ -128,9 +115,7 @@ def find_open_version(session: Session, year: int) -> Budget | None:
 def find_adopted_version(session: Session, year: int, *, by: date = date.max) -> Budget | None:
     """Return the latest adopted version, or the latest that was adopted by a given day."""
     budgets = list_versions(session, year)
-    return next(
-        (budget for budget in budgets if budget.decided_on and budget.decided_on <= by), None
-    )
+    return next((budget for budget in budgets if budget.decided_on and budget.decided_on <= by), None)
 
 
 def find_latest_adopted_until(session: Session, year: int) -> Budget | None:
@@ -143,28 +128,12 @@ def load_plan(session: Session, budget: Budget) -> BudgetPlan:
     """Convert a stored budget version to a ``BudgetPlan``."""
     activities, lines, amounts = read_activities(session), books.load_lines(session), {}
     for line in budget.lines:
-        activity, resolved = (
-            activities.get(line.activity_id),
-            activities.resolve(line.activity_id, budget.year),
-        )
-        item = BudgetItem(
-            line.line, line.name, activity, None if resolved == activity else resolved
-        )
+        activity, resolved = (activities.get(line.activity_id), activities.resolve(line.activity_id, budget.year))
+        item = BudgetItem(line.line, line.name, activity, None if resolved == activity else resolved)
         amounts[item] = (line.ore, line.next_ore, line.last_ore)
-    version_fields = (
-        budget.id,
-        budget.year,
-        budget.number,
-        budget.state,
-        budget.reference,
-        budget.decided_on,
-    )
+    version_fields = (budget.id, budget.year, budget.number, budget.state, budget.reference, budget.decided_on)
     return BudgetPlan(
-        *version_fields,
-        amounts,
-        lines,
-        budget.reserved,
-        books.find_line_activities(lines, activities, budget.year),
+        *version_fields, amounts, lines, budget.reserved, books.find_line_activities(lines, activities, budget.year)
     )
 
 
@@ -191,8 +160,7 @@ def build_revision_table(session: Session, budget_plan: BudgetPlan) -> Table | N
     if budget_plan.number == 1:
         return None
     return analysis.build_revision_table(
-        load_plan(session, get_version(session, budget_plan.year, budget_plan.number - 1)),
-        budget_plan,
+        load_plan(session, get_version(session, budget_plan.year, budget_plan.number - 1)), budget_plan
     )
 
 
@@ -205,10 +173,7 @@ def describe_adoption(session: Session, year: int) -> str:
 def name_budget_using_line(session: Session, key: str) -> str:
     """Name the earliest budget whose rows or forecasts use a line, or return ""."""
     budget_years = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
-    year = min(
-        session.scalars(union(budget_years, select(models.OwnForecast.year).filter_by(line=key))),
-        default=0,
-    )
+    year = min(session.scalars(union(budget_years, select(models.OwnForecast.year).filter_by(line=key))), default=0)
     return f"budgeten för {year}" if year else ""
 
 
@@ -240,9 +205,7 @@ def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
 def _select_pending_matters(*, today: date) -> db.Statement:
     """Select (year, name, member id) for overdue members and uninterpreted §."""
     entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
-    owed = case(
-        (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0
-    )
+    owed = case((entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0)
     late = (
         select(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
         .join_from(entry, Contribution)
@@ -252,9 +215,7 @@ def _select_pending_matters(*, today: date) -> db.Statement:
         .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
         .having(func.sum(owed) > 0)
     )
-    unstated = select(Budget.year, paragraph_reference, null()).where(
-        paragraph_reference.is_not(None)
-    )
+    unstated = select(Budget.year, paragraph_reference, null()).where(paragraph_reference.is_not(None))
     return union_all(late, unstated).order_by("year", "name")
 
 
@@ -282,25 +243,14 @@ def find_nearest_contribution_year(session: Session, year: int) -> ContributionY
 def get_contribution(contribution_year: ContributionYear, member_id: int) -> Contribution:
     """Return one member's contribution; raises NotFound."""
     return db.or_404(
-        next(
-            (
-                candidate
-                for candidate in contribution_year.contributions
-                if candidate.member_id == member_id
-            ),
-            None,
-        )
+        next((candidate for candidate in contribution_year.contributions if candidate.member_id == member_id), None)
     )
 
 
-def build_member_share(
-    contribution_year: ContributionYear, contribution: Contribution
-) -> MemberShare:
+def build_member_share(contribution_year: ContributionYear, contribution: Contribution) -> MemberShare:
     """Summarize a member's contribution: decided, requested and received."""
     member = _to_member(contribution.member)
-    payers = [
-        _to_member(other.member) for other in contribution_year.contributions if other.by_key_ore
-    ]
+    payers = [_to_member(other.member) for other in contribution_year.contributions if other.by_key_ore]
     requests = contribution.list_active_entries(EntryKind.REQUESTED)
     return MemberShare(
         member_id=member.id,
@@ -319,9 +269,7 @@ def list_member_shares(contribution_year: ContributionYear | None) -> list[Membe
     if contribution_year is None:
         return []
     paying = [
-        contribution
-        for contribution in contribution_year.contributions
-        if contribution.by_key_ore or contribution.ore
+        contribution for contribution in contribution_year.contributions if contribution.by_key_ore or contribution.ore
     ]
     return [build_member_share(contribution_year, contribution) for contribution in paying]
 
@@ -360,29 +308,18 @@ def load_consulted_plan(session: Session, consultation: Consultation) -> BudgetP
     """Return the budget proposal as it was sent to the members."""
     amounts = {
         BudgetItem(
-            line,
-            name,
-            build_funded_activity(name, initiative_id=initiative_id) if initiative_id else None,
+            line, name, build_funded_activity(name, initiative_id=initiative_id) if initiative_id else None
         ): tuple(years)
         for line, name, initiative_id, *years in consultation.amounts
     }
     budget, lines = session.get_one(Budget, consultation.budget_id), books.load_lines(session)
-    return BudgetPlan(
-        budget.id, budget.year, budget.number, BudgetState.DRAFT, "", None, amounts, lines
-    )
+    return BudgetPlan(budget.id, budget.year, budget.number, BudgetState.DRAFT, "", None, amounts, lines)
 
 
 def get_member_view(consultation: Consultation, member_id: int) -> models.MemberView:
     """Return a member's answer row in a samråd; raises NotFound."""
     return db.or_404(
-        next(
-            (
-                member_view
-                for member_view in consultation.views
-                if member_view.member_id == member_id
-            ),
-            None,
-        )
+        next((member_view for member_view in consultation.views if member_view.member_id == member_id), None)
     )
 
 
@@ -390,9 +327,7 @@ def get_member_view_by_token(session: Session, token: str) -> models.MemberView:
     """Return the answer row that a link token opens; raises NotFound."""
     member_view = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
     if member_view is None:
-        raise NotFound(
-            "Länken gäller inte. Använd den i det senaste e-postmeddelandet, eller fråga kansliet."
-        )
+        raise NotFound("Länken gäller inte. Använd den i det senaste e-postmeddelandet, eller fråga kansliet.")
     return member_view
 
 
@@ -403,16 +338,11 @@ def build_views_chapters(session: Session, year: int) -> list[Chapter]:
         return []
     answers = [(member_view.member.name, member_view.answer) for member_view in consultation.views]
     return consulting.build_annex_chapters(
-        year,
-        consultation.sent_on,
-        answers,
-        describe_changes_since_consultation(session, consultation),
+        year, consultation.sent_on, answers, describe_changes_since_consultation(session, consultation)
     )
 
 
 def describe_changes_since_consultation(session: Session, consultation: Consultation) -> str:
     """Return a notice if the budget changed after it was sent to the members, or ""."""
     current_plan = load_plan(session, session.get_one(Budget, consultation.budget_id))
-    return consulting.describe_budget_changes(
-        load_consulted_plan(session, consultation), current_plan
-    )
+    return consulting.describe_budget_changes(load_consulted_plan(session, consultation), current_plan)

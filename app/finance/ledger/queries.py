@@ -57,9 +57,9 @@ def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
         href, text = f"/bidrag/{year}/medlemmar/{share.member_id}", f"Beslutat bidrag, {share.name}"
         decided = Entry(Stage.GRANTED, None, year, share.decided, text, href=href, line=share.line)
         yield decided
-        for receipt in budget.get_contribution(
-            contribution_year, share.member_id
-        ).list_active_entries(EntryKind.RECEIVED):
+        for receipt in budget.get_contribution(contribution_year, share.member_id).list_active_entries(
+            EntryKind.RECEIVED
+        ):
             text = f"Inbetalt av {share.name}"
             yield replace(decided, stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
 
@@ -76,9 +76,9 @@ def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan |
 
 def find_adopted_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
     """Return the adopted budget in force on a day, or else one adopted later."""
-    version = budget.find_adopted_version(
-        session, year, by=as_of or date.max
-    ) or budget.find_adopted_version(session, year)
+    version = budget.find_adopted_version(session, year, by=as_of or date.max) or budget.find_adopted_version(
+        session, year
+    )
     return budget.load_plan(session, version) if version else None
 
 
@@ -95,26 +95,16 @@ class Sources:
     def read(cls, session: Session, *years: int) -> Self:
         entries = [*funding.read_entries(session, years), *_read_estimates(session, years)]
         entries += [entry for year in years for entry in _read_contributions(session, year)]
-        return cls(
-            session,
-            books.load_lines(session),
-            entries,
-            books.map_outcomes_by_end_date(session, years),
-        )
+        return cls(session, books.load_lines(session), entries, books.map_outcomes_by_end_date(session, years))
 
     def find_books(self, year: int, as_of: date | None) -> BookOutcome | None:
         """Return the latest books of a year that do not reach past a day."""
         days = [day for day in self.periods if day.year == year and day <= (as_of or day)]
         return self.periods[days[-1]] if days else None
 
-    def outlook(
-        self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
-    ) -> Outlook:
+    def outlook(self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None) -> Outlook:
         """Build a year's outlook as of a day. ``plan`` overrides the budget in force."""
-        plan, book_outcome = (
-            plan or find_budget(self.session, year, as_of),
-            self.find_books(year, as_of),
-        )
+        plan, book_outcome = (plan or find_budget(self.session, year, as_of), self.find_books(year, as_of))
         entries = [
             *(budget_entries(plan, year) if plan else ()),
             *self.entries,
@@ -128,10 +118,7 @@ class Sources:
 
         Forecasts for a delårsrapport are made after its last day.
         """
-        entries = [
-            replace(entry, day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry
-            for entry in self.entries
-        ]
+        entries = [replace(entry, day=day) if entry.stage is Stage.OFFICE_ESTIMATE else entry for entry in self.entries]
         return replace(self, entries=entries)
 
     def hindsight(self, year: int) -> str:
@@ -141,17 +128,12 @@ class Sources:
             return ""
         is_leap_day = (today.month, today.day) == (2, 29)
         day = date(
-            previous_year,
-            *((today.month, today.day - is_leap_day) if year == today.year else _INTERIM_MONTH_DAY),
+            previous_year, *((today.month, today.day - is_leap_day) if year == today.year else _INTERIM_MONTH_DAY)
         )
-        return describe_forecast_accuracy(
-            self.outlook(previous_year), self.outlook(previous_year, day)
-        )
+        return describe_forecast_accuracy(self.outlook(previous_year), self.outlook(previous_year, day))
 
 
-def read_outlook(
-    session: Session, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
-) -> Outlook:
+def read_outlook(session: Session, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None) -> Outlook:
     return Sources.read(session, year).outlook(year, as_of, plan=plan)
 
 
@@ -186,15 +168,9 @@ def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple
     """Map each initiative to its grants less returns, for a budget's three years."""
     years = [year + year_offset for year_offset in YEAR_OFFSETS]
     ledger = funding.read_grants(session, years)
-    granted = (
-        activity
-        for budget_year in years
-        for activity in ledger.list_activities(budget_year, [Measure.GRANTED])
-    )
+    granted = (activity for budget_year in years for activity in ledger.list_activities(budget_year, [Measure.GRANTED]))
     amounts = {
-        BudgetItem.of(activity): tuple(
-            ledger.committed(budget_year, activity) for budget_year in years
-        )
+        BudgetItem.of(activity): tuple(ledger.committed(budget_year, activity) for budget_year in years)
         for activity in granted
     }
     return {item: ore for item, ore in amounts.items() if any(ore)}
@@ -207,11 +183,7 @@ def project_equity(session: Session, plan: BudgetPlan) -> Equity | None:
     if (closing_equity := figures_by_year[previous_year].equity) is not None:
         return Equity(plan, closing_equity, expected=False)
     booked = books.find_outcome(session, previous_year)
-    opening_equity = (
-        booked.equity - booked.result if booked else figures_by_year[previous_year - 1].equity
-    )
+    opening_equity = booked.equity - booked.result if booked else figures_by_year[previous_year - 1].equity
     if opening_equity is None:
         return None
-    return Equity(
-        plan, opening_equity + read_outlook(session, previous_year).result(), expected=True
-    )
+    return Equity(plan, opening_equity + read_outlook(session, previous_year).result(), expected=True)

@@ -15,14 +15,7 @@ from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
 from app.finance.ledger.domain import budget_entries
 from app.finance.statements import domain
-from app.finance.statements.domain import (
-    accounts,
-    balance_requirement,
-    checks,
-    fields,
-    notes,
-    operations,
-)
+from app.finance.statements.domain import accounts, balance_requirement, checks, fields, notes, operations
 from app.finance.statements.domain.accounts import Books
 from app.finance.statements.domain.initiatives import (
     Participation,
@@ -49,12 +42,7 @@ frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Ho
 
 
 def build_statements(
-    session: Session,
-    kind: domain.PaperKind,
-    year: int,
-    *,
-    signed: Sequence[Table] = (),
-    until: date | None = None,
+    session: Session, kind: domain.PaperKind, year: int, *, signed: Sequence[Table] = (), until: date | None = None
 ) -> domain.Statements:
     """Compute a document's tables, prose fields and failed checks.
 
@@ -73,10 +61,7 @@ def build_statements(
         exhibits={**money_statements.exhibits, "initiatives": annex_parts}
         if annex_parts
         else money_statements.exhibits,
-        fields={
-            **money_statements.fields,
-            **_index_by_name(*fields.build_participation_fields(participation)),
-        },
+        fields={**money_statements.fields, **_index_by_name(*fields.build_participation_fields(participation))},
         lacks=(
             *money_statements.lacks,
             *(list_incomplete_reports(participation, year_books.now.ends_on) if year_books else ()),
@@ -84,24 +69,18 @@ def build_statements(
     )
 
 
-def build_closing_statements(
-    session: Session, year: int, *, overview: bool = True
-) -> domain.Statements:
+def build_closing_statements(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
     """Compute a year's financial tables and checks, for as much of it as is booked.
 
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
     outcome = find_latest_outcome(session, year)
-    kind = (
-        domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
-    )
+    kind = domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
     statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
     frozen = filter(None, frozen_tables(session, kind, year))
     outdated_checks = [
-        fault
-        for document in frozen
-        for fault in checks.check_frozen_is_current(document, statements.tables)
+        fault for document in frozen for fault in checks.check_frozen_is_current(document, statements.tables)
     ]
     if not (outcome and outcome.whole_year):
         frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
@@ -138,29 +117,21 @@ def build_money_statements(
     if year_books and is_annual and overview:
         years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
         exhibits["overview"] = (operations.build_overview_table([*years.values()]),)
-    statements = domain.Statements(
-        kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits}
-    )
+    statements = domain.Statements(kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits})
     lines = books.load_lines(session)
     prose_fields = [*fields.build_book_fields(statements.tables)]
-    prose_fields += fields.build_expected_fields(
-        "Budget", budgeted.operations(lines) if budgeted else {}
-    )
+    prose_fields += fields.build_expected_fields("Budget", budgeted.operations(lines) if budgeted else {})
     if is_annual:
         prose_fields += fields.build_annual_report_fields(statements.tables)
     else:
         period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
         prose_fields.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
-        prose_fields += fields.build_expected_fields(
-            "Prognos", forecast.operations(lines) if forecast else {}
-        )
+        prose_fields += fields.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
     faults = _run_checks(session, year_books.now, statements.tables, signed) if year_books else ()
     faults = (*faults, *_check_placements(session, year_books)) if year_books else ()
     return replace(
         statements,
-        exhibits={
-            key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()
-        },
+        exhibits={key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()},
         fields=_index_by_name(*fields.build_year_fields(year), *prose_fields),
         faults=tuple(sorted(faults, key=lambda check: not check.stops)),
         lacks=(
@@ -174,11 +145,7 @@ def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:
     """Add any rounding note, and drop a redundant current assets sum."""
     if isinstance(exhibit, Chart):
         return replace(exhibit, table=checks.add_rounding_note(exhibit.table))
-    return (
-        exhibit
-        if isinstance(exhibit, str)
-        else accounts.drop_redundant_asset_sum(checks.add_rounding_note(exhibit))
-    )
+    return exhibit if isinstance(exhibit, str) else accounts.drop_redundant_asset_sum(checks.add_rounding_note(exhibit))
 
 
 def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseField]:
@@ -187,11 +154,7 @@ def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseFi
 
 def _load_periods(session: Session, year: int) -> dict[date, BookOutcome]:
     """Return the outcomes of a year and the one before, by end date; memoized."""
-    return db.memoize(
-        session,
-        f"periods {year}",
-        lambda: books.map_outcomes_by_end_date(session, [year - 1, year]),
-    )
+    return db.memoize(session, f"periods {year}", lambda: books.map_outcomes_by_end_date(session, [year - 1, year]))
 
 
 def _list_year_outcomes(session: Session, year: int) -> list[BookOutcome]:
@@ -205,25 +168,19 @@ def find_latest_outcome(session: Session, year: int) -> BookOutcome | None:
 
 def list_part_year_end_dates(session: Session, year: int) -> list[date]:
     """Return the last days of the books that a delårsrapport can be made of, in order."""
-    return [
-        outcome.ends_on for outcome in _list_year_outcomes(session, year) if not outcome.whole_year
-    ]
+    return [outcome.ends_on for outcome in _list_year_outcomes(session, year) if not outcome.whole_year]
 
 
 def _load_books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
     """Load whole- or part-year books ending on ``until`` (else latest) with comparisons."""
     outcomes_by_end = _load_periods(session, year)
-    candidates = [
-        outcome for outcome in _list_year_outcomes(session, year) if outcome.whole_year is whole
-    ]
+    candidates = [outcome for outcome in _list_year_outcomes(session, year) if outcome.whole_year is whole]
     candidates = [outcome for outcome in candidates if outcome.ends_on == until] or candidates
     if not candidates:
         return None
     month = None if whole else (year - 1, candidates[-1].ends_on.month)
     part_years = (outcome for outcome in outcomes_by_end.values() if not outcome.whole_year)
-    same_period = next(
-        (outcome for outcome in part_years if (outcome.year, outcome.ends_on.month) == month), None
-    )
+    same_period = next((outcome for outcome in part_years if (outcome.year, outcome.ends_on.month) == month), None)
     previous_year = outcomes_by_end.get(date(year - 1, 12, 31))
     needs_opening = whole and previous_year and not previous_year.opening
     earlier = _find_closing_balances(session, year - 2) if needs_opening else None
@@ -239,15 +196,9 @@ def _find_closing_balances(session: Session, year: int) -> BookOutcome | None:
 def find_books_ending_on(session: Session, year: int, day: str) -> Books | None:
     """Return a year's books that end on an ISO date, or else its latest books."""
     outcomes_by_end = _load_periods(session, year)
-    outcomes_by_day = {
-        str(outcome.ends_on): outcome for outcome in _list_year_outcomes(session, year)
-    }
+    outcomes_by_day = {str(outcome.ends_on): outcome for outcome in _list_year_outcomes(session, year)}
     selected = outcomes_by_day.get(day) or find_latest_outcome(session, year)
-    return (
-        Books(selected, outcomes_by_end.get(date(year - 1, 12, 31)), books.load_lines(session))
-        if selected
-        else None
-    )
+    return Books(selected, outcomes_by_end.get(date(year - 1, 12, 31)), books.load_lines(session)) if selected else None
 
 
 def _build_expected(plan: BudgetPlan, year: int) -> Expected:
@@ -259,29 +210,21 @@ def _build_expected(plan: BudgetPlan, year: int) -> Expected:
 
 def _build_forecast(session: Session, plan: BudgetPlan, books: Books | None) -> Expected:
     sources, as_of = ledger.Sources.read(session, plan.year), books.now.ends_on if books else None
-    outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(
-        plan.year, as_of, plan=plan
-    )
+    outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(plan.year, as_of, plan=plan)
     entries = [entry for entry in outlook.ledger.entries if entry.stage is Stage.FORECAST]
     return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}")
 
 
 def _build_exhibits(
-    year_books: Books,
-    planned: Expected | None,
-    forecast: Expected | None,
+    year_books: Books, planned: Expected | None, forecast: Expected | None
 ) -> dict[str, tuple[domain.Exhibit, ...]]:
     numbered_notes = notes.build_notes(year_books)
     return {
         "balance_requirement": (balance_requirement.build_table(year_books),),
         "operating": (operations.build_operating_table(year_books, planned, forecast),),
         "investments": (accounts.build_investments(year_books),),
-        "income_statement": (
-            notes.add_references(accounts.build_income_statement(year_books), numbered_notes),
-        ),
-        "balance_sheet": (
-            notes.add_references(accounts.build_balance_sheet(year_books), numbered_notes),
-        ),
+        "income_statement": (notes.add_references(accounts.build_income_statement(year_books), numbered_notes),),
+        "balance_sheet": (notes.add_references(accounts.build_balance_sheet(year_books), numbered_notes),),
         "cash_flow": (notes.add_references(accounts.build_cash_flow(year_books), numbered_notes),),
         "notes": numbered_notes,
         "costs": (
@@ -292,10 +235,7 @@ def _build_exhibits(
 
 
 def _run_checks(
-    session: Session,
-    outcome: BookOutcome,
-    tables: Sequence[Table],
-    signed: Sequence[Table],
+    session: Session, outcome: BookOutcome, tables: Sequence[Table], signed: Sequence[Table]
 ) -> Iterator[domain.FailedCheck]:
     year = outcome.year
     yield from checks.check_sums(tables)
@@ -312,12 +252,8 @@ def _run_checks(
         yield from checks.check_initiatives_booked(ledger.reconcile(session, outcome))
         yield from checks.check_unallocated_costs(tables, year)
     if outcome.whole_year:
-        yield from checks.check_contributions_booked(
-            outcome, budget.list_shares_for_year(session, year)
-        )
-        yield from checks.check_equity_limit(
-            tables, organisation.get_charter(session).equity_percent
-        )
+        yield from checks.check_contributions_booked(outcome, budget.list_shares_for_year(session, year))
+        yield from checks.check_equity_limit(tables, organisation.get_charter(session).equity_percent)
 
 
 def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
@@ -332,9 +268,7 @@ def _list_missing_inputs(
 ) -> Iterator[domain.MissingInput]:
     """Yield what is missing of books, budget, opening balances and last year's books."""
     if year_books is None and (pending_book := books.find_pending_book(session, year)):
-        yield domain.MissingInput(
-            f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place
-        )
+        yield domain.MissingInput(f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place)
     elif year_books is None:
         part = "hela" if whole else "en del av"
         yield domain.MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
@@ -346,9 +280,7 @@ def _list_missing_inputs(
         text = f"Kassaflödet kan inte räknas ut, eftersom ingående balanser för {year} saknas."
         yield domain.MissingInput(text, "/bokforing", stops=False)
     if year_books and year_books.before is None:
-        subject = (
-            "resultaträkningens jämförelsetal" if year_books.now.opening else "jämförelsetalen"
-        )
+        subject = "resultaträkningens jämförelsetal" if year_books.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {subject} är tomma."
         yield domain.MissingInput(text, "/bokforing", stops=False)
 
@@ -362,9 +294,7 @@ def _list_possible_duplicates(
     for row, other in ledger.list_possible_duplicates(session, plan, books.now):
         case = f" ({other.case_number})" if other.case_number else ""
         text = f"Är budgetens rad {row.item.name} samma insats som {other.name}{case}?"
-        yield domain.MissingInput(
-            text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False
-        )
+        yield domain.MissingInput(text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False)
 
 
 def _load_participation(session: Session, year: int, as_of: date) -> Participation:
@@ -376,16 +306,11 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
         .options(selectinload(Initiative.extensions))
     )
     active_initiatives = sorted(
-        session.scalars(statement),
-        key=lambda initiative: (initiative.name.casefold(), initiative.id),
+        session.scalars(statement), key=lambda initiative: (initiative.name.casefold(), initiative.id)
     )
     min_group_size = organisation.get_charter(session).smallest_group
-    schedules = [
-        schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)
-    ]
-    year_situation = load_situation(
-        session, schedules, year=year, today=clock.today(), least=min_group_size
-    )
+    schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
+    year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)
     initiatives = [
         ReportedInitiative(
             initiative_year.initiative.id,
@@ -401,18 +326,9 @@ def _load_participation(session: Session, year: int, as_of: date) -> Participati
         {initiative.id: initiative.name for initiative in active_initiatives},
         year_situation.before,
     )
-    previous = (
-        PreviousParticipation(names, previous_results)
-        if previous_results and previous_results.lines
-        else None
-    )
+    previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
     return Participation(
-        year,
-        initiatives,
-        year_situation.results,
-        year_situation.summary,
-        year_situation.outside,
-        previous,
+        year, initiatives, year_situation.results, year_situation.summary, year_situation.outside, previous
     )
 
 
@@ -432,22 +348,14 @@ def _build_plan_statements(session: Session, year: int) -> domain.Statements:
         if equity := ledger.project_equity(session, plan):
             exhibits["budget"] += (equity.words,)
             if equity.warning:
-                missing_inputs.append(
-                    domain.MissingInput(equity.warning, f"/budget/{year}", stops=False)
-                )
+                missing_inputs.append(domain.MissingInput(equity.warning, f"/budget/{year}", stops=False))
     else:
-        missing_inputs.append(
-            domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}")
-        )
+        missing_inputs.append(domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.build_contributions_table(session, year):
         exhibits["contributions"] = (contributions,)
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
         missing_inputs.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
-    prose_fields = _index_by_name(
-        *fields.build_year_fields(year), *fields.build_expected_fields("Budget", ore)
-    )
-    statements = domain.Statements(
-        domain.PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs)
-    )
+    prose_fields = _index_by_name(*fields.build_year_fields(year), *fields.build_expected_fields("Budget", ore))
+    statements = domain.Statements(domain.PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs))
     return replace(statements, faults=tuple(checks.check_sums(statements.tables)))

@@ -18,9 +18,7 @@ pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
 
 
 def _format_title(statements: Statements) -> str:
-    return (
-        f"{'Bokslut' if statements.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {statements.year}"
-    )
+    return f"{'Bokslut' if statements.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {statements.year}"
 
 
 @pages.get("/bokslut")
@@ -40,12 +38,8 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_STATEMENTS)
 def accounts(year: int, key: str) -> ViewResponse:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
-    books = queries.find_books_ending_on(
-        db.session(), require_budget_year(year), request.args.get("till", "")
-    )
-    accounts_table = operations.build_accounts_table(
-        db.or_404(books), db.or_404(operations.AMOUNTS.get(key))
-    )
+    books = queries.find_books_ending_on(db.session(), require_budget_year(year), request.args.get("till", ""))
+    accounts_table = operations.build_accounts_table(db.or_404(books), db.or_404(operations.AMOUNTS.get(key)))
     return render_template("finance/statements/behind.html", year=year, accounts=accounts_table)
 
 
@@ -55,9 +49,7 @@ def workbook(year: int) -> ViewResponse:
     """Download all statement tables, or one chapter's, as Excel with a sheet per table."""
     statements = queries.build_closing_statements(db.session(), require_budget_year(year))
     chapter_key = request.args.get("del")
-    chapters = [
-        chapter for key, chapter in statements.chapters.items() if chapter_key in {None, key}
-    ]
+    chapters = [chapter for key, chapter in statements.chapters.items() if chapter_key in {None, key}]
     tables = list(iter_tables(chapters))
     if not tables:
         raise NotFound("Det finns inga tabeller att hämta.")
@@ -70,9 +62,7 @@ def workbook(year: int) -> ViewResponse:
 def accruals(year: int) -> ViewResponse:
     """Show what each initiative had used and not been paid when the year ended."""
     rows = list_accruals(db.session(), require_budget_year(year))
-    return render_template(
-        "finance/statements/accruals.html", year=year, accruals=build_accruals_table(year, rows)
-    )
+    return render_template("finance/statements/accruals.html", year=year, accruals=build_accruals_table(year, rows))
 
 
 @pages.get("/upplupet.xlsx")

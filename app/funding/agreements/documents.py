@@ -52,26 +52,17 @@ def build_agreement_context(
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
         "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),
-        "forlanger": _describe_earlier_agreement(session, application)
-        + _describe_budget_moves(moved),
+        "forlanger": _describe_earlier_agreement(session, application) + _describe_budget_moves(moved),
         "andring": format_comparison(comparison),
         "mal": []
         if is_cancellation
         else [_build_goal_row(goal) for goal in answers.get("goals", {}).get("goals") or ()],
         "budget": _build_budget_rows(terms.budget) or [no_funds_row],
         "rapporter": [
-            {
-                "dag": report.due_on.isoformat(),
-                "slag": "Slutrapport" if report.final else "Lägesrapport",
-            }
+            {"dag": report.due_on.isoformat(), "slag": "Slutrapport" if report.final else "Lägesrapport"}
             for report in terms.reports
         ]
-        or [
-            {
-                "dag": "–",
-                "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen",
-            }
-        ],
+        or [{"dag": "–", "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen"}],
         "utbetalningar": [
             {"dag": payment.due_on.isoformat(), "belopp": money.format_kronor(payment.ore)}
             for payment in terms.payments
@@ -93,10 +84,7 @@ def _describe_earlier_agreement(session: Session, application: Application) -> s
         return ""
     cited_decisions = join_words(map(_cite_decision, earlier_applications))
     verb = "ersätter" if application.topic else "ändrar"
-    return (
-        f"Överenskommelsen om insatsen {earlier_applications[-1].name} enligt {cited_decisions}, "
-        f"som den {verb}."
-    )
+    return f"Överenskommelsen om insatsen {earlier_applications[-1].name} enligt {cited_decisions}, som den {verb}."
 
 
 def _cite_decision(application: Application) -> str:
@@ -111,11 +99,7 @@ def _describe_budget_moves(moved: Mapping[tuple[str, int], int]) -> str:
         f"{money.format_kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
         for (text, year), ore in sorted(moved.items(), key=lambda move: (move[0][1], move[1]))
     )
-    return (
-        f" Budgeten har också med det som kansliet har flyttat under tiden: {move_list}."
-        if moved
-        else ""
-    )
+    return f" Budgeten har också med det som kansliet har flyttat under tiden: {move_list}." if moved else ""
 
 
 def _build_goal_row(answer: Mapping[str, Any]) -> dict[str, str]:
@@ -132,12 +116,7 @@ def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
     for year in sorted(budget.periods):
         costs = [cost for cost in budget.costs if cost.amounts.get(year)]
         rows += [
-            {
-                "ar": year,
-                "kostnad": cost.words,
-                "belopp": money.format_kronor(cost.amounts[year]),
-            }
-            for cost in costs
+            {"ar": year, "kostnad": cost.words, "belopp": money.format_kronor(cost.amounts[year])} for cost in costs
         ]
         if len(costs) != 1:
             total = money.format_kronor(sum(cost.amounts[year] for cost in costs))
@@ -146,8 +125,5 @@ def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
 
 
 def _sum_by_year(budget: ApplicationBudget) -> dict[int, int]:
-    totals = {
-        int(year): sum(cost.amounts.get(year, 0) for cost in budget.costs)
-        for year in budget.periods
-    }
+    totals = {int(year): sum(cost.amounts.get(year, 0) for cost in budget.costs) for year in budget.periods}
     return {year: ore for year, ore in totals.items() if ore}

@@ -60,11 +60,7 @@ def create_imported_grant(
         ],
     )
     agreement = Agreement(
-        moved_in=True,
-        application=application,
-        number=1,
-        state=AgreementState.SIGNED,
-        signed_on=grant.paid_from,
+        moved_in=True, application=application, number=1, state=AgreementState.SIGNED, signed_on=grant.paid_from
     )
     write_terms(agreement, grant.terms)
     session.add_all([decision, agreement])
@@ -96,22 +92,12 @@ def set_direction_and_goals(
 
 
 def _merge_answers(
-    session: Session,
-    author_name: str,
-    application: models.Application,
-    key: str,
-    answers: dict[str, Any],
+    session: Session, author_name: str, application: models.Application, key: str, answers: dict[str, Any]
 ) -> None:
     """Merge answers into a section of the application, creating it if needed."""
     section = queries.find_section_row(session, application.id, key)
-    section = section or models.ApplicationSection(
-        application_id=application.id, key=key, content={}
-    )
-    section.content, section.saved_at, section.saved_by = (
-        section.content | answers,
-        clock.now(),
-        author_name,
-    )
+    section = section or models.ApplicationSection(application_id=application.id, key=key, content={})
+    section.content, section.saved_at, section.saved_by = (section.content | answers, clock.now(), author_name)
     session.add(section)
 
 
@@ -119,9 +105,7 @@ def delete_imported_grant(session: Session, application: models.Application) -> 
     """Delete the rows that :func:`create_imported_grant` made."""
     session.execute(delete(models.ApplicationSection).filter_by(application_id=application.id))
     for model in (Agreement, ApplicationDecision):
-        session.delete(
-            session.scalars(select(model).filter_by(application_id=application.id)).one()
-        )
+        session.delete(session.scalars(select(model).filter_by(application_id=application.id)).one())
     session.flush()
     session.delete(application)
     session.flush()

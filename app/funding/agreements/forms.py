@@ -11,19 +11,8 @@ from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms import Form as Plain
 from wtforms.validators import InputRequired, Optional
 
-from app.funding.agreements.domain import (
-    SIGNED_WORDS,
-    PlannedPayment,
-    PlannedReport,
-    SignedBy,
-    Terms,
-)
-from app.funding.applications.domain.budget import (
-    ASSOCIATION,
-    ApplicationBudget,
-    Cost,
-    get_category_label,
-)
+from app.funding.agreements.domain import SIGNED_WORDS, PlannedPayment, PlannedReport, SignedBy, Terms
+from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost, get_category_label
 from app.funding.applications.forms import NumbersForm
 from app.kernel.http import forms
 
@@ -51,12 +40,9 @@ class AgreementForm(NumbersForm, forms.EditForm):
     reports = FieldList(FormField(ReportRow), "Rapporter")
     payments = FieldList(FormField(PaymentRow), "Utbetalningar")
     terms = forms.PrintedTextField(
-        "Villkor",
-        description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
+        "Villkor", description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik."
     )
-    owner_signatory = forms.TextField(
-        "Undertecknar för insatsägaren", description="Namn och titel."
-    )
+    owner_signatory = forms.TextField("Undertecknar för insatsägaren", description="Namn och titel.")
     our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
 
     years: Sequence[int] = ()
@@ -118,22 +104,16 @@ def build_agreement_form(
 ) -> AgreementForm:
     """Build the agreement form, with an amount field per granted year in each cost row."""
     years = sorted(granted)
-    used_categories = {
-        cost.category: get_category_label(cost.category) for cost in terms.budget.costs
-    }
+    used_categories = {cost.category: get_category_label(cost.category) for cost in terms.budget.costs}
     row_fields: dict[str, Any] = {
-        "category": SelectField(
-            "Kostnadsslag", [Optional()], choices={**categories, **used_categories}
-        ),
+        "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **used_categories}),
         "text": forms.TextField("Kostnad"),
         **{f"ore_{year}": forms.MoneyField(str(year)) for year in years},
     }
     row_form_class = type("CostRow", (Plain,), row_fields)
     costs: FieldList[Any] = FieldList(FormField(row_form_class), "Budget")
     extra_fields = {"costs": costs, "years": tuple(years), "granted": granted}
-    form = AgreementForm.with_fields(
-        extra_fields, data={**_build_form_data(terms), "version": version}
-    )
+    form = AgreementForm.with_fields(extra_fields, data={**_build_form_data(terms), "version": version})
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):
             form[name].append_entry()  # An empty row after the filled ones.
@@ -149,10 +129,7 @@ def _hide_optional_marks(form: AgreementForm) -> None:
 
 
 def _build_form_data(terms: Terms) -> dict[str, Any]:
-    costs = [
-        asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()}
-        for cost in terms.budget.costs
-    ]
+    costs = [asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()} for cost in terms.budget.costs]
     return asdict(terms) | {"costs": costs}
 
 
@@ -173,7 +150,4 @@ class SigningForm(forms.ConfirmForm):
         coerce=SignedBy,
         default=SignedBy.ON_PAPER,
     )
-    file = FileField(
-        "Den undertecknade överenskommelsen",
-        description="Som pdf eller bild, till exempel en skanning.",
-    )
+    file = FileField("Den undertecknade överenskommelsen", description="Som pdf eller bild, till exempel en skanning.")

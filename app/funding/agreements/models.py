@@ -64,11 +64,7 @@ class Agreement(Base):
 
     @property
     def cuts_by_line(self) -> dict[Line, int]:
-        return {
-            (text, int(year)): ore
-            for text, years in (self.cuts or {}).items()
-            for year, ore in years.items()
-        }
+        return {(text, int(year)): ore for text, years in (self.cuts or {}).items() for year, ore in years.items()}
 
 
 class AgreementReport(Base):

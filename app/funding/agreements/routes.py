@@ -16,12 +16,7 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.agreements import queries, services
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.forms import (
-    AgreementForm,
-    ApproveFindingsForm,
-    SigningForm,
-    build_agreement_form,
-)
+from app.funding.agreements.forms import AgreementForm, ApproveFindingsForm, SigningForm, build_agreement_form
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import in_force
 from app.funding.agreements.services import welcome_owner
@@ -59,19 +54,14 @@ def letter(application: Application, _: Access) -> ViewResponse:
         _approve_findings(application, _get_letter_or_404(application)[1])
         return routes.redirect_to_page("applications.letter", application.id)
     decision, context = _get_letter_or_404(application)
-    sent_letter, version = (
-        ruling_queries.find_letter(session, decision.id),
-        editing.content_version(context),
-    )
+    sent_letter, version = (ruling_queries.find_letter(session, decision.id), editing.content_version(context))
     if request.method == "POST":
         if not sent_letter and VersionForm(version=version).is_stale():
             return routes.redirect_to_page("applications.letter", application.id)
         with db.transaction() as transaction:
             letters.send_letter(transaction, actor=require_actor(), application_id=application.id)
         outcome = " och skickat." if settings.settings().smtp_host else "."
-        message = routes.message_if_emailed(
-            application, f"Beslutsmeddelandet är registrerat{outcome}"
-        )
+        message = routes.message_if_emailed(application, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.redirect_to_page("applications.letter", application.id, message)
     recipients = _list_recipients(application)
     unapproved_findings = _list_unapproved_findings(application, context)
@@ -114,14 +104,8 @@ def _list_mail_states(application: Application, since: datetime, until: datetime
 
     Without a mail server, a waiting e-mail also counts as kept.
     """
-    messages = outbox.messages_about(
-        db.session(), subject_type=notifications.SUBJECT_TYPE, subject_id=application.id
-    )
-    states = {
-        outbox.get_status(message).state
-        for message in messages
-        if since <= message.created_at <= until
-    }
+    messages = outbox.messages_about(db.session(), subject_type=notifications.SUBJECT_TYPE, subject_id=application.id)
+    states = {outbox.get_status(message).state for message in messages if since <= message.created_at <= until}
     if MailState.COMING in states and not settings.settings().smtp_host:
         states.add(MailState.KEPT)
     return states
@@ -132,12 +116,8 @@ def _scan_letter(application: Application, context: documents.Context) -> list[S
     return list(scan_data(context, place=place, where="Brevet"))
 
 
-def _list_unapproved_findings(
-    application: Application, context: documents.Context
-) -> list[SensitiveFinding]:
-    return screening_queries.list_unapproved_findings(
-        db.session(), _scan_letter(application, context)
-    )
+def _list_unapproved_findings(application: Application, context: documents.Context) -> list[SensitiveFinding]:
+    return screening_queries.list_unapproved_findings(db.session(), _scan_letter(application, context))
 
 
 def _approve_findings(application: Application, context: documents.Context) -> None:
@@ -145,9 +125,7 @@ def _approve_findings(application: Application, context: documents.Context) -> N
     form = ApproveFindingsForm()
     if form.validate_on_submit():
         findings, reason = _scan_letter(application, context), form.release_reason.data or ""
-        form.run_service(
-            screening.approve_findings, actor=require_actor(), findings=findings, reason=reason
-        )
+        form.run_service(screening.approve_findings, actor=require_actor(), findings=findings, reason=reason)
     form.flash_errors()
 
 
@@ -168,9 +146,7 @@ def letter_document(application: Application, access: Access) -> ViewResponse:
     return _download_preview(access, kinds.BESLUTSMEDDELANDE, context)
 
 
-def _download_preview(
-    access: Access, kind: kinds.DocumentKind, context: documents.Context
-) -> ViewResponse:
+def _download_preview(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> ViewResponse:
     """Render an unsent document for download; 404 for anyone but the office."""
     if not require_actor().may(HANDLE_APPLICATION, access):
         raise NotFound
@@ -205,9 +181,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     if form.is_submitted() and form.add_row(action):
         return _render_edit_page(application, row, form)
     if form.save_on_submit(services.save_agreement, application):
-        return routes.redirect_to_page(
-            "applications.agreement", application.id, "Överenskommelsen är sparad."
-        )
+        return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")
     return _render_edit_page(application, row, form)
 
 
@@ -218,18 +192,12 @@ def _begin_agreement(application: Application) -> ViewResponse:
             services.begin_agreement(session, actor=require_actor(), application_id=application.id)
         return routes.redirect_to_page("applications.agreement", application.id)
     can_begin = application.outcome in domain.GRANTED and not application.declined_on
-    return render_template(
-        "funding/agreements/agreement_begin.html", application=application, may=can_begin
-    )
+    return render_template("funding/agreements/agreement_begin.html", application=application, may=can_begin)
 
 
-def _render_edit_page(
-    application: Application, agreement: Agreement, form: AgreementForm
-) -> ViewResponse:
+def _render_edit_page(application: Application, agreement: Agreement, form: AgreementForm) -> ViewResponse:
     session = db.session()
-    errors = (
-        [] if form.is_submitted() else services.check_agreement(session, application, agreement)
-    )
+    errors = [] if form.is_submitted() else services.check_agreement(session, application, agreement)
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     recipients = _list_recipients(application)
     unapproved_findings = _list_unapproved_findings(
@@ -295,17 +263,12 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
     """Offer or recall the agreement, or approve its sensitive findings."""
     action = request.form.get("do", "")
     if action == _RELEASE:
-        context = services.get_agreement_context(
-            db.session(), application, _get_agreement_or_404(application)
-        )
+        context = services.get_agreement_context(db.session(), application, _get_agreement_or_404(application))
         _approve_findings(application, context)
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
-    if (
-        action == "offer"
-        and VersionForm(version=_get_agreement_or_404(application).version_id).is_stale()
-    ):
+    if action == "offer" and VersionForm(version=_get_agreement_or_404(application).version_id).is_stale():
         return routes.redirect_to_page("applications.agreement", application.id)
     service, with_server, without_server = _STEPS[action]
     message = with_server if settings.settings().smtp_host else without_server
@@ -350,10 +313,7 @@ def _sign_and_notify_owner(
     session: Session, /, *, actor: Actor, application_id: int, file: Any, **signing_args: Any
 ) -> None:
     """Record the signing with the uploaded scan, and e-mail the owner a link."""
-    signing_args |= {
-        "filename": getattr(file, "filename", "") or "",
-        "content": file.read() if file else b"",
-    }
+    signing_args |= {"filename": getattr(file, "filename", "") or "", "content": file.read() if file else b""}
     services.sign_agreement(session, actor=actor, application_id=application_id, **signing_args)
     initiative = initiative_routes.build_initiative_link(session, application_id, actor)
     if initiative is None:

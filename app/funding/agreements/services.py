@@ -33,13 +33,7 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
-from app.funding.applications.domain.changes import (
-    Change,
-    Line,
-    Topic,
-    list_lines_below_paid,
-    sum_by_year,
-)
+from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid, sum_by_year
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague
@@ -69,13 +63,8 @@ def build_default_terms(session: Session, application: Application) -> Terms:
     starts_on = application.starts_on or clock.today()
     ends_on = application.ends_on or starts_on
     last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
-    contacts = (
-        application_queries.get_answers(session, application.id).get("contacts", {}).get("people")
-        or ()
-    )
-    signatory: dict[str, Any] = next(
-        (contact for contact in contacts if contact.get("role") == "signatory"), {}
-    )
+    contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
+    signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
     signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
     if form.change:
         changed = _build_changed_terms(session, application, form.change)
@@ -88,11 +77,7 @@ def build_default_terms(session: Session, application: Application) -> Terms:
             if report.due_on > last_earlier_report
         ),
         payments=domain.build_default_payments(by_year, starts_on),
-        terms="\n\n".join(
-            filter(
-                None, (_format_conditions(session, application), form.terms or domain.USUAL_TERMS)
-            )
-        ),
+        terms="\n\n".join(filter(None, (_format_conditions(session, application), form.terms or domain.USUAL_TERMS))),
         owner_signatory=signatory_text,
         our_signatory=queries.get_last_signatory(session),
     )
@@ -103,23 +88,13 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     current = in_force.find_in_force_in_chain(session, application)
     if current is None:  # It was imported from a file, without its initiative.
         raise DomainError("agreement.no_initiative")
-    before, after = (
-        change.before,
-        ruling_queries.get_grant_after_change(session, application, change),
-    )
+    before, after = (change.before, ruling_queries.get_grant_after_change(session, application, change))
     old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
-    reports = domain.build_changed_reports(
-        old_terms.reports, before, after, today=today, rhythm=rhythm
-    )
-    texts = (
-        _format_conditions(session, application),
-        domain.CANCELLING_TERMS if is_cancellation else old_terms.terms,
-    )
+    reports = domain.build_changed_reports(old_terms.reports, before, after, today=today, rhythm=rhythm)
+    texts = (_format_conditions(session, application), domain.CANCELLING_TERMS if is_cancellation else old_terms.terms)
     return Terms(
-        budget=domain.build_changed_budget(
-            old_terms.budget, after.plus(current.moved_since(change))
-        ),
+        budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=() if is_cancellation else reports,
         payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
         terms="\n\n".join(filter(None, texts)),
@@ -149,9 +124,7 @@ def _build_granted_budget(
     for line in decision.lines if decision else ():
         _, amounts = lines.setdefault(line.position, (line.text, {}))
         amounts[str(line.year)] = line.ore
-    applied_budget = budget.read_budget(
-        application_queries.get_answers(session, application.id).get("budget")
-    )
+    applied_budget = budget.read_budget(application_queries.get_answers(session, application.id).get("budget"))
     categories = {cost.words: cost.category for cost in applied_budget.costs}
     return budget.ApplicationBudget(
         periods=tuple(str(year) for year in sorted(by_year)),
@@ -167,12 +140,8 @@ def read_terms(agreement: Agreement) -> Terms:
     """Convert an agreement row to a Terms value."""
     return Terms(
         budget=budget.read_budget(agreement.budget),
-        reports=tuple(
-            domain.PlannedReport(report.due_on, report.final) for report in agreement.reports
-        ),
-        payments=tuple(
-            domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments
-        ),
+        reports=tuple(domain.PlannedReport(report.due_on, report.final) for report in agreement.reports),
+        payments=tuple(domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments),
         terms=agreement.terms,
         owner_signatory=agreement.owner_signatory,
         our_signatory=agreement.our_signatory,
@@ -199,14 +168,10 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     if queries.find_agreement(session, application.id) is not None:
         raise DomainError("agreement.exists")
     number = queries.get_last_agreement_number(session, application.id) + 1
-    agreement = Agreement(
-        application=application, number=number, restates=application.topic is not None
-    )
+    agreement = Agreement(application=application, number=number, restates=application.topic is not None)
     write_terms(agreement, build_default_terms(session, application))
     session.add(agreement)
-    services.record_audit(
-        session, actor, application, "agreement_begun", "började skriva överenskommelsen"
-    )
+    services.record_audit(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
     return agreement
 
 
@@ -215,17 +180,11 @@ def write_terms(agreement: Agreement, terms: Terms) -> None:
     agreement.budget = budget.serialize_budget(terms.budget)
     agreement.terms = terms.terms
     agreement.owner_signatory, agreement.our_signatory = terms.owner_signatory, terms.our_signatory
-    agreement.reports = [
-        AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports
-    ]
-    agreement.payments = [
-        AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments
-    ]
+    agreement.reports = [AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports]
+    agreement.payments = [AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments]
 
 
-def save_agreement(
-    session: Session, *, actor: Actor, application_id: int, version: int, terms: Terms
-) -> Agreement:
+def save_agreement(session: Session, *, actor: Actor, application_id: int, version: int, terms: Terms) -> Agreement:
     """Save a draft agreement; its sums are not checked until it is offered.
 
     Raises:
@@ -250,15 +209,11 @@ def save_agreement(
     session.flush()  # the old rows leave before the new ones take their places
     write_terms(agreement, terms)
     flag_modified(agreement, "terms")  # other reports or payments alone are a new version too
-    services.record_audit(
-        session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen"
-    )
+    services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement
 
 
-def check_agreement(
-    session: Session, application: Application, agreement: Agreement
-) -> list[DomainError]:
+def check_agreement(session: Session, application: Application, agreement: Agreement) -> list[DomainError]:
     """Return the errors that keep the agreement from being offered, each with its field."""
     decision_errors = [
         *check_not_below_paid(session, agreement),
@@ -269,8 +224,7 @@ def check_agreement(
         read_terms(agreement),
         granted=sum_granted_by_year(session, application),
         starts_on=application.starts_on or clock.today(),
-        continues_earlier=application.extends_id is not None
-        and application.topic in {None, Topic.CANCEL},
+        continues_earlier=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
     )
 
 
@@ -288,10 +242,7 @@ def check_not_below_paid(session: Session, agreement: Agreement) -> list[DomainE
 
 
 def _map_ore_by_line(agreement: Agreement) -> dict[Line, int]:
-    return {
-        (line.text, line.year): line.ore
-        for line in sum_granted_lines([budget.read_budget(agreement.budget)])
-    }
+    return {(line.text, line.year): line.ore for line in sum_granted_lines([budget.read_budget(agreement.budget)])}
 
 
 def _check_lines_match_decision(session: Session, agreement: Agreement) -> list[DomainError]:
@@ -333,15 +284,9 @@ def _get_moves_since_change(session: Session, application: Application) -> dict[
     return current.moved_since(change) if change and current else {}
 
 
-def get_agreement_context(
-    session: Session, application: Application, agreement: Agreement
-) -> Context:
+def get_agreement_context(session: Session, application: Application, agreement: Agreement) -> Context:
     """Return the agreement's template data: as offered, or built from the current draft."""
-    if (
-        agreement.state is not AgreementState.DRAFT
-        and agreement.file_version
-        and agreement.file_version.data
-    ):
+    if agreement.state is not AgreementState.DRAFT and agreement.file_version and agreement.file_version.data:
         return agreement.file_version.data
     return agreement_documents.build_agreement_context(
         session,
@@ -419,9 +364,7 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
     """
     agreement = db.or_404(queries.find_agreement(session, application_id))
     was_offered = agreement.state is AgreementState.OFFERED
-    _apply_event(
-        session, actor, agreement, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen"
-    )
+    _apply_event(session, actor, agreement, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen")
     if was_offered:
         _notify_offer_recalled(session, agreement.application, new_one_follows=False)
     return agreement
@@ -453,14 +396,10 @@ def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -
     session.flush()
 
 
-def _notify_offer_recalled(
-    session: Session, application: Application, *, new_one_follows: bool
-) -> None:
+def _notify_offer_recalled(session: Session, application: Application, *, new_one_follows: bool) -> None:
     """E-mail the owner's side that the offered agreement must not be signed."""
     email = render_email(
-        "funding/agreements/email/recalled.txt",
-        application=application,
-        new_one_follows=new_one_follows,
+        "funding/agreements/email/recalled.txt", application=application, new_one_follows=new_one_follows
     )
     notifications.queue_emails(session, application, email)
 
@@ -500,16 +439,10 @@ def sign_agreement(
         _apply_event(session, actor, agreement, AgreementEvent.SIGN, "signed", log_text)
     label = "Undertecknad överenskommelse"
     services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
-    agreement_signed(
-        session, actor, domain.SignedAgreement(agreement.id, application.id, signed_on)
-    )
-    if (
-        application.state is application_domain.ApplicationState.DECIDED
-    ):  # from now on it is an initiative
+    agreement_signed(session, actor, domain.SignedAgreement(agreement.id, application.id, signed_on))
+    if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative
         log_text = "avslutade ansökan: överenskommelsen är undertecknad"
-        services.advance_application(
-            session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text
-        )
+        services.advance_application(session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text)
     if application.topic is Topic.OWNER:
         _release_old_owner(session, application)
     return agreement
@@ -545,27 +478,15 @@ def _validate_signing_date(application: Application, signed_on: date) -> None:
 
 
 def _apply_event(
-    session: Session,
-    actor: Actor | None,
-    agreement: Agreement,
-    event: AgreementEvent,
-    log_suffix: str,
-    log_text: str,
+    session: Session, actor: Actor | None, agreement: Agreement, event: AgreementEvent, log_suffix: str, log_text: str
 ) -> None:
     """Apply an event to the agreement's state, and log it on the application too."""
     audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, agreement, event, log_text)
-    services.record_audit(
-        session, actor, agreement.application, f"agreement_{log_suffix}", log_text
-    )
+    services.record_audit(session, actor, agreement.application, f"agreement_{log_suffix}", log_text)
 
 
 def welcome_owner(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    build_login_link: Callable[[str], str],
-    initiative_url: str,
+    session: Session, *, actor: Actor, application_id: int, build_login_link: Callable[[str], str], initiative_url: str
 ) -> None:
     """E-mail the owner that the agreement is in force, with a link to the initiative.
 
@@ -582,14 +503,10 @@ def welcome_owner(
             continue
         given_name, _, family_name = contact.name.rpartition(" ")
         colleague = Colleague(given_name, family_name, contact.email)
-        person = services.ensure_applicant_login(
-            session, actor=actor, colleague=colleague, build_link=build_login_link
-        )
+        person = services.ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_login_link)
         services.add_collaborator(session, actor, application, person, WriterPart.SUBMIT)
     if application.topic is Topic.CANCEL:
-        email = render_email(
-            "funding/agreements/email/initiative_cancelled.txt", application=application
-        )
+        email = render_email("funding/agreements/email/initiative_cancelled.txt", application=application)
     else:
         email = render_email(
             "funding/agreements/email/signed.txt",

@@ -15,13 +15,7 @@ Context = dict[str, Any]
 
 
 def build_header(
-    session: Session,
-    kind: str,
-    heading: str,
-    case_number: str,
-    *,
-    issuer: str = "",
-    day: date | None = None,
+    session: Session, kind: str, heading: str, case_number: str, *, issuer: str = "", day: date | None = None
 ) -> Context:
     """Build a document's header data; issuer and date default to the office and today."""
     return {

@@ -5,15 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import (
-    BigInteger,
-    CheckConstraint,
-    ForeignKey,
-    ForeignKeyConstraint,
-    Index,
-    UniqueConstraint,
-    text,
-)
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -33,9 +25,7 @@ from app.kernel.database.db import Base, enum_check
 def unique_per_application(name: str, where: str) -> Index:
     """Build a partial unique index: one row per application may match the condition."""
     condition = text(where)
-    return Index(
-        name, "application_id", unique=True, sqlite_where=condition, postgresql_where=condition
-    )
+    return Index(name, "application_id", unique=True, sqlite_where=condition, postgresql_where=condition)
 
 
 class Call(Base):
@@ -80,19 +70,11 @@ class Application(Base):
         enum_check("kind", domain.ApplicationKind),
         enum_check("direction", domain.InitiativeDirection),
         enum_check("outcome", domain.ApplicationOutcome),
-        CheckConstraint(
-            "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
-        ),
+        CheckConstraint("state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"),
         # Rule DEC: an outcome, its § and its day come together, and only then is it decided.
-        CheckConstraint(
-            "(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"
-        ),
-        CheckConstraint(
-            "moved_in OR (outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"
-        ),
-        CheckConstraint(
-            "moved_in OR (outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"
-        ),
+        CheckConstraint("(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"),
+        CheckConstraint("moved_in OR (outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"),
+        CheckConstraint("moved_in OR (outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"),
         CheckConstraint("(outcome IS NULL) = (granted_ore IS NULL)", name="outcome_has_amount"),
         # Rule DEC: only a § that the minutes have sent back to this very case decides.
         ForeignKeyConstraint(
@@ -102,8 +84,7 @@ class Application(Base):
         ),
         # Rule PART.
         CheckConstraint(
-            "outcome <> 'granted_in_part' OR (granted_ore > 0 AND granted_ore < applied_ore)",
-            name="in_part_is_less",
+            "outcome <> 'granted_in_part' OR (granted_ore > 0 AND granted_ore < applied_ore)", name="in_part_is_less"
         ),
         CheckConstraint("outcome <> 'granted' OR granted_ore = applied_ore", name="granted_is_all"),
         CheckConstraint("outcome <> 'rejected' OR granted_ore = 0", name="rejected_is_nothing"),
@@ -262,10 +243,7 @@ class Collaborator(Base):
     """Somebody on the applicant's side and what she or he may do with this application."""
 
     __tablename__ = "application_collaborator"
-    __table_args__ = (
-        enum_check("part", domain.WriterPart),
-        UniqueConstraint("application_id", "person_id"),
-    )
+    __table_args__ = (enum_check("part", domain.WriterPart), UniqueConstraint("application_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
@@ -363,10 +341,7 @@ class CompletionPoint(Base):
     """One thing to complete: which page of the form, what is missing and why."""
 
     __tablename__ = "completion_point"
-    __table_args__ = (
-        UniqueConstraint("request_id", "position"),
-        CheckConstraint("text <> ''", name="has_text"),
-    )
+    __table_args__ = (UniqueConstraint("request_id", "position"), CheckConstraint("text <> ''", name="has_text"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     request_id: Mapped[int] = mapped_column(ForeignKey("completion_request.id"))
@@ -406,8 +381,7 @@ class Preparation(Base):
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
         CheckConstraint(
-            "(position_ore IS NOT NULL) = (position IS NOT NULL AND position = 'grant_in_part')",
-            name="amount_in_part",
+            "(position_ore IS NOT NULL) = (position IS NOT NULL AND position = 'grant_in_part')", name="amount_in_part"
         ),
         CheckConstraint("position_ore IS NULL OR position_ore > 0", name="amount_positive"),
         unique_per_application("uq_preparation_open", "closed_at IS NULL"),
@@ -448,9 +422,7 @@ class Preparation(Base):
 
     @property
     def _voices(self) -> list[CountedOpinion]:
-        return [
-            CountedOpinion(opinion.state, opinion.stance, opinion.ore) for opinion in self.opinions
-        ]
+        return [CountedOpinion(opinion.state, opinion.stance, opinion.ore) for opinion in self.opinions]
 
     @property
     def tally(self) -> Tally:
@@ -519,10 +491,7 @@ class Opinion(Base):
         CheckConstraint("state <> 'recused' OR stance IS NULL", name="recused_has_none"),
         CheckConstraint("state <> 'recused' OR ground <> ''", name="recused_has_ground"),
         CheckConstraint("ore IS NULL OR ore > 0", name="amount_positive"),
-        CheckConstraint(
-            "state <> 'sent' OR ((stance = 'grant_in_part') = (ore IS NOT NULL))",
-            name="amount_in_part",
-        ),
+        CheckConstraint("state <> 'sent' OR ((stance = 'grant_in_part') = (ore IS NOT NULL))", name="amount_in_part"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -40,8 +40,7 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
     If that gives nobody, as an idea may, the organisation's e-mail address is used.
     """
     collaborators = [
-        Recipient(row.person.name, row.person.email)
-        for row in queries.list_collaborators(session, application.id)
+        Recipient(row.person.name, row.person.email) for row in queries.list_collaborators(session, application.id)
     ]
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         include_contacts = application.awaits_agreement
@@ -86,14 +85,10 @@ def build_application_url(application: Application, suffix: str = "") -> str:
     return settings.absolute_url(build_application_path(application, suffix))
 
 
-def screen_attachment(
-    session: Session, application: Application, file: FileVersion
-) -> list[dict[str, str]]:
+def screen_attachment(session: Session, application: Application, file: FileVersion) -> list[dict[str, str]]:
     """Return the attachments: the file, or none if it has an unapproved finding (rule GDPR)."""
     attachments = [outbox.to_attachment(file)]
-    findings = screening.scan_generated_documents(
-        session, attachments, place=get_screening_place(application)
-    )
+    findings = screening.scan_generated_documents(session, attachments, place=get_screening_place(application))
     return [] if screening.list_unapproved_findings(session, findings) else attachments
 
 

@@ -19,10 +19,7 @@ from app.kernel.core.actor import (
 
 def can_see_others_applications(actor: Actor | None, obj: object | None) -> bool:
     """Allow roles that read other people's applications; an applicant sees only her own."""
-    return any(
-        predicate(actor, obj)
-        for predicate in (is_office, is_board, is_preparatory_member, is_auditor)
-    )
+    return any(predicate(actor, obj) for predicate in (is_office, is_board, is_preparatory_member, is_auditor))
 
 
 # Every seat in a preparatory group gives this role; ``is_in_assigned_group`` checks which group.
@@ -80,9 +77,7 @@ def has_seat_in_body(actor: Actor | None, obj: object | None) -> bool:
 
 
 # The list of applications: each sees those that READ_APPLICATION lets through.
-SEE_APPLICATIONS = permission(
-    "applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant
-)
+SEE_APPLICATIONS = permission("applications.see", is_office, is_board, is_preparatory_member, is_auditor, is_applicant)
 # One application; a draft is private to its writers.
 READ_APPLICATION = permission(
     "applications.read",
@@ -125,13 +120,9 @@ READ_PREPARATION = permission(
 # The board reads the opinions when the application has come to it.
 READ_AS_BOARD = permission("applications.read_as_board", (is_board, has_reached_board))
 # Give one's own organisation's opinion.
-GIVE_OPINION = permission(
-    "applications.give_opinion", (group_seat, is_in_assigned_group, is_submitted)
-)
+GIVE_OPINION = permission("applications.give_opinion", (group_seat, is_in_assigned_group, is_submitted))
 # The meetings of the preparatory groups: notes and reports. The office writes them.
-READ_GROUPS = permission(
-    "applications.read_groups", is_office, is_auditor, (group_seat, has_seat_in_body)
-)
+READ_GROUPS = permission("applications.read_groups", is_office, is_auditor, (group_seat, has_seat_in_body))
 KEEP_GROUPS = permission("applications.keep_groups", is_office)
 # Calls, frames, exports, saved views of the whole.
 MANAGE_CALLS = permission("applications.manage_calls", is_office)

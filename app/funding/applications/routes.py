@@ -31,9 +31,7 @@ ONE = "/<int:application_id>"
 POST = ("POST",)
 
 
-def get_application_or_404(
-    application_id: int, permission: Permission
-) -> tuple[models.Application, Access]:
+def get_application_or_404(application_id: int, permission: Permission) -> tuple[models.Application, Access]:
     """Return the application and its access facts; 404 unless the actor is permitted.
 
     The response is 404, never 403, so that another's application stays hidden. The placeholder of
@@ -47,9 +45,7 @@ def get_application_or_404(
     return application, access
 
 
-def application_view(
-    rule: str, permission: Permission, methods: Sequence[str] = ("GET",)
-) -> Callable[[View], View]:
+def application_view(rule: str, permission: Permission, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
     """Register a route about one application, guarded by :func:`get_application_or_404`.
 
     The view is called with the application and its access facts, then the other URL arguments.
@@ -68,9 +64,7 @@ def application_view(
 def _describe_removal(session: Session, application: models.Application, access: Access) -> str:
     """Return the 404 message that tells a removed collaborator whom to contact, or ""."""
     person_id = require_actor().person_id
-    if person_id in access.parts or not queries.was_collaborator_removed(
-        session, application, person_id
-    ):
+    if person_id in access.parts or not queries.was_collaborator_removed(session, application, person_id):
         return ""
     name = f"ansökan {application.name}" if application.name else "ansökan"
     submitters = " eller ".join(
@@ -92,9 +86,7 @@ def build_section_url(application_id: int, key: str, field: str = "") -> str:
     return url_for("applications.section", application_id=application_id, key=key, _anchor=anchor)
 
 
-def redirect_to_page(
-    endpoint: str, application_id: int, message: str = "", **values: Any
-) -> Response:
+def redirect_to_page(endpoint: str, application_id: int, message: str = "", **values: Any) -> Response:
     """Redirect to one of an application's pages, flashing ``message`` if given."""
     if message:
         flash(message, "success")
@@ -103,9 +95,7 @@ def redirect_to_page(
 
 def message_if_emailed(application: models.Application, message: str) -> str:
     """Return the success message if any recipient has e-mail; else flash a warning."""
-    if any(
-        recipient.email for recipient in notifications.list_recipients(db.session(), application)
-    ):
+    if any(recipient.email for recipient in notifications.list_recipients(db.session(), application)):
         return message
     flash(
         "Det är registrerat i ärendet, men ingen e-post har skickats: ingen hos den sökande har en "
@@ -115,9 +105,7 @@ def message_if_emailed(application: models.Application, message: str) -> str:
     return ""
 
 
-def redirect_to_workspace_or_back(
-    endpoint: str, application: models.Application, message: str
-) -> Response:
+def redirect_to_workspace_or_back(endpoint: str, application: models.Application, message: str) -> Response:
     """Redirect the office to the workspace, or to ``endpoint`` for an unreadable draft."""
     if application.on_paper or application.state is not ApplicationState.DRAFT:
         endpoint = "applications.workspace"
@@ -130,16 +118,12 @@ def download_file_or_404(file: FileVersion | None) -> Response:
 
 def download_word_file(rendered_file: RenderedFile) -> Response:
     """Send a rendered Word document as a download, without storing it."""
-    return download(
-        rendered_file.rendered.content, filename=rendered_file.filename, media_type=DOCX
-    )
+    return download(rendered_file.rendered.content, filename=rendered_file.filename, media_type=DOCX)
 
 
 def render_and_download(kind: DocumentKind, context: documents.Context) -> Response:
     """Render a Word document from its context and send it, without storing it."""
-    return download_word_file(
-        RenderedFile(build_filename(context), render_document(db.session(), kind, context))
-    )
+    return download_word_file(RenderedFile(build_filename(context), render_document(db.session(), kind, context)))
 
 
 def build_absolute_url(endpoint: str, **values: object) -> str:

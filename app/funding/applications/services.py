@@ -22,12 +22,7 @@ from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.applications import domain, queries
-from app.funding.applications.domain import (
-    PART_WORDS,
-    ApplicationEvent,
-    ApplicationFacts,
-    WriterPart,
-)
+from app.funding.applications.domain import PART_WORDS, ApplicationEvent, ApplicationFacts, WriterPart
 from app.funding.applications.models import Application, ApplicationFile, Collaborator
 from app.funding.applications.notifications import build_application_path
 from app.funding.applications.queries import get_case_id
@@ -65,27 +60,16 @@ def advance_application(
         DomainError: what the machine says no to.
     """
     if "completion_open" not in facts:
-        facts["completion_open"] = (
-            queries.find_open_completion_request(session, application.id) is not None
-        )
-    _transition(
-        session, actor, application, event, log_text, ApplicationFacts(**facts), note_text=reason
-    )
+        facts["completion_open"] = queries.find_open_completion_request(session, application.id) is not None
+    _transition(session, actor, application, event, log_text, ApplicationFacts(**facts), note_text=reason)
 
 
 def create_collaborator(
-    session: Session,
-    actor: Actor | None,
-    application: Application,
-    person_id: int,
-    part: WriterPart,
+    session: Session, actor: Actor | None, application: Application, person_id: int, part: WriterPart
 ) -> Collaborator:
     """Add a collaborator row to an application, without logging."""
     collaborator = Collaborator(application_id=application.id, person_id=person_id, part=part)
-    collaborator.added_at, collaborator.added_by = (
-        clock.now(),
-        actor.name if actor else audit_log.SYSTEM_NAME,
-    )
+    collaborator.added_at, collaborator.added_by = (clock.now(), actor.name if actor else audit_log.SYSTEM_NAME)
     session.add(collaborator)
     return collaborator
 
@@ -139,13 +123,9 @@ def store_text_file(session: Session, actor: Actor | None, title: str, text: str
     )
 
 
-def notify_office(
-    session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
-) -> None:
+def notify_office(session: Session, actor: Actor | None, application: Application, text: str, path: str = "") -> None:
     """E-mail the office about an arrival; ``path`` extends the application's URL."""
-    arrivals.record_arrival(
-        session, actor=actor, text=text, path=build_application_path(application, path)
-    )
+    arrivals.record_arrival(session, actor=actor, text=text, path=build_application_path(application, path))
 
 
 def store_scan(
@@ -153,13 +133,7 @@ def store_scan(
 ) -> FileVersion:
     """Store the scan of a paper document."""
     return files.store(
-        session,
-        actor=actor,
-        kind="skanning",
-        title=title,
-        filename=filename,
-        media_type=media_type,
-        content=content,
+        session, actor=actor, kind="skanning", title=title, filename=filename, media_type=media_type, content=content
     )
 
 
@@ -188,15 +162,11 @@ def require_no_personal_numbers(session: Session, place: str, code: str, **texts
             raise DomainError(code, field=field, number=number)
 
 
-def _iter_unapproved_numbers(
-    session: Session, text: str, place: str, *, mailed: bool
-) -> Iterator[str]:
+def _iter_unapproved_numbers(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
     """Yield the personnummer-like numbers in a text that nobody has approved."""
     candidates = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
     for number in candidates if mailed else sensitive.find_personal_numbers(text):
-        if screening_queries.list_unapproved_findings(
-            session, sensitive.scan_text(number, place=place, where="")
-        ):
+        if screening_queries.list_unapproved_findings(session, sensitive.scan_text(number, place=place, where="")):
             yield number
 
 
@@ -212,9 +182,7 @@ def approve_false_positives(
     """
     require_no_personal_number_in_reason(reason)
     findings = sensitive.scan_data(dict(texts), place=place, where=where)
-    screening.approve_findings(
-        session, actor=actor, findings=findings, reason=reason, is_false_positive=True
-    )
+    screening.approve_findings(session, actor=actor, findings=findings, reason=reason, is_false_positive=True)
 
 
 def mask_personal_numbers(session: Session, text: str, *, place: str) -> str:
@@ -250,9 +218,7 @@ def ensure_applicant_login(
     person = find_or_create_colleague(session, actor, colleague, self_service=self_service)
     ensure_applicant_seat(session, actor, person.id)
     if person.user is None or not person.user.is_activated:
-        people.invite(
-            session, actor=actor, person_id=person.id, email=colleague.email, build_link=build_link
-        )
+        people.invite(session, actor=actor, person_id=person.id, email=colleague.email, build_link=build_link)
     return person
 
 
@@ -314,18 +280,10 @@ def find_or_create_colleague(
 
 
 def add_collaborator(
-    session: Session,
-    actor: Actor | None,
-    application: Application,
-    person: Person,
-    part: WriterPart,
+    session: Session, actor: Actor | None, application: Application, person: Person, part: WriterPart
 ) -> Collaborator:
     """Add a person as a collaborator on an application, and log it."""
-    former_filter = {
-        "application_id": application.id,
-        "person_id": person.id,
-        "part": WriterPart.FORMER,
-    }
+    former_filter = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
     # A former collaborator may continue with the new owner.
     session.execute(delete(Collaborator).filter_by(**former_filter))
     collaborator = create_collaborator(session, actor, application, person.id, part)

@@ -10,13 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
-from app.funding.applications.documents import (
-    Context,
-    build_header,
-    build_labelled_rows,
-    build_table,
-    number_cells,
-)
+from app.funding.applications.documents import Context, build_header, build_labelled_rows, build_table, number_cells
 from app.funding.applications.domain import ApplicationState, changes, differences, tailoring
 from app.funding.applications.domain.budget import (
     ASSOCIATION,
@@ -27,14 +21,7 @@ from app.funding.applications.domain.budget import (
     get_financing_form_label,
     read_budget,
 )
-from app.funding.applications.domain.form import (
-    BUDGET,
-    Content,
-    DisplayTable,
-    Field,
-    FieldType,
-    Section,
-)
+from app.funding.applications.domain.form import BUDGET, Content, DisplayTable, Field, FieldType, Section
 from app.funding.applications.models import Application, CompletionRequest, Submission
 from app.funding.applying.domain import completions
 from app.funding.rulings import queries as ruling_queries
@@ -72,9 +59,7 @@ def _build_category_tables(budget: ApplicationBudget) -> list[Context]:
         for start in range(0, len(budget.periods), _PERIODS_PER_TABLE)
     ] or [()]
     return [
-        _build_category_table(
-            budget, chunk, is_first=number == 0, is_last=number == len(chunks) - 1
-        )
+        _build_category_table(budget, chunk, is_first=number == 0, is_last=number == len(chunks) - 1)
         for number, chunk in enumerate(chunks)
     ]
 
@@ -84,10 +69,7 @@ def _build_category_table(
 ) -> Context:
     totals = budget.by_category()
     rows = [
-        [
-            get_category_label(name),
-            *(format_amount(_sum_category_period(budget, name, period)) for period in periods),
-        ]
+        [get_category_label(name), *(format_amount(_sum_category_period(budget, name, period)) for period in periods)]
         + ([format_amount(total)] if is_last else [])
         for name, total in totals.items()
     ]
@@ -107,8 +89,7 @@ def _sum_category_period(budget: ApplicationBudget, category: str, period: str) 
 def _build_cost_detail_table(budget: ApplicationBudget) -> list[Context]:
     """Build the table of individual costs, if any has its own text or financier."""
     has_details = any(
-        cost.financier != TOGETHER or cost.text not in {"", get_category_label(cost.category)}
-        for cost in budget.costs
+        cost.financier != TOGETHER or cost.text not in {"", get_category_label(cost.category)} for cost in budget.costs
     )
     if not has_details:
         return []
@@ -135,10 +116,7 @@ def _build_financing_table(budget: ApplicationBudget) -> Context:
     rows = [[label, _format_share(ore, budget), format_amount(ore)] for label, ore in payers]
     totals_row = ["Summa finansiering", "", format_amount(budget.total_financing)]
     headings = ["Finansiär", "Andel av kostnaden", "Kronor"]
-    return {
-        **build_amounts_part("Finansiering", headings, rows, [totals_row]),
-        "anmarkning": _describe_balance(budget),
-    }
+    return {**build_amounts_part("Finansiering", headings, rows, [totals_row]), "anmarkning": _describe_balance(budget)}
 
 
 def _format_financing_form(form: str) -> str:
@@ -159,10 +137,7 @@ def _describe_balance(budget: ApplicationBudget) -> str:
     if not shortfall:
         return "Kostnader och finansiering går ihop."
     word = "saknas" if shortfall > 0 else "är för mycket"
-    return (
-        "Kostnader och finansiering går inte ihop: "
-        f"{format_kronor(abs(shortfall))} {word} i finansieringen."
-    )
+    return f"Kostnader och finansiering går inte ihop: {format_kronor(abs(shortfall))} {word} i finansieringen."
 
 
 def _build_applied_table(budget: ApplicationBudget) -> list[Context]:
@@ -170,18 +145,11 @@ def _build_applied_table(budget: ApplicationBudget) -> list[Context]:
         return []
     rows = [[str(year), format_amount(ore)] for year, ore in sorted(budget.applied.items())]
     totals_row = ["Summa", format_amount(budget.total_applied)]
-    return [
-        build_amounts_part(
-            f"Söks av {ASSOCIATION_LABEL.lower()}", ["År", "Kronor"], rows, [totals_row]
-        )
-    ]
+    return [build_amounts_part(f"Söks av {ASSOCIATION_LABEL.lower()}", ["År", "Kronor"], rows, [totals_row])]
 
 
 def build_amounts_part(
-    title: str,
-    headings: Sequence[str],
-    rows: Sequence[Sequence[str]],
-    sums: Sequence[Sequence[str]],
+    title: str, headings: Sequence[str], rows: Sequence[Sequence[str]], sums: Sequence[Sequence[str]]
 ) -> Context:
     """Build a titled template table of amounts, whose first column is text."""
     amounts_table = build_table(headings, rows) | {"summor": [number_cells(row) for row in sums]}
@@ -201,11 +169,7 @@ def build_section_parts(section: Section, answers: Mapping[str, Any] | None) -> 
     page_answers = answers or {}
     if section.key == BUDGET:
         has_costs = any(field.name == "costs" for field in section.fields)
-        return (
-            build_budget_parts(page_answers)
-            if has_costs
-            else _build_applied_table(read_budget(page_answers))
-        )
+        return build_budget_parts(page_answers) if has_costs else _build_applied_table(read_budget(page_answers))
     parts: list[Context] = []
     for field in section.fields:
         value = page_answers.get(field.name)
@@ -236,14 +200,8 @@ def _build_long_answer_part(field: Field, value: Any) -> Context:
         return {"text": [{"stycke": _EMPTY}]}
     if len(field.fields) >= _CARDS_FROM:
         return {"kort": _build_cards(field, rows)}
-    cells = (
-        [_format_cell(column, row.get(column.name)) for column in field.fields] for row in rows
-    )
-    return {
-        f"tabell{len(field.fields)}": [
-            build_table([column.label for column in field.fields], cells)
-        ]
-    }
+    cells = ([_format_cell(column, row.get(column.name)) for column in field.fields] for row in rows)
+    return {f"tabell{len(field.fields)}": [build_table([column.label for column in field.fields], cells)]}
 
 
 def _build_cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Context]:
@@ -252,10 +210,7 @@ def _build_cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Contex
         {
             "rubrik": f"{capfirst(field.row_word)} {number}",
             "uppgifter": [
-                {
-                    "etikett": column.label,
-                    "text": format_document_answer(column, row.get(column.name)),
-                }
+                {"etikett": column.label, "text": format_document_answer(column, row.get(column.name))}
                 for column in field.fields
                 if row.get(column.name) not in (None, "") or column.required
             ],
@@ -265,9 +220,7 @@ def _build_cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Contex
 
 
 def _format_cell(column: Field, value: Any) -> str:
-    return (
-        "" if value in (None, "") and not column.required else format_document_answer(column, value)
-    )
+    return "" if value in (None, "") and not column.required else format_document_answer(column, value)
 
 
 def format_document_answer(field: Field, value: Any) -> str:
@@ -316,13 +269,8 @@ def build_application_context(
         "sammanfattning": _build_summary(application),
         "sektioner": _build_change_parts(application, content)
         + [
-            {
-                "rubrik": section.title,
-                "svar": build_section_parts(section, content.get(section.key)),
-            }
-            for section in tailoring.list_sections(
-                tailoring.narrow_form_to_answers(application.form, content)
-            )
+            {"rubrik": section.title, "svar": build_section_parts(section, content.get(section.key))}
+            for section in tailoring.list_sections(tailoring.narrow_form_to_answers(application.form, content))
             if section.key != changes.AMOUNTS
         ],
         "bilagor": [
@@ -344,15 +292,11 @@ def _build_change_parts(application: Application, content: Content) -> list[Cont
     if change is None:
         return []
     return [
-        _build_comparison_part(
-            changes.build_comparison_table(change, changes.compute_requested_grant(change, content))
-        )
+        _build_comparison_part(changes.build_comparison_table(change, changes.compute_requested_grant(change, content)))
     ]
 
 
-def build_decline_context(
-    session: Session, application: Application, *, reported_by: str, reason: str
-) -> Context:
+def build_decline_context(session: Session, application: Application, *, reported_by: str, reason: str) -> Context:
     """Build the ANSOKAN template data for the notice that an applicant declines a grant."""
     facts = {
         "Sökande": application.applicant,
@@ -367,9 +311,7 @@ def build_decline_context(
         "sammanfattning": [{"etikett": label, "text": text} for label, text in facts.items()],
         "sektioner": [
             _build_comparison_part(
-                changes.build_declined_table(
-                    ruling_queries.sum_granted_by_year(session, [application.id])
-                )
+                changes.build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id]))
             ),
             {"rubrik": "Skäl", "svar": [{"rubrik": "", "text": parse_prose(reason, pasted=True)}]},
         ],
@@ -390,16 +332,8 @@ def _build_summary(application: Application) -> list[dict[str, str]]:
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
         ("Inriktning", application.direction_words),
-        (
-            "Period",
-            ""
-            if application.topic
-            else format_date_range(application.starts_on, application.ends_on),
-        ),
-        (
-            "Sökt belopp",
-            format_kronor(application.applied_ore) if application.applied_ore > 0 else "",
-        ),
+        ("Period", "" if application.topic else format_date_range(application.starts_on, application.ends_on)),
+        ("Sökt belopp", format_kronor(application.applied_ore) if application.applied_ore > 0 else ""),
         ("Diarienummer", application.case_number),
         ("Utlysning", application.call.title if application.call else ""),
     )
@@ -430,54 +364,34 @@ def build_application_filename(application: Application, number: int) -> str:
     return f"Ansökan {name}{suffix}.docx"
 
 
-def rebuild_submission_context(
-    session: Session, application: Application, submission: Submission
-) -> Context:
+def rebuild_submission_context(session: Session, application: Application, submission: Submission) -> Context:
     """Rebuild a submission's template data from its frozen answers, if none was stored."""
     files = [AttachedFile(**file_entry) for file_entry in submission.content["files"]]
-    details = SubmissionDetails(
-        submission.number, submission.submitted_at, submission.submitted_by, submission.sha256
-    )
-    return build_application_context(
-        session, application, submission.content["sections"], files, submission=details
-    )
+    details = SubmissionDetails(submission.number, submission.submitted_at, submission.submitted_by, submission.sha256)
+    return build_application_context(session, application, submission.content["sections"], files, submission=details)
 
 
 _HOW_TO_ANSWER = (
-    (
-        "Ändra i ansökan, i de delar som står ovan, och skicka kompletteringen. Resten av ansökan "
-        "är låst så länge."
-    ),
+    ("Ändra i ansökan, i de delar som står ovan, och skicka kompletteringen. Resten av ansökan är låst så länge."),
     "Den tidigare ansökan sparas som den är. Vi ser vad ni har ändrat.",
-    (
-        "Ansökan bereds inte vidare förrän kompletteringen har kommit. Kontakta oss om ni behöver "
-        "mer tid."
-    ),
+    ("Ansökan bereds inte vidare förrän kompletteringen har kommit. Kontakta oss om ni behöver mer tid."),
 )
 
 
-def build_completion_context(
-    session: Session, application: Application, request: CompletionRequest
-) -> Context:
+def build_completion_context(session: Session, application: Application, request: CompletionRequest) -> Context:
     """Build the KOMPLETTERING template data for a request for completion."""
     association = organisation_queries.get_association(session)
     title_by_key = completions.map_all_section_titles(application.form_version)
     heading = f"Komplettera {application.about.lower()}: {application.name}"
     day = clock.local_date(request.sent_at)
     return {
-        **build_header(
-            session, "Begäran om komplettering", heading, application.case_number, day=day
-        ),
+        **build_header(session, "Begäran om komplettering", heading, application.case_number, day=day),
         "mottagare": application.organisation,
         "insats": application.name,
         "svar_senast": request.due_on.isoformat(),
         "inledning": completions.format_lead_in(format_day(request.due_on)),
         "punkter": [
-            {
-                "nr": str(point.position),
-                "del": title_by_key[point.key],
-                "text": parse_prose(point.text, pasted=True),
-            }
+            {"nr": str(point.position), "del": title_by_key[point.key], "text": parse_prose(point.text, pasted=True)}
             for point in request.points
         ],
         "meddelande": parse_prose(request.message, pasted=True),

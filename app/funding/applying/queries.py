@@ -11,22 +11,14 @@ from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Seat
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries.in_force import (
-    InForce,
-    check_change_allowed,
-    find_in_force_in_chain,
-)
+from app.funding.agreements.queries.in_force import InForce, check_change_allowed, find_in_force_in_chain
 from app.funding.applications import domain as application_domain
 from app.funding.applications import models
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
-from app.funding.applications.queries import (
-    list_attachments,
-    list_completion_requests,
-    list_requested_changes,
-)
+from app.funding.applications.queries import list_attachments, list_completion_requests, list_requested_changes
 from app.funding.applying import domain
 from app.funding.applying.domain import invitations
 from app.funding.applying.domain.invitations import InvitationState
@@ -46,9 +38,7 @@ def _select_written_by(actor: Actor) -> Select[Application]:
         [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
     )
     return (
-        select(Application)
-        .join(models.Collaborator)
-        .where(models.Collaborator.person_id == actor.person_id, is_writer)
+        select(Application).join(models.Collaborator).where(models.Collaborator.person_id == actor.person_id, is_writer)
     )
 
 
@@ -65,9 +55,7 @@ def list_own_granted(session: Session, actor: Actor) -> Sequence[Application]:
 
 def find_last_submitted_by(session: Session, actor: Actor) -> Application | None:
     """Return the latest new application that the person's side has sent."""
-    query = _select_written_by(actor).where(
-        Application.case_id.is_not(None), Application.extends_id.is_(None)
-    )
+    query = _select_written_by(actor).where(Application.case_id.is_not(None), Application.extends_id.is_(None))
     return session.scalar(query.order_by(Application.id.desc()).limit(1))
 
 
@@ -78,12 +66,8 @@ INVITATION_SUBJECT = "Du är inbjuden till en ansökan"
 
 def list_own_drafts(session: Session, actor: Actor) -> Sequence[Application]:
     """List the drafts that a person may write in, oldest first."""
-    query = _select_written_by(actor).where(
-        Application.state == application_domain.ApplicationState.DRAFT
-    )
-    return session.scalars(
-        query.options(joinedload(Application.call)).order_by(Application.id)
-    ).all()
+    query = _select_written_by(actor).where(Application.state == application_domain.ApplicationState.DRAFT)
+    return session.scalars(query.options(joinedload(Application.call)).order_by(Application.id)).all()
 
 
 def list_awaiting_own_signature(session: Session, actor: Actor) -> Sequence[Application]:
@@ -135,9 +119,7 @@ def list_municipality_names(session: Session, day: date) -> list[str]:
 def get_last_submission_number(session: Session, application_id: int) -> int:
     """Return the number of the latest submission; 0 before the first."""
     number = session.scalar(
-        select(func.max(models.Submission.number)).where(
-            models.Submission.application_id == application_id
-        )
+        select(func.max(models.Submission.number)).where(models.Submission.application_id == application_id)
     )
     return number or 0
 
@@ -145,9 +127,7 @@ def get_last_submission_number(session: Session, application_id: int) -> int:
 def list_questions(session: Session, application_id: int) -> Sequence[Question]:
     """List the questions to the office about an application, the latest first."""
     return session.scalars(
-        select(Question)
-        .where(Question.application_id == application_id)
-        .order_by(Question.id.desc())
+        select(Question).where(Question.application_id == application_id).order_by(Question.id.desc())
     ).all()
 
 
@@ -163,9 +143,7 @@ def get_submission(session: Session, application_id: int, number: int) -> Submis
     return db.or_404(session.scalar(query))
 
 
-def get_completion_request(
-    session: Session, application_id: int, number: int
-) -> models.CompletionRequest:
+def get_completion_request(session: Session, application_id: int, number: int) -> models.CompletionRequest:
     """Return one request; raises NotFound."""
     requests = list_completion_requests(session, application_id, number=number)
     return db.or_404(next(iter(requests), None))
@@ -201,9 +179,7 @@ def list_changeable_applications(session: Session, actor: Actor) -> list[Applica
     return list(first_by_id.values())
 
 
-def check_change_submittable(
-    session: Session, draft: Application, current: InForce | None
-) -> DomainError | None:
+def check_change_submittable(session: Session, draft: Application, current: InForce | None) -> DomainError | None:
     """Return the error that now blocks submitting a draft change, or None."""
     if draft.extends is None or draft.state is not ApplicationState.DRAFT:
         return None
@@ -220,9 +196,7 @@ def check_change_submittable(
 def is_empty_change(session: Session, application: Application) -> bool:
     """Say whether an extension or a change asks for neither money nor anything else."""
     is_full_form_change = application.extends_id is not None and application.topic is None
-    return is_full_form_change and not (
-        application.applied_ore or list_requested_changes(session, application)
-    )
+    return is_full_form_change and not (application.applied_ore or list_requested_changes(session, application))
 
 
 def compute_draft_version(session: Session, application_id: int) -> int:
@@ -284,9 +258,7 @@ def find_open_invitation(session: Session, token_hash: str) -> ColleagueInvitati
 def find_joined_application_id(session: Session, token_hash: str) -> int | None:
     """Return the application id of an accepted invitation, for a link opened again."""
     return session.scalar(
-        select(ColleagueInvitation.application_id).filter_by(
-            token_hash=token_hash, state=InvitationState.ACCEPTED
-        )
+        select(ColleagueInvitation.application_id).filter_by(token_hash=token_hash, state=InvitationState.ACCEPTED)
     )
 
 

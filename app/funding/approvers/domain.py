@@ -33,9 +33,7 @@ class Approver:
         return not self.handled_by
 
 
-def is_traceable(
-    candidate: Approver, approvers: Collection[Approver], confirmed_in: Mapping[int, int]
-) -> bool:
+def is_traceable(candidate: Approver, approvers: Collection[Approver], confirmed_in: Mapping[int, int]) -> bool:
     """Say whether only approvers who were established at the time have handled the login.
 
     Otherwise a handler's login may itself be somebody's second one, and then anybody who gives out
@@ -66,12 +64,10 @@ def list_confirmers(
 
 MESSAGES = {
     "approvers.unconfirmed": (
-        "Ditt konto är nytt eller ändrat. En annan attestant behöver bekräfta det innan du kan "
-        "granska eller attestera."
+        "Ditt konto är nytt eller ändrat. En annan attestant behöver bekräfta det innan du kan granska eller attestera."
     ),
     "approvers.not_confirmer": (
-        "Kontot bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut "
-        "eller ändrat det."
+        "Kontot bekräftas av en attestant som själv är bekräftad och som inte har lämnat ut eller ändrat det."
     ),
     "approvers.changed": "Kontot har ändrats sedan du öppnade sidan. Kontrollera det igen.",
     "approvers.not_waiting": "Det finns inget sådant konto som väntar på bekräftelse.",

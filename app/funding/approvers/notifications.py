@@ -23,9 +23,7 @@ def _queue(
 ) -> None:
     """Queue an e-mail about an approver; only ``confirmers`` are asked to confirm."""
     request = render_text(
-        "funding/approvers/email/_confirm.txt",
-        approver=about,
-        link=absolute_url(f"{PATH}/{about.person_id}"),
+        "funding/approvers/email/_confirm.txt", approver=about, link=absolute_url(f"{PATH}/{about.person_id}")
     )
     people = [(recipient.name, recipient.email) for recipient in recipients]
     personal = {confirmer.email.lower(): request for confirmer in confirmers}
@@ -34,15 +32,10 @@ def _queue(
 
 
 def queue_waiting(
-    session: Session,
-    candidate: Approver,
-    approvers: Sequence[Approver],
-    confirmers: Sequence[Approver],
+    session: Session, candidate: Approver, approvers: Sequence[Approver], confirmers: Sequence[Approver]
 ) -> None:
     """E-mail the established approvers that a login awaits confirmation."""
-    email = render_email(
-        "funding/approvers/email/waiting.txt", approver=candidate, confirmers=confirmers
-    )
+    email = render_email("funding/approvers/email/waiting.txt", approver=candidate, confirmers=confirmers)
     recipients = [approver for approver in approvers if approver.is_established]
     _queue(session, candidate, recipients, email, confirmers=confirmers)
 
@@ -57,18 +50,12 @@ def queue_renamed(
     session: Session, renamed: Approver, approvers: Sequence[Approver], old_name: str, editor: str
 ) -> None:
     """E-mail the established approvers that an approver's name has changed."""
-    email = render_email(
-        "funding/approvers/email/renamed.txt", approver=renamed, old_name=old_name, editor=editor
-    )
+    email = render_email("funding/approvers/email/renamed.txt", approver=renamed, old_name=old_name, editor=editor)
     recipients = [approver for approver in approvers if approver.is_established]
     _queue(session, renamed, recipients, email)
 
 
-def queue_confirmed(
-    session: Session, candidate: Approver, approvers: Sequence[Approver], confirmer: str
-) -> None:
+def queue_confirmed(session: Session, candidate: Approver, approvers: Sequence[Approver], confirmer: str) -> None:
     """E-mail all approvers that a login has been confirmed."""
-    email = render_email(
-        "funding/approvers/email/confirmed.txt", approver=candidate, confirmer=confirmer
-    )
+    email = render_email("funding/approvers/email/confirmed.txt", approver=candidate, confirmer=confirmer)
     _queue(session, candidate, approvers, email)

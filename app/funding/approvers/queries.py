@@ -43,9 +43,7 @@ def list_approvers(session: Session) -> list[Approver]:
     for entry in _list_handling_entries(session, [row.person_id for row in rows]) if rows else ():
         entries[entry.person_id].append(entry)
     approvers = [_build_approver(row, entries[row.person_id]) for row in rows]
-    confirmed_in = (
-        {} if all(row.is_established for row in approvers) else _map_confirmation_entry_ids(session)
-    )
+    confirmed_in = {} if all(row.is_established for row in approvers) else _map_confirmation_entry_ids(session)
     return [
         row
         if is_traceable(row, approvers, confirmed_in)
@@ -67,9 +65,7 @@ def _map_confirmation_entry_ids(session: Session) -> dict[int, int]:
 
 def find_handlers(session: Session, person_ids: Collection[int]) -> dict[int, frozenset[int]]:
     """Map each person id to the people who created them, or issued or changed the login."""
-    entries = [
-        row for row in _list_handling_entries(session, list(person_ids)) if row.action != _SET_UP
-    ]
+    entries = [row for row in _list_handling_entries(session, list(person_ids)) if row.action != _SET_UP]
     return {
         person_id: frozenset(row.handler_id for row in entries if row.person_id == person_id)
         for person_id in person_ids
@@ -93,9 +89,7 @@ def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[i
     """Map each unconfirmed approver's id to the approvers who may confirm them."""
     waiting = [row for row in approvers if not row.is_established]
     confirmed = set(session.scalars(select(ApproverConfirmation.person_id))) if waiting else set()
-    return {
-        row.person_id: list_confirmers(row, approvers, confirmed, clock.today()) for row in waiting
-    }
+    return {row.person_id: list_confirmers(row, approvers, confirmed, clock.today()) for row in waiting}
 
 
 def get_person_id(subject: object) -> int | None:
@@ -147,11 +141,7 @@ def _list_handling_entries(session: Session, person_ids: Sequence[int]) -> Seque
 def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
     """Select audit entries on these people's logins and seats, and the initial set-up."""
     entries = select(
-        AuditEntry.id,
-        AuditEntry.at,
-        AuditEntry.action,
-        AuditEntry.actor_name,
-        User.person_id.label("handler_id"),
+        AuditEntry.id, AuditEntry.at, AuditEntry.action, AuditEntry.actor_name, User.person_id.label("handler_id")
     ).join(User, User.id == AuditEntry.user_id)
     about_people = entries.add_columns(AuditEntry.subject_id.label("person_id")).where(
         AuditEntry.subject_type == Person.__tablename__,
@@ -197,7 +187,5 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         confirmed_on=login.confirmed_at and clock.local_date(login.confirmed_at),
         confirmed_by=login.confirmed_by or "",
         possible_users=frozenset(row.handler_id for row in handling),
-        first_entry_ids={
-            row.handler_id: row.id for row in sorted(handling, key=lambda entry: -entry.id)
-        },
+        first_entry_ids={row.handler_id: row.id for row in sorted(handling, key=lambda entry: -entry.id)},
     )

@@ -21,9 +21,7 @@ from app.kernel.text.swedish import join_words
 pages = Blueprint("approvers", __name__, url_prefix=notifications.PATH)
 
 SEE_APPROVERS = permission("approvers.see", is_office, is_board, is_auditor)
-CONFIRM_APPROVERS = permission(
-    "approvers.confirm", is_office, has_role(Role.CHAIR, Role.VICE_CHAIR)
-)
+CONFIRM_APPROVERS = permission("approvers.confirm", is_office, has_role(Role.CHAIR, Role.VICE_CHAIR))
 
 
 @pages.get("")
@@ -72,18 +70,8 @@ def _hash_candidate(candidate: Approver) -> str:
     return hashlib.sha256(f"attestant {candidate.person_id}".encode()).hexdigest()
 
 
-def _reauthenticate_and_confirm(
-    session: Session, form: ConfirmationForm, candidate: Approver
-) -> None:
+def _reauthenticate_and_confirm(session: Session, form: ConfirmationForm, candidate: Approver) -> None:
     actor, person_id = require_actor(), candidate.person_id
     statement = "Jag bekräftar en attestants användarkonto"
-    confirm_strongly(
-        session,
-        actor=actor,
-        bound_to=_hash_candidate(candidate),
-        statement=statement,
-        **form.credentials,
-    )
-    services.confirm_approver(
-        session, actor=actor, person_id=person_id, last_entry_id=form.expected_version
-    )
+    confirm_strongly(session, actor=actor, bound_to=_hash_candidate(candidate), statement=statement, **form.credentials)
+    services.confirm_approver(session, actor=actor, person_id=person_id, last_entry_id=form.expected_version)

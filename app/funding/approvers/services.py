@@ -71,9 +71,7 @@ def _add_confirmation(session: Session, approver: Approver, actor: Actor | None)
     )
 
 
-def _confirm_and_notify(
-    session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]
-) -> None:
+def _confirm_and_notify(session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]) -> None:
     """Record a confirmation, expire the login's invitations and e-mail the approvers."""
     _add_confirmation(session, candidate, actor)
     person = get_person_entity(session, candidate.person_id)
@@ -99,14 +97,8 @@ def remind_confirmers(session: Session) -> None:
     """Ask those who can confirm a waiting login to do so, once a week; the worker calls it."""
     approvers = queries.list_approvers(session)
     for person_id, confirmers in queries.find_confirmers(session, approvers).items():
-        if (
-            confirmers
-            and _is_funding_enabled(session)
-            and quotas.try_spend(session, _REMINDERS, person_id)
-        ):
-            notifications.queue_reminder(
-                session, _get_unconfirmed(approvers, person_id), confirmers
-            )
+        if confirmers and _is_funding_enabled(session) and quotas.try_spend(session, _REMINDERS, person_id):
+            notifications.queue_reminder(session, _get_unconfirmed(approvers, person_id), confirmers)
 
 
 def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: object) -> None:

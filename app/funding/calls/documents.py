@@ -9,11 +9,7 @@ from app.documents.word import parse_prose
 from app.funding.agreements.domain import USUAL_TERMS
 from app.funding.applications.documents import Context, build_header, number_cells
 from app.funding.applications.domain.form import Field, FieldType, Section
-from app.funding.applications.domain.tailoring import (
-    FormPreset,
-    TailoredForm,
-    list_requested_attachments,
-)
+from app.funding.applications.domain.tailoring import FormPreset, TailoredForm, list_requested_attachments
 from app.funding.applications.models import Call
 from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.domain.questions import RHYTHM_WORDS
@@ -49,17 +45,11 @@ def build_blank_form_context(session: Session, form: TailoredForm, call: Call | 
     heading = mask_call(session, call).title if call else "Ansökan om medfinansiering"
     return {
         # Not today: the same questions give the same bytes, by which their PDF is found.
-        **build_header(
-            session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None
-        ),
+        **build_header(session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None),
         "sista_dag": f"Sista dag att söka är den {format_day(closes_on)}." if closes_on else "",
         "anvisning": list(_INSTRUCTIONS),
         "delar": [
-            {
-                "rubrik": page.title,
-                "inledning": page.lead,
-                "fragor": list(_iter_question_blocks(page)),
-            }
+            {"rubrik": page.title, "inledning": page.lead, "fragor": list(_iter_question_blocks(page))}
             for page in list_printed_pages(form, list_municipality_names(session, clock.today()))
         ],
         "bilagor": [
@@ -72,14 +62,10 @@ def build_blank_form_context(session: Session, form: TailoredForm, call: Call | 
 
 def _iter_question_blocks(page: Section) -> Iterator[Context]:
     """Yield a page's template blocks: short questions grouped, texts and tables apart."""
-    for stands_alone, fields in groupby(
-        page.fields, lambda field: field.sort in {FieldType.TEXT, FieldType.ROWS}
-    ):
+    for stands_alone, fields in groupby(page.fields, lambda field: field.sort in {FieldType.TEXT, FieldType.ROWS}):
         if stands_alone:
             yield from (
-                _build_table_question(page, field)
-                if field.fields
-                else {"lang": [_build_question(field)]}
+                _build_table_question(page, field) if field.fields else {"lang": [_build_question(field)]}
                 for field in fields
             )
         else:
@@ -97,10 +83,7 @@ def _join_sentences(sentences: Sequence[str]) -> str:
 def _build_question(question: Field) -> Context:
     scope_note = "Gäller inte strukturövergripande insatser." if question.of_participants else ""
     hint = _HINTS.get(question.sort, "")
-    return {
-        "fraga": _format_label(question),
-        "hjalp": _join_sentences([hint, question.help, scope_note]),
-    }
+    return {"fraga": _format_label(question), "hjalp": _join_sentences([hint, question.help, scope_note])}
 
 
 def _build_short_question(question: Field) -> Context:
@@ -118,7 +101,5 @@ def _build_table_question(page: Section, question: Field) -> Context:
     return {
         "rubrik": "" if _format_label(question) == page.title else _format_label(question),
         "hjalp": _join_sentences([question.help, *choice_hints]),
-        f"tabell{len(columns)}": [
-            {**number_cells([_format_label(column) for column in columns]), "rader": rows}
-        ],
+        f"tabell{len(columns)}": [{**number_cells([_format_label(column) for column in columns]), "rader": rows}],
     }

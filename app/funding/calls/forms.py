@@ -8,14 +8,7 @@ from wtforms.validators import InputRequired
 
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.calls.services import CallFacts
-from app.kernel.http.forms import (
-    DateField,
-    EditForm,
-    Form,
-    LongTextField,
-    PrintedTextField,
-    TextField,
-)
+from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, PrintedTextField, TextField
 
 
 class FilledInForm(Form):
@@ -42,12 +35,7 @@ class PresetChoiceForm(Form):
 class CallForm(EditForm):
     """What the office writes about a call."""
 
-    title = TextField(
-        "Rubrik",
-        "Skriv vad utlysningen heter.",
-        limit=200,
-        description="Till exempel Insatser 2027.",
-    )
+    title = TextField("Rubrik", "Skriv vad utlysningen heter.", limit=200, description="Till exempel Insatser 2027.")
     text = PrintedTextField(
         "Ändamål",
         "Skriv vad man kan söka medel för. Texten publiceras.",
@@ -60,9 +48,7 @@ class CallForm(EditForm):
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
     )
     opens_on = DateField("Första ansökningsdag", "Fyll i första dagen att söka.")
-    closes_on = DateField(
-        "Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden."
-    )
+    closes_on = DateField("Sista ansökningsdag", description="Lämna tomt om man kan söka hela tiden.")
     open_to_all = BooleanField("Öppen för alla. Visas på de publika sidorna.", default=True)
 
     def to_facts(self) -> CallFacts:
@@ -75,9 +61,7 @@ class NewCallForm(CallForm):
     """A new call, with the form that it begins from."""
 
     start = RadioField(
-        "Formulär",
-        choices={str(start): words for start, words in START_WORDS.items()},
-        default=str(FormPreset.WHOLE),
+        "Formulär", choices={str(start): words for start, words in START_WORDS.items()}, default=str(FormPreset.WHOLE)
     )
 
 

@@ -17,9 +17,7 @@ from app.kernel.core.errors import NotFound
 def build_public_filter(today: date) -> ColumnElement[bool]:
     """Build the SQL condition for published calls that are open to all and not closed."""
     return and_(
-        Call.published_at.is_not(None),
-        Call.open_to_all,
-        or_(Call.closes_on.is_(None), Call.closes_on >= today),
+        Call.published_at.is_not(None), Call.open_to_all, or_(Call.closes_on.is_(None), Call.closes_on >= today)
     )
 
 
@@ -47,9 +45,7 @@ class PublicCall:
 def mask_call(session: Session, call: Call) -> PublicCall:
     """Return a call's public texts, with secret initiatives' names masked (rule O3)."""
     names = list_secret_names(session)
-    title, text, criteria = (
-        mask_names(text, names) for text in (call.title, call.text, call.criteria)
-    )
+    title, text, criteria = (mask_names(text, names) for text in (call.title, call.text, call.criteria))
     return PublicCall(call.id, title, text, criteria, call.opens_on, call.closes_on)
 
 
@@ -71,9 +67,7 @@ def find_sign_up(session: Session, token_hash: str) -> SignUp | None:
     )
 
 
-def count_sign_ups_since(
-    session: Session, since: datetime, *, email: str = "", address: str = ""
-) -> int:
+def count_sign_ups_since(session: Session, since: datetime, *, email: str = "", address: str = "") -> int:
     """Count the recent sign-ups for an e-mail address, or from a network address."""
     condition = SignUp.email == email if email else SignUp.address == address
     statement = select(func.count()).select_from(SignUp).where(condition, SignUp.created_at > since)
@@ -82,6 +76,4 @@ def count_sign_ups_since(
 
 def list_call_applications(session: Session, call_id: int) -> Sequence[Application]:
     """List a call's applications, including drafts, oldest first."""
-    return session.scalars(
-        select(Application).where(Application.call_id == call_id).order_by(Application.id)
-    ).all()
+    return session.scalars(select(Application).where(Application.call_id == call_id).order_by(Application.id)).all()

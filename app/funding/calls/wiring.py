@@ -32,11 +32,5 @@ def init_app(app: Flask) -> None:
         covers=("applications.call",),
     )
     menu.add_item(
-        app,
-        menu.PUBLIC_PAGES,
-        "Sök medel",
-        "funding.public_calls",
-        order=80,
-        permission=PUBLIC,
-        covers=("funding.",),
+        app, menu.PUBLIC_PAGES, "Sök medel", "funding.public_calls", order=80, permission=PUBLIC, covers=("funding.",)
     )

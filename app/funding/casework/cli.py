@@ -12,8 +12,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 
 commands = AppGroup(
-    "application",
-    help="Export and import applications as JSON (docs/reference/application.schema.json).",
+    "application", help="Export and import applications as JSON (docs/reference/application.schema.json)."
 )
 
 

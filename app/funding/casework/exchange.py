@@ -17,42 +17,17 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries as register_queries
 from app.association.register import services
-from app.association.register.exchange import (
-    BODY,
-    MEMBER,
-    ONE_CASE,
-    RECORD,
-    SINGLE_FILES,
-    SOMEBODY,
-    deserialize_row,
-)
+from app.association.register.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, deserialize_row
 from app.association.register.models import Case, Record
 from app.documents.files.models import FileVersion
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.applications import models
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import AMOUNTS, CHANGE, sum_applied_by_year
-from app.funding.applications.domain.form import (
-    BUDGET,
-    FORMS,
-    LATEST_FORM,
-    Field,
-    FieldType,
-    Section,
-)
-from app.funding.applications.domain.tailoring import (
-    MORE,
-    OWN_NAME,
-    deserialize_form,
-    list_selectable_sections,
-)
+from app.funding.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, FieldType, Section
+from app.funding.applications.domain.tailoring import MORE, OWN_NAME, deserialize_form, list_selectable_sections
 from app.funding.applying.models import Question, SectionComment
-from app.funding.rulings.models import (
-    ApplicationDecision,
-    DecisionLetter,
-    GrantLine,
-    RecordedDecision,
-)
+from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, exchange, text_search
@@ -70,10 +45,7 @@ _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
 def build_sections_schema() -> exchange.Json:
     """Build the JSON schema of the form sections, all of which are optional."""
-    schemas = {
-        section.key: _build_section_schema(section)
-        for section in list_selectable_sections(LATEST_FORM)
-    }
+    schemas = {section.key: _build_section_schema(section) for section in list_selectable_sections(LATEST_FORM)}
     # Only files with ``own_form``, which tells their version, have answers there.
     pattern_schemas = {f"^{MORE}$": schemas.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
@@ -90,9 +62,7 @@ def build_sections_schema() -> exchange.Json:
 def _build_section_schema(section: Section) -> exchange.Json:
     custom_questions = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
     return _build_saved_section_schema(
-        _build_budget_schema()
-        if section.key == BUDGET
-        else _build_fields_schema(section.fields) | custom_questions
+        _build_budget_schema() if section.key == BUDGET else _build_fields_schema(section.fields) | custom_questions
     )
 
 
@@ -165,16 +135,12 @@ class _RecordReference(exchange.InlineReference):
         return new_record.id
 
 
-_OMITTED_COLUMNS = {
-    "moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")
-}
+_OMITTED_COLUMNS = {"moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")}
 
 
 def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FilePart:
     """Build a file part for rows that belong directly to the application."""
-    return exchange.FilePart(
-        model=model, parent="application_id", order=order or ("id",), **options
-    )
+    return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **options)
 
 
 APPLICATION = exchange.Format(
@@ -195,9 +161,7 @@ APPLICATION = exchange.Format(
         "recorded_decisions": exchange.FilePart(
             model=RecordedDecision, parent="case_id", through="case_id", first=True
         ),
-        "sections": _build_child_part(
-            models.ApplicationSection, keyed="key", shape=build_sections_schema
-        ),
+        "sections": _build_child_part(models.ApplicationSection, keyed="key", shape=build_sections_schema),
         "applied_years": _build_child_part(models.AppliedYear, "year"),
         "places": _build_child_part(models.ApplicationPlace, "municipality"),
         "collaborators": _build_child_part(models.Collaborator),
@@ -207,20 +171,14 @@ APPLICATION = exchange.Format(
         "completions": _build_child_part(
             models.CompletionRequest,
             "number",
-            parts={
-                "points": exchange.FilePart(
-                    model=models.CompletionPoint, parent="request_id", order=("position",)
-                )
-            },
+            parts={"points": exchange.FilePart(model=models.CompletionPoint, parent="request_id", order=("position",))},
         ),
         "questions": _build_child_part(Question),
         "preparations": _build_child_part(
             models.Preparation,
             "number",
             parts={
-                "opinions": exchange.FilePart(
-                    model=models.Opinion, parent="preparation_id", order=("position", "id")
-                )
+                "opinions": exchange.FilePart(model=models.Opinion, parent="preparation_id", order=("position", "id"))
             },
         ),
         "decisions": _build_child_part(
@@ -230,9 +188,7 @@ APPLICATION = exchange.Format(
             "id",
             omitted=_OMITTED_COLUMNS,
             parts={
-                "lines": exchange.FilePart(
-                    model=GrantLine, parent="decision_id", order=("year", "position")
-                ),
+                "lines": exchange.FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
                 "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),
             },
         ),
@@ -241,21 +197,15 @@ APPLICATION = exchange.Format(
             "number",
             omitted=_OMITTED_COLUMNS,
             parts={
-                "reports": exchange.FilePart(
-                    model=AgreementReport, parent="agreement_id", order=("due_on",)
-                ),
-                "payments": exchange.FilePart(
-                    model=AgreementPayment, parent="agreement_id", order=("due_on", "id")
-                ),
+                "reports": exchange.FilePart(model=AgreementReport, parent="agreement_id", order=("due_on",)),
+                "payments": exchange.FilePart(model=AgreementPayment, parent="agreement_id", order=("due_on", "id")),
             },
         ),
     },
     links={
         models.Application: _EarlierApplicationReference(),
         Body: BODY,
-        models.Call: exchange.InlineReference(
-            exchange.FilePart(model=models.Call), same=("title", "opens_on")
-        ),
+        models.Call: exchange.InlineReference(exchange.FilePart(model=models.Call), same=("title", "opens_on")),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
         models.GroupMeeting: exchange.InlineReference(
@@ -305,10 +255,7 @@ def _get_by_number_or_name(session: Session, name: str) -> models.Application:
     not_imported = select(models.Application).where(~models.Application.moved_in)
     by_number = not_imported.join(Case).where(text_search.contains(session, name, Case.number))
     for application in session.scalars(by_number):
-        if (
-            application.case
-            and cleaning.fold_for_search(application.case.number).casefold() == folded_name
-        ):
+        if application.case and cleaning.fold_for_search(application.case.number).casefold() == folded_name:
             return application
     applications = session.scalars(
         not_imported.where(models.Application.name == name).order_by(models.Application.id)
@@ -321,9 +268,7 @@ def _get_by_number_or_name(session: Session, name: str) -> models.Application:
     return applications[0]
 
 
-def import_application(
-    session: Session, *, actor: Actor | None, content: bytes | BinaryIO
-) -> models.Application:
+def import_application(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> models.Application:
     """Import an application from a file, creating any missing people and files.
 
     Never commits: the caller's transaction keeps all of it or nothing.
@@ -362,9 +307,7 @@ def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
     version = document["application"]["form_version"]
     if version not in FORMS:
         known_versions = " eller ".join(map(str, FORMS))
-        yield JsonProblem(
-            "$.application.form_version", f"väntade {known_versions}, fann {version}."
-        )
+        yield JsonProblem("$.application.form_version", f"väntade {known_versions}, fann {version}.")
     call = document["application"]["call"] or {}
     submissions = document["submissions"]
     holders_by_path = {

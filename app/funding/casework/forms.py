@@ -54,19 +54,11 @@ def _build_choices(blank_label: str, labels: dict[Any, str]) -> dict[str, str]:
 class ListForm(Form):
     """The filters; sent by GET, so it never fails."""
 
-    text = SearchField(
-        "Sök", filters=[clean_query], description="Namn, sökande eller diarienummer."
-    )
+    text = SearchField("Sök", filters=[clean_query], description="Namn, sökande eller diarienummer.")
     year = SelectField("Inkommen år", validate_choice=False)
-    standing = SelectField(
-        "Status", choices=_build_choices("Alla", STATE_GROUP_LABELS), validate_choice=False
-    )
-    kind = SelectField(
-        "Typ", choices=_build_choices("Alla", domain.KIND_WORDS), validate_choice=False
-    )
-    direction = SelectField(
-        "Inriktning", choices=_build_choices("Alla", domain.DIRECTION_WORDS), validate_choice=False
-    )
+    standing = SelectField("Status", choices=_build_choices("Alla", STATE_GROUP_LABELS), validate_choice=False)
+    kind = SelectField("Typ", choices=_build_choices("Alla", domain.KIND_WORDS), validate_choice=False)
+    direction = SelectField("Inriktning", choices=_build_choices("Alla", domain.DIRECTION_WORDS), validate_choice=False)
     municipality = SelectField("Kommun", validate_choice=False)
 
     @classmethod

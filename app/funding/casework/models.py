@@ -12,10 +12,7 @@ class SavedView(Base):
     """A person's own choice of filters for the list of applications."""
 
     __tablename__ = "application_view"
-    __table_args__ = (
-        UniqueConstraint("person_id", "name"),
-        CheckConstraint("name <> ''", name="has_name"),
-    )
+    __table_args__ = (UniqueConstraint("person_id", "name"), CheckConstraint("name <> ''", name="has_name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))

@@ -35,14 +35,7 @@ def init_app(app: Flask) -> None:
         permission=policies.SEE_APPLICATIONS,
         covers=("applications.",),
     )
-    menu.add_item(
-        app,
-        "Ekonomi",
-        "Statistik",
-        "applications.statistics",
-        order=41,
-        permission=policies.FOLLOW_MONEY,
-    )
+    menu.add_item(app, "Ekonomi", "Statistik", "applications.statistics", order=41, permission=policies.FOLLOW_MONEY)
     menu.add_item(
         app,
         menu.PUBLIC_PAGES,

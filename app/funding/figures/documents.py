@@ -32,11 +32,7 @@ Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
 _NOTE = re.compile(r"Not\s(\w+)")
 _PER_CENT = re.compile(r"(?<=\d)\s%")
-_FLAGS = {
-    RowWeight.PLAIN: {},
-    RowWeight.HEADING: {"rubrikrad": True},
-    RowWeight.SUM: {"summa": True},
-}
+_FLAGS = {RowWeight.PLAIN: {}, RowWeight.HEADING: {"rubrikrad": True}, RowWeight.SUM: {"summa": True}}
 _MAX_COLUMNS_WITH_BARS = 4  # of numbers; more leave no room for bars
 _MAX_CONTENTS_LEVEL, _MAX_HEADING_LEVEL = 2, 4  # levels of headings: in the contents, and at all
 
@@ -60,9 +56,7 @@ def build_report_context(document: WholeDocument, association: Letterhead, body:
         "underrubrik": document.subtitle,
         "lage": document.state,
         "framsida": not document.is_brief,
-        "omslag": [
-            {"beskrivning": cover.alt_text, "bild": _build_picture_block(cover) | {"omslag": True}}
-        ]
+        "omslag": [{"beskrivning": cover.alt_text, "bild": _build_picture_block(cover) | {"omslag": True}}]
         if cover
         else [],
         "omslagstext": cover.caption if cover else "",
@@ -98,21 +92,13 @@ class _Outline:
                 if isinstance(part, str):
                     chapter_blocks += self._iter_text_blocks(part, level, annexes=annexes)
                 elif isinstance(part, Caption):
-                    chapter_blocks.append(
-                        {"tabellrubrik": part.text, **self._add_bookmark(part.text)}
-                    )
+                    chapter_blocks.append({"tabellrubrik": part.text, **self._add_bookmark(part.text)})
                 elif isinstance(part, Picture):
-                    chapter_blocks.append(
-                        {"stycke": part.alt_text, "bild": _build_picture_block(part)}
-                    )
+                    chapter_blocks.append({"stycke": part.alt_text, "bild": _build_picture_block(part)})
                     chapter_blocks += [{"anmarkning": part.caption}] if part.caption else []
                 else:
                     chapter_blocks += self._iter_exhibit_blocks(part, chapter.heading)
-            if (
-                chapter_blocks[1:]
-                and chapter_blocks[0].keys() == {"stycke"}
-                and "uppstallning" in chapter_blocks[1]
-            ):
+            if chapter_blocks[1:] and chapter_blocks[0].keys() == {"stycke"} and "uppstallning" in chapter_blocks[1]:
                 chapter_blocks[0] = {"ingress": chapter_blocks[0]["stycke"]}
             yield from chapter_blocks
 
@@ -207,9 +193,7 @@ def _build_chart_block(chart: Chart) -> Block:
     shows_all = len(chart.series) == len(table.columns) - 1 and not table.has_notes
     if not shows_all or any(not drawn or len(label) > MAX_LABEL_CHARS for label, drawn in rows):
         return _build_table_with_bars(chart)
-    numbers = "; ".join(
-        f"{label}: {', '.join(cell.text for cell in drawn)}" for label, drawn in rows
-    )
+    numbers = "; ".join(f"{label}: {', '.join(cell.text for cell in drawn)}" for label, drawn in rows)
     description = chart.description or table.caption
     return {
         "diagram": {
@@ -260,13 +244,7 @@ _FORMATS = {
     Unit.PER_CENT: "0\\ %",
     Unit.PER_MILLE: "0.0\\ %",
 }
-_UNIT_DIVISORS = {
-    Unit.ORE: 100,
-    Unit.ORE_AS_TKR: 100_000,
-    Unit.COUNT: 1,
-    Unit.PER_CENT: 100,
-    Unit.PER_MILLE: 1000,
-}
+_UNIT_DIVISORS = {Unit.ORE: 100, Unit.ORE_AS_TKR: 100_000, Unit.COUNT: 1, Unit.PER_CENT: 100, Unit.PER_MILLE: 1000}
 _ROW_STYLES: dict[RowWeight, dict[str, object]] = {
     RowWeight.PLAIN: {},
     RowWeight.HEADING: {"bold": True},
@@ -292,9 +270,7 @@ def build_workbook(title: str, tables: Iterable[Table], made_on: date) -> bytes:
 
 def _build_sheet_name(caption: str, used_names: Container[str]) -> str:
     """Turn a caption into a valid sheet name, numbered if it is already in use."""
-    name = base_name = (
-        _INVALID_SHEET_NAME_CHARS.sub(" ", caption)[:_LONGEST_NAME].strip() or "Tabell"
-    )
+    name = base_name = _INVALID_SHEET_NAME_CHARS.sub(" ", caption)[:_LONGEST_NAME].strip() or "Tabell"
     number = 1
     while name.lower() in used_names:
         number += 1
@@ -311,21 +287,13 @@ def _fill_sheet(book: Workbook, sheet: Worksheet, table: Table) -> None:
     sheet.write_string(0, 0, mask_personal_numbers(table.caption), book.add_format({"bold": True}))
     for row, (cells, row_style) in enumerate(lines, start=_HEAD):
         for column, cell in enumerate(cells):
-            cell_style = {
-                **row_style,
-                "align": "right" if is_right_aligned[column] else "left",
-                "valign": "top",
-            }
+            cell_style = {**row_style, "align": "right" if is_right_aligned[column] else "left", "valign": "top"}
             if cell.value is None or not is_right_aligned[column]:
                 text = mask_personal_numbers(cell.text)
-                sheet.write_string(
-                    row, column, text, book.add_format({**cell_style, "text_wrap": True})
-                )
+                sheet.write_string(row, column, text, book.add_format({**cell_style, "text_wrap": True}))
             else:
                 number_format = book.add_format({**cell_style, "num_format": _FORMATS[cell.unit]})
-                sheet.write_number(
-                    row, column, cell.value / _UNIT_DIVISORS[cell.unit], number_format
-                )
+                sheet.write_number(row, column, cell.value / _UNIT_DIVISORS[cell.unit], number_format)
     for column in range(len(headings)):
         longest = max(len(cells[column].text) for cells, _ in lines)
         sheet.set_column(column, column, min(longest, _WIDEST) + 4)
@@ -341,11 +309,7 @@ def _list_sheet_rows(table: Table) -> list[tuple[list[Cell], dict[str, object]]]
     has_notes = table.has_notes
     return [
         (
-            [
-                Cell(row.label),
-                *([Cell(row.note)] if has_notes else []),
-                *table.get_padded_cells(row),
-            ],
+            [Cell(row.label), *([Cell(row.note)] if has_notes else []), *table.get_padded_cells(row)],
             _ROW_STYLES[row.weight],
         )
         for row in table.rows

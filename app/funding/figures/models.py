@@ -57,15 +57,7 @@ class Figure(Base):
     __table_args__ = (
         enum_check("measure", Measure),
         enum_check("gender", Gender),
-        UniqueConstraint(
-            "batch_id",
-            "measure",
-            "starts_on",
-            "ends_on",
-            "breakdown",
-            "gender",
-            name="uq_figure_once",
-        ),
+        UniqueConstraint("batch_id", "measure", "starts_on", "ends_on", "breakdown", "gender", name="uq_figure_once"),
         CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
     )
 

@@ -35,9 +35,7 @@ def is_breakdown_used(session: Session, key: str) -> bool:
     return session.scalar(select(Figure.id).where(Figure.breakdown == key).limit(1)) is not None
 
 
-def map_counts_by_batch(
-    session: Session, batch_ids: Collection[int]
-) -> dict[int, list[FigureCount]]:
+def map_counts_by_batch(session: Session, batch_ids: Collection[int]) -> dict[int, list[FigureCount]]:
     return _load_by_batch(session, Figure, FigureCount, batch_ids)
 
 
@@ -49,9 +47,7 @@ def _load_by_batch(
     session: Session, model: type[Figure | Goal], value_class: type[V], batch_ids: Collection[int]
 ) -> dict[int, list[V]]:
     values_by_batch: dict[int, list[V]] = {batch_id: [] for batch_id in batch_ids}
-    query = select(model.batch_id, *_list_columns(model, value_class)).where(
-        model.batch_id.in_(batch_ids)
-    )
+    query = select(model.batch_id, *_list_columns(model, value_class)).where(model.batch_id.in_(batch_ids))
     for row in session.execute(query.order_by(model.id)):
         values_by_batch[row.batch_id].append(db.from_row(value_class, row))
     return values_by_batch

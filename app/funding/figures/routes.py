@@ -59,11 +59,7 @@ def index() -> ViewResponse:
 def edit(key: str) -> ViewResponse:
     """Add or change a breakdown."""
     choice_by_key = {option.key: option for option in queries.list_breakdown_choices(db.session())}
-    choice = (
-        domain.BreakdownChoice("", _NEW[key], "")
-        if key in _NEW
-        else db.or_404(choice_by_key.get(key))
-    )
+    choice = domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.or_404(choice_by_key.get(key))
     form = BreakdownForm(obj=choice)
     if choice.listing is domain.Listing.REFERRER:
         del form.common
@@ -71,6 +67,4 @@ def edit(key: str) -> ViewResponse:
         services.save_breakdown, actor=require_actor(), choice=form.to_choice(choice)
     ):
         return flash_and_redirect("Alternativet är sparat.", "figures.index")
-    return form.render(
-        "funding/figures/edit.html", choice=choice, listing=domain.LISTING_WORDS[choice.listing]
-    )
+    return form.render("funding/figures/edit.html", choice=choice, listing=domain.LISTING_WORDS[choice.listing])

@@ -58,9 +58,7 @@ def save_batch(
     return batch
 
 
-def save_breakdown(
-    session: Session, *, actor: Actor, choice: domain.BreakdownChoice
-) -> domain.BreakdownChoice:
+def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownChoice) -> domain.BreakdownChoice:
     """Change a breakdown, or add one that has no key yet.
 
     Raises:
@@ -70,18 +68,12 @@ def save_breakdown(
     before = others.pop(choice.key, None)
     if choice.key in domain.UNKNOWN:
         raise DomainError("breakdown.unknown_stays")
-    names = {
-        option.name.casefold() for option in others.values() if option.listing is choice.listing
-    }
+    names = {option.name.casefold() for option in others.values() if option.listing is choice.listing}
     if choice.name.casefold() in names:
         raise DomainError("breakdown.twice", field="name")
     if choice.last_year and not choice.is_asked_in(choice.last_year):
         raise DomainError("breakdown.years", field="last_year")
-    if (
-        before
-        and before.common is not choice.common
-        and queries.is_breakdown_used(session, choice.key)
-    ):
+    if before and before.common is not choice.common and queries.is_breakdown_used(session, choice.key):
         raise DomainError("breakdown.used", field="common")
     choice = choice if before else replace(choice, key=f"own{len(others)}")
     row = queries.find_breakdown(session, choice.key) or Breakdown()
@@ -104,12 +96,7 @@ def render_word(session: Session, document: WholeDocument) -> bytes:
 
 
 def store_as_word(
-    session: Session,
-    document: WholeDocument,
-    *,
-    actor: Actor | None,
-    filename: str,
-    after: FileVersion | None = None,
+    session: Session, document: WholeDocument, *, actor: Actor | None, filename: str, after: FileVersion | None = None
 ) -> FileVersion:
     """Store a document as a Word file: a new one, or a new version ``after`` another."""
     template_data, properties = _build_word_inputs(session, document)
@@ -119,9 +106,5 @@ def store_as_word(
 
 
 def _build_word_inputs(session: Session, document: WholeDocument) -> tuple[Block, Properties]:
-    template_data = build_report_context(
-        document, organisation.get_association(session), "Styrelsen"
-    )
-    return template_data, RAPPORT.properties(
-        template_data, datetime.combine(document.day, time(12), UTC)
-    )
+    template_data = build_report_context(document, organisation.get_association(session), "Styrelsen")
+    return template_data, RAPPORT.properties(template_data, datetime.combine(document.day, time(12), UTC))

@@ -86,12 +86,7 @@ INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFac
             InitiativeState.RUNNING,
             (_guard_agreement_signed, _guard_start_date_reached, _guard_not_being_cancelled),
         ),
-        Transition(
-            InitiativeState.RUNNING,
-            InitiativeEvent.END,
-            InitiativeState.ENDED,
-            (_guard_no_pending_change,),
-        ),
+        Transition(InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_guard_no_pending_change,)),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
     ],
 )
@@ -123,15 +118,12 @@ SENTENCES = {
         "Insatsen kan börja när överenskommelsen är undertecknad. Registrera underskriften först."
     ),
     "initiative.too_early": "Insatsen börjar först på sin startdag.",
-    "initiative.being_changed": (
-        "En ändring av insatsen behandlas. Vänta tills den är klar eller återtagen."
-    ),
+    "initiative.being_changed": ("En ändring av insatsen behandlas. Vänta tills den är klar eller återtagen."),
     "initiative.incomplete": (
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),
     "initiative.described": (
-        "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en "
-        "ändring har påbörjats."
+        "Inriktning och mål går att ändra för en importerad insats tills en rapport eller en ändring har påbörjats."
     ),
     "initiative.other_direction": (
         "Ansökan har en annan inriktning än insatsen. Inriktningen är låst från start, så den "

@@ -34,8 +34,7 @@ class DescriptionForm(InlineConflictForm):
     """The direction, and the goals that reports are written against."""
 
     direction = RadioField(
-        "Inriktning",
-        choices={str(direction): label for direction, label in DIRECTION_WORDS.items()},
+        "Inriktning", choices={str(direction): label for direction, label in DIRECTION_WORDS.items()}
     )
     goals = FieldList(FormField(GoalForm), min_entries=_ROWS, max_entries=_ROWS)
 

@@ -49,9 +49,7 @@ def get_initiative(session: Session, initiative_id: int) -> Initiative:
 def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
     """List initiatives, unfinished first; only the actor's own unless ``everything``."""
     ended_last = case((Initiative.state.in_(FINISHED_STATES), 1), else_=0)
-    statement = select(Initiative).order_by(
-        ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id
-    )
+    statement = select(Initiative).order_by(ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id)
     if not everything:
         statement = statement.where(build_owned_filter(actor.person_id))
     return session.scalars(statement.options(joinedload(Initiative.case))).all()
@@ -79,13 +77,10 @@ def build_owned_filter(person_id: int, *, writing: bool = False) -> ColumnElemen
     """
     excluded_parts = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
     own_application_ids = select(models.Collaborator.application_id).where(
-        models.Collaborator.person_id == person_id,
-        models.Collaborator.part.not_in(sorted(excluded_parts)),
+        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(excluded_parts))
     )
     sides = _select_owner_side_applications()
-    return Initiative.id.in_(
-        select(sides.c.initiative_id).where(sides.c.application_id.in_(own_application_ids))
-    )
+    return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own_application_ids)))
 
 
 def select_signed_applications() -> Subquery:
@@ -115,9 +110,7 @@ def _select_owner_side_applications() -> Subquery:
         select(signed)
         .join(models.Application, models.Application.id == signed.c.application_id)
         .outerjoin(taken_over, taken_over.c.initiative_id == signed.c.initiative_id)
-        .where(
-            (models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None))
-        )
+        .where((models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None)))
         .subquery()
     )
 
@@ -125,15 +118,11 @@ def _select_owner_side_applications() -> Subquery:
 def list_owner_side(session: Session, initiative: Initiative) -> list[models.Collaborator]:
     """List each person on the owner's side once, with their most recent part."""
     return db.memoize(
-        session,
-        f"owner side {initiative.id}",
-        lambda: list_owner_sides(session, [initiative])[initiative.id],
+        session, f"owner side {initiative.id}", lambda: list_owner_sides(session, [initiative])[initiative.id]
     )
 
 
-def list_owner_sides(
-    session: Session, initiatives: Sequence[Initiative]
-) -> dict[int, list[models.Collaborator]]:
+def list_owner_sides(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[models.Collaborator]]:
     """Return :func:`list_owner_side` for several initiatives, by id."""
     sides: dict[int, dict[int, models.Collaborator]] = {row.id: {} for row in initiatives}
     for collaborator, initiative_id in db.execute(session, _select_owner_sides(ids=list(sides))):
@@ -155,13 +144,9 @@ def _select_owner_sides(*, ids: list[int]) -> db.Statement:
 
 def list_former_owners(session: Session, initiative: Initiative) -> list[tuple[str, Person]]:
     """List (former owner's name, person) for those who have handed the initiative over."""
-    changes = {
-        extension.application_id: extension.application.form.change
-        for extension in initiative.extensions
-    }
+    changes = {extension.application_id: extension.application.form.change for extension in initiative.extensions}
     query = select(models.Collaborator).where(
-        models.Collaborator.application_id.in_(changes),
-        models.Collaborator.part == WriterPart.FORMER,
+        models.Collaborator.application_id.in_(changes), models.Collaborator.part == WriterPart.FORMER
     )
     return [
         (change.before.owner, collaborator.person)
@@ -189,16 +174,12 @@ def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
     """
     if actor.may(READ_REGISTER):
         return frozenset()
-    query = select(Initiative.id).where(
-        is_marked_case(), ~build_owned_filter(actor.person_id, writing=True)
-    )
+    query = select(Initiative.id).where(is_marked_case(), ~build_owned_filter(actor.person_id, writing=True))
     key = f"closed initiatives {actor.person_id}"
     return db.memoize(session, key, lambda: frozenset(session.scalars(query)))
 
 
-def list_events(
-    session: Session, actor: Actor, initiative: Initiative
-) -> Sequence[audit_log.AuditEntry]:
+def list_events(session: Session, actor: Actor, initiative: Initiative) -> Sequence[audit_log.AuditEntry]:
     """List the initiative's audit log; empty if its text is closed to the actor (rule O3).
 
     The log quotes reasons, so it is closed with them.
@@ -210,22 +191,16 @@ def list_events(
 def get_current_owner_application(initiative: Initiative) -> models.Application:
     """Return the application in which the current owner named its people and account."""
     handovers = [
-        extension.application
-        for extension in initiative.extensions
-        if extension.application.topic is Topic.OWNER
+        extension.application for extension in initiative.extensions if extension.application.topic is Topic.OWNER
     ]
     return handovers[-1] if handovers else initiative.application
 
 
 def find_initiative_for_application(session: Session, application_id: int) -> Initiative | None:
     """Return the initiative that an application began or has been added to, or None."""
-    extended_ids = select(InitiativeExtension.initiative_id).where(
-        InitiativeExtension.application_id == application_id
-    )
+    extended_ids = select(InitiativeExtension.initiative_id).where(InitiativeExtension.application_id == application_id)
     return session.scalar(
-        select(Initiative).where(
-            (Initiative.application_id == application_id) | Initiative.id.in_(extended_ids)
-        )
+        select(Initiative).where((Initiative.application_id == application_id) | Initiative.id.in_(extended_ids))
     )
 
 
@@ -256,14 +231,10 @@ def _load_public_initiatives(session: Session) -> dict[int, Initiative]:
     initiative_by_id = {row.id: row for row in list_with_extensions(session)}
     masked_ids = open_data.get_unnamed_application_ids(session)
     secret_ids = {
-        row.initiative_id
-        for row in rows
-        if row.confidentiality_provision or row.application_id in masked_ids
+        row.initiative_id for row in rows if row.confidentiality_provision or row.application_id in masked_ids
     }
     return {
-        row.application_id: initiative_by_id[row.initiative_id]
-        for row in rows
-        if row.initiative_id not in secret_ids
+        row.application_id: initiative_by_id[row.initiative_id] for row in rows if row.initiative_id not in secret_ids
     }
 
 
@@ -302,9 +273,7 @@ def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
     secret_ids = select(signed.c.initiative_id).where(
         signed.c.application_id.in_(select(application.id).where(is_secret))
     )
-    their_applications = select(signed.c.application_id).where(
-        signed.c.initiative_id.in_(secret_ids)
-    )
+    their_applications = select(signed.c.application_id).where(signed.c.initiative_id.in_(secret_ids))
     return union(
         select(Initiative.name).where(Initiative.id.in_(secret_ids)),
         select(application.name).where(application.id.in_(their_applications)),
@@ -334,25 +303,15 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
 
 def load_access(session: Session, initiative: Initiative) -> InitiativeAccess:
     """Load the facts about an initiative that the access policies check."""
-    return InitiativeAccess(
-        frozenset(collaborator.person_id for collaborator in list_owner_side(session, initiative))
-    )
+    return InitiativeAccess(frozenset(collaborator.person_id for collaborator in list_owner_side(session, initiative)))
 
 
-def get_permitted_initiative(
-    session: Session, actor: Actor, initiative_id: int, permission: Permission
-) -> Initiative:
+def get_permitted_initiative(session: Session, actor: Actor, initiative_id: int, permission: Permission) -> Initiative:
     """Return an initiative if the actor has the permission; otherwise raise NotFound."""
     initiative = get_initiative(session, initiative_id)
     if not actor.may(permission, load_access(session, initiative)):
-        is_former_owner = any(
-            person.id == actor.person_id for _, person in list_former_owners(session, initiative)
-        )
-        raise NotFound(
-            HANDED_OVER.format(name=initiative.name, owner=initiative.owner)
-            if is_former_owner
-            else ""
-        )
+        is_former_owner = any(person.id == actor.person_id for _, person in list_former_owners(session, initiative))
+        raise NotFound(HANDED_OVER.format(name=initiative.name, owner=initiative.owner) if is_former_owner else "")
     return initiative
 
 
@@ -363,10 +322,7 @@ def list_owner_people(session: Session, initiative: Initiative) -> Sequence[Pers
 
 def list_application_ids(initiative: Initiative) -> list[int]:
     """List the ids of the applications that fund an initiative, the original first."""
-    return [
-        initiative.application_id,
-        *(extension.application_id for extension in initiative.extensions),
-    ]
+    return [initiative.application_id, *(extension.application_id for extension in initiative.extensions)]
 
 
 @db.prepared
@@ -382,12 +338,8 @@ def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence
     """List an initiative's signed agreements that are not superseded, in signing order."""
     ids = _list_agreement_ids(initiative)
     query = _select_agreements(ids=ids)
-    rows = db.memoize(
-        session, f"agreements {ids}", lambda: db.execute(session, query).scalars().all()
-    )
-    return agreement_domain.list_effective_agreements(
-        sorted(rows, key=lambda row: ids.index(row.id))
-    )
+    rows = db.memoize(session, f"agreements {ids}", lambda: db.execute(session, query).scalars().all())
+    return agreement_domain.list_effective_agreements(sorted(rows, key=lambda row: ids.index(row.id)))
 
 
 class ReportDayRow(NamedTuple):
@@ -414,9 +366,7 @@ def _select_agreed_reports(*, agreement_ids: list[int]) -> db.Statement:
     )
 
 
-def list_report_days(
-    session: Session, initiatives: Sequence[Initiative]
-) -> dict[int, list[ReportDayRow]]:
+def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dict[int, list[ReportDayRow]]:
     """Map initiative ids to their report due dates, after all changes."""
     ids = {initiative.id: _list_agreement_ids(initiative) for initiative in initiatives}
     if not ids:
@@ -425,18 +375,14 @@ def list_report_days(
     rows = db.fetch_rows(session, _select_agreed_reports(agreement_ids=agreement_ids))
     reports_by_agreement: dict[int, _AgreedReports] = {}
     for row in rows:
-        agreement = reports_by_agreement.setdefault(
-            row.id, _AgreedReports(row.restates, row.signed_on, [])
-        )
+        agreement = reports_by_agreement.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))
         if row.due_on:
             agreement.days.append(ReportDayRow(row.due_on, row.final))
     return {
         initiative_id: agreement_domain.merge_report_days(
             [
                 (row, row.days)
-                for row in agreement_domain.list_effective_agreements(
-                    [reports_by_agreement[key] for key in keys]
-                )
+                for row in agreement_domain.list_effective_agreements([reports_by_agreement[key] for key in keys])
             ]
         )
         for initiative_id, keys in ids.items()
@@ -453,8 +399,7 @@ def list_planned_payments(session: Session, initiative: Initiative) -> list[Plan
         payment
         for agreement in list_signed_agreements(session, initiative)
         for payment in agreement_domain.cut_payments(
-            (PlannedPayment(row.due_on, row.ore) for row in agreement.payments),
-            sum_by_year(agreement.cuts_by_line),
+            (PlannedPayment(row.due_on, row.ore) for row in agreement.payments), sum_by_year(agreement.cuts_by_line)
         )
     ]
     return sorted(plan, key=lambda payment: payment.due_on)
@@ -470,9 +415,7 @@ def list_granted_lines(session: Session, initiative: Initiative) -> tuple[Grante
     cuts: Counter[Line] = Counter()
     for agreement in agreements:
         cuts.update(agreement.cuts_by_line)
-    signed_lines = agreement_domain.sum_granted_lines(
-        read_budget(agreement.budget) for agreement in agreements
-    )
+    signed_lines = agreement_domain.sum_granted_lines(read_budget(agreement.budget) for agreement in agreements)
     return agreement_domain.cut_lines(signed_lines, cuts)
 
 
@@ -486,25 +429,14 @@ def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
         if change := extension.application.form.change:
             budget = read_budget(session.get_one(Agreement, extension.agreement_id).budget)
             moves.update(dict(change.moved))
-            moves.update(
-                {
-                    (line.text, line.year): line.ore
-                    for line in agreement_domain.sum_granted_lines([budget])
-                }
-            )
-            moves.subtract(
-                ruling_queries.get_grant_after_change(
-                    session, extension.application, change
-                ).amounts
-            )
+            moves.update({(line.text, line.year): line.ore for line in agreement_domain.sum_granted_lines([budget])})
+            moves.subtract(ruling_queries.get_grant_after_change(session, extension.application, change).amounts)
     return moves
 
 
 def get_last_signed_move_day(initiative: Initiative) -> date:
     """Return the last date whose budget moves have become part of an agreement."""
-    signed_times = (
-        extension.added_at for extension in initiative.extensions if extension.application.topic
-    )
+    signed_times = (extension.added_at for extension in initiative.extensions if extension.application.topic)
     return max(map(clock.local_date, signed_times), default=date.min)
 
 
@@ -530,12 +462,7 @@ def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
     }
     original = initiative.application
     return [
-        GrantRow(
-            original,
-            agreements[initiative.agreement_id],
-            original.granted_ore or 0,
-            original.ends_on,
-        ),
+        GrantRow(original, agreements[initiative.agreement_id], original.granted_ore or 0, original.ends_on),
         *(
             GrantRow(
                 extension.application,

@@ -21,12 +21,7 @@ from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import (
-    map_granted_totals,
-    read_grants,
-    read_initiative,
-    sum_granted,
-)
+from app.funding.ledger.queries import map_granted_totals, read_grants, read_initiative, sum_granted
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
@@ -64,9 +59,7 @@ def index() -> ViewResponse:
     actor = require_actor()
     everything = any(predicate(actor, None) for predicate in (is_office, is_board, is_auditor))
     initiatives = queries.list_initiatives(db.session(), actor, everything=everything)
-    running = [
-        initiative for initiative in initiatives if initiative.state is not InitiativeState.ENDED
-    ]
+    running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.ENDED]
     page_count = max(1, math.ceil(len(initiatives) / _PAGE_SIZE))
     page = min(max(1, request.args.get("sida", 1, type=int)), page_count)
     page_initiatives = initiatives[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
@@ -88,29 +81,21 @@ def index() -> ViewResponse:
 def initiative(initiative_id: int) -> ViewResponse:
     """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
     session = db.session()
-    shown_initiative = queries.get_permitted_initiative(
-        session, require_actor(), initiative_id, domain.READ_INITIATIVE
-    )
+    shown_initiative = queries.get_permitted_initiative(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
     actor, access = require_actor(), queries.load_access(session, shown_initiative)
     grants = queries.list_grants(session, shown_initiative)
-    decision_urls = map_decision_urls(
-        session, actor, {grant.application.decision_cited for grant in grants}
-    )
+    decision_urls = map_decision_urls(session, actor, {grant.application.decision_cited for grant in grants})
     ids = queries.list_application_ids(shown_initiative)
     changes = [
         *agreement_queries.list_changes_under_way(session, ids),
         *agreement_queries.list_draft_changes(session, ids),
     ]
-    readable_ids = application_queries.filter_readable_ids(
-        session, actor, [*ids, *(change.id for change in changes)]
-    )
+    readable_ids = application_queries.filter_readable_ids(session, actor, [*ids, *(change.id for change in changes)])
     builders = filter_shown(services.initiative_panels, get_hidden_features(session))
     panels = [
         InitiativePanel(40, "funding/initiatives/_goals.html"),
         InitiativePanel(
-            80,
-            "funding/initiatives/_grants.html",
-            {"grants": grants, "places": decision_urls, "opens": readable_ids},
+            80, "funding/initiatives/_grants.html", {"grants": grants, "places": decision_urls, "opens": readable_ids}
         ),
         *filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders)),
     ]
@@ -125,8 +110,7 @@ def initiative(initiative_id: int) -> ViewResponse:
         tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
         may_manage=actor.may(domain.HANDLE_INITIATIVE, access),
-        extends=actor.may(domain.EXTEND_INITIATIVE, access)
-        and _can_be_changed(session, shown_initiative, actor),
+        extends=actor.may(domain.EXTEND_INITIATIVE, access) and _can_be_changed(session, shown_initiative, actor),
         changes=[_build_change_link(change) for change in changes if change.id in readable_ids],
         describes=services.can_be_described(session, shown_initiative),
         owners=queries.list_owner_people(session, shown_initiative),
@@ -157,9 +141,7 @@ def public_initiative(initiative_id: int) -> ViewResponse:
     cited = {DecisionCited(grant.record_id, grant.paragraph_label) for grant in grants}
     results = report_panels.build_public_panel(session, shown_initiative)
     panels = [results] if results else []
-    if open_data_queries.get_masked_application_ids(session).isdisjoint(
-        grant.application_id for grant in grants
-    ):
+    if open_data_queries.get_masked_application_ids(session).isdisjoint(grant.application_id for grant in grants):
         money = {"ledger": read_initiative(session, shown_initiative), "measures": Measure}
         panels.insert(0, InitiativePanel(20, "funding/initiatives/_money.html", money))
     return render_template(
@@ -212,10 +194,7 @@ def _get_status_label(shown_initiative: Initiative) -> str:
 def _can_be_changed(session: Session, shown_initiative: Initiative, actor: Actor) -> bool:
     current = in_force.find_in_force(session, shown_initiative.application_id)
     can_write = is_office(actor, None) or (current is not None and current.is_written_by(actor))
-    return (
-        can_write
-        and in_force.check_change_allowed(session, shown_initiative.application, current) is None
-    )
+    return can_write and in_force.check_change_allowed(session, shown_initiative.application, current) is None
 
 
 def _build_change_link(application: Application) -> PanelLink:
@@ -238,13 +217,9 @@ def _render_panels(shown_initiative: Initiative, panels: Iterable[InitiativePane
     ]
 
 
-def _list_import_entries(
-    session: Session, shown_initiative: Initiative
-) -> list[audit_log.AuditEntry]:
+def _list_import_entries(session: Session, shown_initiative: Initiative) -> list[audit_log.AuditEntry]:
     """Return the audit entry about the initiative's import, from its case's log."""
-    entries = (
-        audit_log.list_entries(session, shown_initiative.case) if shown_initiative.moved_in else ()
-    )
+    entries = audit_log.list_entries(session, shown_initiative.case) if shown_initiative.moved_in else ()
     return [entry for entry in entries if entry.action == "initiative.moved_in"][:1]
 
 
@@ -276,13 +251,9 @@ def _build_step_rows(shown_initiative: Initiative) -> list[dict[str, str]]:
     if shown_initiative.state is InitiativeState.CANCELLED:
         first, *rest = ({"label": domain.STATE_WORDS[state], "date": ""} for state in order)
         return [first | {"state": "done"}, *(step_row | {"state": "skipped"} for step_row in rest)]
-    labels = domain.STATE_WORDS | (
-        {InitiativeState.AGREED: "Beviljad"} if shown_initiative.moved_in else {}
-    )
+    labels = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if shown_initiative.moved_in else {})
     agreed_on = (
-        shown_initiative.application.decided_on
-        if shown_initiative.moved_in
-        else shown_initiative.agreement_signed_on
+        shown_initiative.application.decided_on if shown_initiative.moved_in else shown_initiative.agreement_signed_on
     )
     days = (agreed_on, shown_initiative.starts_on, shown_initiative.ends_on)
     dates = {labels[state]: str(day or "") for state, day in zip(order, days, strict=True)}
@@ -294,9 +265,7 @@ def _list_start_blockers(shown_initiative: Initiative) -> list[str]:
     if shown_initiative.state is not InitiativeState.AGREED:
         return []
     facts = services.load_initiative_facts(db.session(), shown_initiative)
-    return domain.INITIATIVE_MACHINE.blocking_reasons(
-        shown_initiative.state, InitiativeEvent.START, facts
-    )
+    return domain.INITIATIVE_MACHINE.blocking_reasons(shown_initiative.state, InitiativeEvent.START, facts)
 
 
 @pages.route("/<int:initiative_id>/mal", methods=GET_POST)
@@ -306,19 +275,13 @@ def describe(initiative_id: int) -> ViewResponse:
     imported_initiative = queries.get_permitted_initiative(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
-    form = forms.DescriptionForm(
-        data={"direction": imported_initiative.direction, "goals": imported_initiative.goals}
-    )
-    if form.run_on_submit(
-        services.describe_imported_initiative, initiative_id=imported_initiative.id
-    ):
+    form = forms.DescriptionForm(data={"direction": imported_initiative.direction, "goals": imported_initiative.goals})
+    if form.run_on_submit(services.describe_imported_initiative, initiative_id=imported_initiative.id):
         return flash_and_redirect(
             "Uppgifterna är sparade.", "followup.initiative", initiative_id=imported_initiative.id
         )
     is_editable = services.can_be_described(db.session(), imported_initiative)
-    return form.render(
-        "funding/initiatives/describe.html", initiative=imported_initiative, still=is_editable
-    )
+    return form.render("funding/initiatives/describe.html", initiative=imported_initiative, still=is_editable)
 
 
 @pages.post("/<int:initiative_id>")
@@ -334,9 +297,7 @@ def step(initiative_id: int) -> ViewResponse:
     }
     service, message = db.or_404(steps.get(request.form.get("do", "")))
     if service is services.end_initiative and "fragat" not in request.form:
-        return render_template(
-            "funding/initiatives/end.html", initiative=target_initiative, today=clock.today()
-        )
+        return render_template("funding/initiatives/end.html", initiative=target_initiative, today=clock.today())
     with db.transaction() as session:
         service(session, actor=require_actor(), initiative_id=target_initiative.id)
     return flash_and_redirect(message, "followup.initiative", initiative_id=target_initiative.id)

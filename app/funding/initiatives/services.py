@@ -15,12 +15,7 @@ from app.funding.applications import queries as applications
 from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
 from app.funding.applications.domain.changes import Topic
 from app.funding.initiatives import domain, queries
-from app.funding.initiatives.domain import (
-    InitiativeEvent,
-    InitiativeFacts,
-    InitiativePanel,
-    InitiativeState,
-)
+from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.queries import sum_granted
 from app.funding.reports import queries as report_queries
@@ -61,9 +56,7 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
         _create_initiative(session, actor, application, signed)
 
 
-def _create_initiative(
-    session: Session, actor: Actor, application: Application, signed: SignedAgreement
-) -> None:
+def _create_initiative(session: Session, actor: Actor, application: Application, signed: SignedAgreement) -> None:
     if (
         application.case_id is None
         or application.direction is None
@@ -90,14 +83,10 @@ def _create_initiative(
 
 
 def _get_goals(session: Session, application: Application) -> list[Any]:
-    return list(
-        applications.get_answers(session, application.id).get("goals", {}).get("goals") or ()
-    )
+    return list(applications.get_answers(session, application.id).get("goals", {}).get("goals") or ())
 
 
-def _extend_initiative(
-    session: Session, actor: Actor, application: Application, signed: SignedAgreement
-) -> None:
+def _extend_initiative(session: Session, actor: Actor, application: Application, signed: SignedAgreement) -> None:
     """Apply a signed extension or change to its initiative, which it may cancel.
 
     The initiative is locked, and gets the new period, goals and, for a short change, owner. Another
@@ -128,9 +117,7 @@ def _extend_initiative(
         )
     )
     initiative.ends_on, initiative.goals = ends_on, _get_goals(session, application)
-    action_text = (
-        f"registrerade beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
-    )
+    action_text = f"registrerade beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
     totals_text = f"{format_kronor(sum_granted(session, initiative))} till och med {ends_on}"
     _record_audit(session, actor, initiative, "extended", f"{action_text}: {totals_text}")
     if application.topic is Topic.CANCEL:
@@ -147,9 +134,7 @@ def _get_extended_initiative(session: Session, application: Application) -> Init
     raise DomainError("agreement.no_initiative")
 
 
-def apply_revised_decision(
-    session: Session, actor: Actor | None, initiative: Initiative, cause: str
-) -> None:
+def apply_revised_decision(session: Session, actor: Actor | None, initiative: Initiative, cause: str) -> None:
     """Log the grant after a revision; revoking the first one ends the initiative."""
     granted_ore = sum_granted(session, initiative)
     log_text = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
@@ -161,13 +146,9 @@ def apply_revised_decision(
     _apply_event(session, actor, initiative.id, event, "avslutade insatsen: medlen är återkallade")
 
 
-def import_initiative(
-    session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
-) -> Initiative:
+def import_initiative(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Initiative:
     """Create an initiative for an imported grant; ended if its final report was due."""
-    agreement = agreement_exchange.create_imported_grant(
-        session, actor=actor, grant=grant, case_id=case_id
-    )
+    agreement = agreement_exchange.create_imported_grant(session, actor=actor, grant=grant, case_id=case_id)
     today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
     initiative = Initiative(
@@ -188,21 +169,14 @@ def import_initiative(
     session.add(initiative)
     session.flush()
     # Logged on the case: if the import is undone, the initiative's id may be reused.
-    log_text = (
-        f"importerade insatsen {grant.name}, {format_kronor(sum_granted(session, initiative))}"
-    )
+    log_text = f"importerade insatsen {grant.name}, {format_kronor(sum_granted(session, initiative))}"
     _record_audit(session, actor, initiative.case, "moved_in", log_text)
     return initiative
 
 
-def delete_imported_initiative(
-    session: Session, *, actor: Actor | None, initiative: Initiative
-) -> None:
+def delete_imported_initiative(session: Session, *, actor: Actor | None, initiative: Initiative) -> None:
     """Undo an initiative's import; the database refuses if anything references it."""
-    application, log_text = (
-        initiative.application,
-        f"ångrade importen av insatsen {initiative.name}",
-    )
+    application, log_text = (initiative.application, f"ångrade importen av insatsen {initiative.name}")
     _record_audit(session, actor, initiative.case, "moved_out", log_text)
     session.delete(initiative)
     session.flush()
@@ -214,11 +188,7 @@ def can_be_described(session: Session, initiative: Initiative) -> bool:
 
     They may until a report, an extension or a change depends on them.
     """
-    if (
-        not initiative.moved_in
-        or initiative.extensions
-        or report_queries.has_begun_reporting(session, initiative)
-    ):
+    if not initiative.moved_in or initiative.extensions or report_queries.has_begun_reporting(session, initiative):
         return False
     application_ids = [initiative.application_id]
     return not (
@@ -228,12 +198,7 @@ def can_be_described(session: Session, initiative: Initiative) -> bool:
 
 
 def describe_imported_initiative(
-    session: Session,
-    *,
-    actor: Actor,
-    initiative_id: int,
-    direction: InitiativeDirection,
-    goals: list[Any],
+    session: Session, *, actor: Actor, initiative_id: int, direction: InitiativeDirection, goals: list[Any]
 ) -> None:
     """Set an imported initiative's direction and goals.
 
@@ -273,17 +238,13 @@ def _apply_event(
     session: Session, actor: Actor | None, initiative_id: int, event: InitiativeEvent, log_text: str
 ) -> Initiative:
     initiative = queries.get_initiative(session, initiative_id)
-    _transition(
-        session, actor, initiative, event, log_text, load_initiative_facts(session, initiative)
-    )
+    _transition(session, actor, initiative, event, log_text, load_initiative_facts(session, initiative))
     return initiative
 
 
 def load_initiative_facts(session: Session, initiative: Initiative) -> InitiativeFacts:
     """Load the facts that the initiative's state machine guards check (rule AGR)."""
-    changes = agreement_queries.list_changes_under_way(
-        session, queries.list_application_ids(initiative)
-    )
+    changes = agreement_queries.list_changes_under_way(session, queries.list_application_ids(initiative))
     return InitiativeFacts(
         agreement_signed=initiative.agreement_signed_on <= clock.today(),
         starts_on=initiative.starts_on,

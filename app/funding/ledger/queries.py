@@ -60,9 +60,7 @@ def add_activity_columns(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[A
     own_and_earlier = [Application.id, Application.extends_id]
     original = aliased(Initiative)
     initiative_id = func.coalesce(
-        select(func.min(original.id))
-        .where(original.application_id.in_(own_and_earlier))
-        .scalar_subquery(),
+        select(func.min(original.id)).where(original.application_id.in_(own_and_earlier)).scalar_subquery(),
         select(func.min(InitiativeExtension.initiative_id))
         .where(InitiativeExtension.application_id.in_(own_and_earlier))
         .scalar_subquery(),
@@ -104,17 +102,13 @@ def build_initiative_activity(initiative: Initiative) -> Activity:
     )
 
 
-def _build_scope_filter(
-    scope: _Scope, keys: Any, year: Any, *application_ids: Any
-) -> ColumnElement[bool]:
+def _build_scope_filter(scope: _Scope, keys: Any, year: Any, *application_ids: Any) -> ColumnElement[bool]:
     if scope is _Scope.APPLICATIONS:
         return or_(*(column.in_(keys) for column in application_ids))
     return year.in_(keys) if scope is _Scope.YEARS else true()
 
 
-def _build_entry_columns(
-    stage: Stage, application_id: Any, year: Any, ore: Any, day: Any
-) -> list[Any]:
+def _build_entry_columns(stage: Stage, application_id: Any, year: Any, ore: Any, day: Any) -> list[Any]:
     return [
         literal(stage.value, Text).label("stage"),
         application_id.label("application_id"),
@@ -136,9 +130,7 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     decided_on = func.coalesce(decision.meeting_on, Application.decided_on)
     return (
         select(
-            *_build_entry_columns(
-                Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on
-            ),
+            *_build_entry_columns(Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on),
             func.coalesce(replaced_on, Application.declined_on).label("until"),
             decision.id.label("source_id"),
             cast(null(), Text).label("payment_kind"),
@@ -146,12 +138,8 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
         )
         .join_from(GrantLine, decision, decision.id == GrantLine.decision_id)
         .join(Application, Application.id == decision.application_id)
-        .where(
-            decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in
-        )
-        .where(
-            _build_scope_filter(scope, keys, GrantLine.year, Application.id, Application.extends_id)
-        )
+        .where(decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in)
+        .where(_build_scope_filter(scope, keys, GrantLine.year, Application.id, Application.extends_id))
         .group_by(decision.id, Application.id, GrantLine.year)
     )
 
@@ -161,9 +149,7 @@ def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     change, application_id = LineChange, Initiative.application_id
     return (
         select(
-            *_build_entry_columns(
-                Stage.RETURNED, application_id, change.year, change.ore, change.made_on
-            ),
+            *_build_entry_columns(Stage.RETURNED, application_id, change.year, change.ore, change.made_on),
             cast(null(), Date),
             change.id,
             cast(null(), Text),
@@ -182,9 +168,7 @@ def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tupl
     within = _build_scope_filter(scope, keys, part.year, part.application_id)
     return (
         select(
-            *_build_entry_columns(
-                Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on
-            ),
+            *_build_entry_columns(Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on),
             cast(null(), Date),
             Payment.id,
             cast(Payment.kind, Text),
@@ -209,11 +193,7 @@ def _select_money(scope: _Scope, *, keys: Sequence[int], first: date, last: date
     statement = select(rows, Application.paragraph_label).join_from(
         rows, Application, Application.id == rows.c.application_id
     )
-    return (
-        add_activity_columns(statement)
-        .where(rows.c.ore != 0)
-        .order_by(rows.c.day, rows.c.source_id)
-    )
+    return add_activity_columns(statement).where(rows.c.ore != 0).order_by(rows.c.day, rows.c.source_id)
 
 
 def _to_entry(row: Any) -> Entry:
@@ -287,9 +267,7 @@ def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
             accepted[row.initiative_id, row.year_end.year, row.number] = row
     used_so_far: dict[tuple[int, int], int] = {}
     for (initiative_id, year, _), row in accepted.items():
-        yield _to_reported_entry(
-            row, Stage.USED, row.ore - used_so_far.get((initiative_id, year), 0)
-        )
+        yield _to_reported_entry(row, Stage.USED, row.ore - used_so_far.get((initiative_id, year), 0))
         used_so_far[initiative_id, year] = row.ore
 
 
@@ -307,14 +285,10 @@ def _to_reported_entry(row: Any, stage: Stage, ore: int) -> Entry:
     )
 
 
-def _load_entries(
-    session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool
-) -> list[Entry]:
+def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool) -> list[Entry]:
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
-    entries = [
-        _to_entry(row) for row in db.fetch_rows(session, _select_money(scope, keys=keys, **days))
-    ]
+    entries = [_to_entry(row) for row in db.fetch_rows(session, _select_money(scope, keys=keys, **days))]
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
         rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
@@ -322,21 +296,15 @@ def _load_entries(
     return entries
 
 
-def read_entries(
-    session: Session, years: Collection[int] | None = None, *, reports: bool = True
-) -> list[Entry]:
+def read_entries(session: Session, years: Collection[int] | None = None, *, reports: bool = True) -> list[Entry]:
     """Load the entries of some years or all, whatever their dates, in two queries at most."""
     scope, keys = (_Scope.ALL, []) if years is None else (_Scope.YEARS, sorted(years))
     return db.memoize(
-        session,
-        f"entries {scope} {keys} {reports}",
-        lambda: _load_entries(session, scope, keys, reports=reports),
+        session, f"entries {scope} {keys} {reports}", lambda: _load_entries(session, scope, keys, reports=reports)
     )
 
 
-def read_grants(
-    session: Session, years: Collection[int] | None = None, as_of: date | None = None
-) -> Ledger:
+def read_grants(session: Session, years: Collection[int] | None = None, as_of: date | None = None) -> Ledger:
     """Load a ledger with only granted, returned and paid amounts."""
     return Ledger.on(read_entries(session, years, reports=False), as_of)
 

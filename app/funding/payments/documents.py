@@ -23,10 +23,7 @@ from app.kernel.text.table_writer import Cell, Ore, to_xlsx
 if TYPE_CHECKING:
     from app.funding.applications.models import Application
 
-ASSURANCE = (
-    "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av "
-    "någon annan."
-)
+ASSURANCE = "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av någon annan."
 
 
 def _cite_decisions(grants: Iterable[Application]) -> str:
@@ -39,8 +36,7 @@ def list_paying_grants(session: Session, request: PaymentRequest) -> list[Applic
         return request.payment.grants
     initiative = request.initiative
     paying_ids = {
-        part.application_id
-        for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
+        part.application_id for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
     }
     all_grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
     return [application for application in all_grants if application.id in paying_ids] or all_grants
@@ -59,14 +55,10 @@ def _sum_line_figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) 
 def build_request_table(account: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
     """Build the table of every budget line in a request's years, with a totals row."""
     years = {key.year for key in amounts}
-    keys = dict.fromkeys(
-        [*(line.key for line in account.lines if line.key.year in years), *amounts]
-    )
+    keys = dict.fromkeys([*(line.key for line in account.lines if line.key.year in years), *amounts])
     lines = [account.get_line(key) for key in keys]
     return {
-        "rader": [
-            {"kostnad": str(line.key), **_sum_line_figures([line], amounts)} for line in lines
-        ],
+        "rader": [{"kostnad": str(line.key), **_sum_line_figures([line], amounts)} for line in lines],
         "summa": _sum_line_figures(lines, amounts),
     }
 
@@ -88,9 +80,7 @@ def _describe_invoice(request: PaymentRequest) -> Iterator[str]:
         yield f"Projektkod: {request.project_code}"
 
 
-def build_request_context(
-    session: Session, request: PaymentRequest, sent: str = ""
-) -> dict[str, Any]:
+def build_request_context(session: Session, request: PaymentRequest, sent: str = "") -> dict[str, Any]:
     """Build the REKVISITION template data for a request that is not yet a payment."""
     initiative = request.initiative
     return {
@@ -112,22 +102,15 @@ def build_request_context(
         "intyg": ASSURANCE,
         "foretradare": request.signatory,
         "inskickad": sent,
-        "granskad": f"{request.checked_on} av {request.checked_by.name}"
-        if request.checked_by
-        else "",
-        "attesterad": f"{request.approved_on} av {request.approved_by.name}"
-        if request.approved_by
-        else "",
+        "granskad": f"{request.checked_on} av {request.checked_by.name}" if request.checked_by else "",
+        "attesterad": f"{request.approved_on} av {request.approved_by.name}" if request.approved_by else "",
     }
 
 
 def build_closed_request_context(request: PaymentRequest) -> dict[str, Any]:
     """Return a closed request's frozen template data, retitled with its outcome."""
     paid_on = request.payment.paid_on if request.payment else None
-    outcome_by_state = {
-        RequestState.PAID: f"utbetald {paid_on}",
-        RequestState.WITHDRAWN: "återtagen",
-    }
+    outcome_by_state = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
     outcome_text = outcome_by_state.get(request.state, "stoppad" if request.payment else "avslagen")
     overrides: dict[str, Any] = {
         "dokumenttyp": f"Rekvisition, {outcome_text}",
@@ -156,9 +139,7 @@ def _describe_new_account(request: PaymentRequest) -> str:
     return f"Nytt konto, avstämt av {confirmer.name}" if confirmer else ""
 
 
-def _build_payment_list_row(
-    session: Session, payment: Payment, request: PaymentRequest
-) -> list[Cell]:
+def _build_payment_list_row(session: Session, payment: Payment, request: PaymentRequest) -> list[Cell]:
     initiative, years = payment.initiative, list(payment.by_year)
     remark = ""
     if payment.paid_on:
@@ -198,9 +179,7 @@ def render_payment_list(session: Session, payment_list: PaymentList) -> bytes:
     # In words, so that neither a sum of the column nor an import takes it for one more transfer.
     payer = organisation.get_association(session).name
     rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
-    return to_xlsx(
-        f"Utbetalningslista {payment_list.number}", _LIST_HEAD, rows, made_on=payment_list.made_on
-    )
+    return to_xlsx(f"Utbetalningslista {payment_list.number}", _LIST_HEAD, rows, made_on=payment_list.made_on)
 
 
 _BOOK_HEAD = (
@@ -239,9 +218,7 @@ def _get_amount_cell(account: YearAccount, name: str) -> Cell:
     return "Okänt" if name in {"paid", "free"} and account.unknown else Ore(getattr(account, name))
 
 
-def render_year_summary(
-    title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]
-) -> bytes:
+def render_year_summary(title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]) -> bytes:
     """Render a year's amounts in Excel, a row per initiative."""
     columns = list_columns(year)
     rows: list[list[Cell]] = [
@@ -253,10 +230,5 @@ def render_year_summary(
         ]
         for application, owner, account in activities
     ]
-    headings = (
-        "Insats",
-        "Huvudman",
-        "Diarienummer",
-        *(f"{heading}, kr" for heading, *_ in columns),
-    )
+    headings = ("Insats", "Huvudman", "Diarienummer", *(f"{heading}, kr" for heading, *_ in columns))
     return to_xlsx(title, headings, rows, made_on=clock.today())

@@ -39,11 +39,7 @@ class StepForm(VersionForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
-        values = {
-            name: self[name].data
-            for name in ("note", "day", "confirmed", "project_code")
-            if name in self
-        }
+        values = {name: self[name].data for name in ("note", "day", "confirmed", "project_code") if name in self}
         return {"version": self.expected_version, **values}
 
 
@@ -60,8 +56,7 @@ class AccountForm(StepForm):
     """A step that may include confirming a new account."""
 
     confirmed = BooleanField(
-        "Jag har stämt av kontot med mottagaren",
-        description="Ring ett nummer som förbundet har sedan tidigare.",
+        "Jag har stämt av kontot med mottagaren", description="Ring ett nummer som förbundet har sedan tidigare."
     )
 
 
@@ -77,9 +72,7 @@ class CheckForm(AccountForm):
     """The first person's check of a request."""
 
     project_code = TextField(
-        "Projektkod",
-        limit=40,
-        description="Insatsens kod i förbundets bokföring. Står på utbetalningslistan.",
+        "Projektkod", limit=40, description="Insatsens kod i förbundets bokföring. Står på utbetalningslistan."
     )
 
 
@@ -103,9 +96,7 @@ class PaidForm(StepForm):
 
 class _GiroForm(StepForm):
     giro_kind = RadioField(
-        "Betalas till",
-        [InputRequired("Välj bankgiro eller plusgiro.")],
-        choices={kind: kind for kind in GIROS},
+        "Betalas till", [InputRequired("Välj bankgiro eller plusgiro.")], choices={kind: kind for kind in GIROS}
     )
     giro = TextField("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
 
@@ -169,10 +160,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
         "välja flera filer. De blir allmänna handlingar: ta bort personnummer och deltagares namn.",
     )
     removed = SelectMultipleField(
-        "Bifogade filer: kryssa i dem som ska tas bort",
-        [Optional()],
-        coerce=int,
-        validate_choice=False,
+        "Bifogade filer: kryssa i dem som ska tas bort", [Optional()], coerce=int, validate_choice=False
     )
     reference = TextField("Er referens", limit=50, description="Följer med betalningen.")
     invoice_number = TextField("Fakturanummer", limit=50)
@@ -209,11 +197,7 @@ class ReleaseForm(LinesForm, NoteForm):
 class EarlierForm(LinesForm, PaidForm):
     """An earlier payment that is already in the books."""
 
-    note = TextField(
-        "Verifikation eller anteckning",
-        "Skriv var betalningen finns i bokföringen.",
-        description=_MAILED,
-    )
+    note = TextField("Verifikation eller anteckning", "Skriv var betalningen finns i bokföringen.", description=_MAILED)
 
 
 class RepaymentForm(EarlierForm):

@@ -48,13 +48,7 @@ class PaymentRequest(Base):
             "AND approved_by_id <> checked_by_id AND approved_by_id <> written_by_id)",
             name="two_persons",
         ),
-        Index(
-            "uq_payment_request_open",
-            "initiative_id",
-            unique=True,
-            sqlite_where=_OPEN,
-            postgresql_where=_OPEN,
-        ),
+        Index("uq_payment_request_open", "initiative_id", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -85,17 +79,13 @@ class PaymentRequest(Base):
 
     initiative: Mapped[Initiative] = relationship()
     checked_by: Mapped[Person | None] = relationship(foreign_keys=[checked_by_id])
-    account_confirmed_by: Mapped[Person | None] = relationship(
-        foreign_keys=[account_confirmed_by_id]
-    )
+    account_confirmed_by: Mapped[Person | None] = relationship(foreign_keys=[account_confirmed_by_id])
     approved_by: Mapped[Person | None] = relationship(foreign_keys=[approved_by_id])
     file_version: Mapped[FileVersion | None] = relationship()
     lines: Mapped[list[RequestLine]] = relationship(
         order_by="RequestLine.id", cascade="all, delete-orphan", lazy="selectin"
     )
-    files: Mapped[list[RequestFile]] = relationship(
-        order_by="RequestFile.id", cascade="all, delete-orphan"
-    )
+    files: Mapped[list[RequestFile]] = relationship(order_by="RequestFile.id", cascade="all, delete-orphan")
     payment: Mapped[Payment | None] = relationship(back_populates="request")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -311,19 +301,8 @@ class Settlement(Base):
     made_on: Mapped[date]
 
 
-freeze_once_set(
-    PaymentRequest,
-    "approved_by_id",
-    "checked_by_id",
-    "payee",
-    "giro",
-    "reference",
-    "vat_ore",
-)
-append_only(
-    Payment,
-    mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"),
-)
+freeze_once_set(PaymentRequest, "approved_by_id", "checked_by_id", "payee", "giro", "reference", "vat_ore")
+append_only(Payment, mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"))
 freeze_once_set(Payment, "list_id")
 append_only(PaymentPart)
 append_only(PaymentList)

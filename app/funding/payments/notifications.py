@@ -28,33 +28,23 @@ def _build_account_path(initiative: Initiative) -> str:
 
 def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
     queue_reminder_email(
-        session,
-        ReminderEmail(reports.list_initiative_recipients(session, initiative), email),
-        initiative,
+        session, ReminderEmail(reports.list_initiative_recipients(session, initiative), email), initiative
     )
 
 
 def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, str]]:
     """List the owner's contacts, and a former owner's if the request is to be paid to it."""
-    former = [
-        (person.name, person.email) for person in queries.list_former_payees(session, request)
-    ]
+    former = [(person.name, person.email) for person in queries.list_former_payees(session, request)]
     return [*reports.list_initiative_recipients(session, request.initiative), *former]
 
 
 def queue_to_payees(session: Session, request: PaymentRequest, email: Email) -> None:
-    queue_reminder_email(
-        session, ReminderEmail(_list_payees(session, request), email), request.initiative
-    )
+    queue_reminder_email(session, ReminderEmail(_list_payees(session, request), email), request.initiative)
 
 
-def _build_approval_request(
-    session: Session, request: PaymentRequest, _today: date | None = None
-) -> ReminderEmail:
+def _build_approval_request(session: Session, request: PaymentRequest, _today: date | None = None) -> ReminderEmail:
     email = render_email(
-        "funding/payments/email/approval_request.txt",
-        request=request,
-        verb=STEP_WORDS[NEXT_STEP[request.state]],
+        "funding/payments/email/approval_request.txt", request=request, verb=STEP_WORDS[NEXT_STEP[request.state]]
     )
     approvers = queries.list_next_approvers(session, request)
     return ReminderEmail([(person.name, person.email) for person in approvers], email)
@@ -74,9 +64,7 @@ def queue_void_request(session: Session, payment: Payment, *, requester: str, en
         entry=entry,
         path=f"{_build_account_path(payment.initiative)}/stryk/betalning/{payment.id}",
     )
-    people = [
-        (person.name, person.email) for person in queries.list_void_confirmers(session, payment)
-    ]
+    people = [(person.name, person.email) for person in queries.list_void_confirmers(session, payment)]
     queue_reminder_email(session, ReminderEmail(people, email), payment.initiative)
 
 
@@ -86,18 +74,12 @@ def format_claim(claim: RepaymentClaim) -> str:
 
 
 def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date) -> ReminderEmail:
-    email = render_email(
-        "funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim
-    )
+    email = render_email("funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim)
     return ReminderEmail(reports.list_initiative_recipients(session, claim.initiative), email)
 
 
-def _build_change_reminder(
-    session: Session, request: PaymentRequest, _today: date
-) -> ReminderEmail:
-    email = render_email(
-        "funding/payments/email/change_reminder.txt", initiative=request.initiative, request=request
-    )
+def _build_change_reminder(session: Session, request: PaymentRequest, _today: date) -> ReminderEmail:
+    email = render_email("funding/payments/email/change_reminder.txt", initiative=request.initiative, request=request)
     return ReminderEmail(_list_payees(session, request), email)
 
 
@@ -130,9 +112,7 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
     """
     requests = [
         _build_awaited_request(session, request, today)
-        for request in queries.list_requests_in_states(
-            session, {RequestState.RETURNED, RequestState.CHECKED}
-        )
+        for request in queries.list_requests_in_states(session, {RequestState.RETURNED, RequestState.CHECKED})
         if not queries.check_overdue_reports(session, request.initiative)
     ]
     return requests + [

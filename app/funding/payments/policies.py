@@ -33,6 +33,4 @@ def withhold_notes(session: Session, actor: Actor, rows: Sequence[Row]) -> list[
     """
     has_notes = any(row.note for row in rows)
     closed_ids = initiatives.list_closed_ids(session, actor) if has_notes else frozenset()
-    return [
-        cast("Row", _WithoutNotes(row)) if row.initiative_id in closed_ids else row for row in rows
-    ]
+    return [cast("Row", _WithoutNotes(row)) if row.initiative_id in closed_ids else row for row in rows]

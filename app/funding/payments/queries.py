@@ -30,13 +30,7 @@ from app.funding.payments.domain import PaymentKind, RequestParticipants, Reques
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.years import YearAccount, summarize_year
-from app.funding.payments.models import (
-    LineChange,
-    Payment,
-    PaymentList,
-    PaymentPart,
-    PaymentRequest,
-)
+from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.funding.reports import queries as reports
 from app.funding.reports.domain import sheet
 from app.funding.reports.models import ProgressReport, ReportVersion
@@ -60,9 +54,7 @@ def lock_initiative(session: Session, initiative: Initiative) -> None:
 
 def get_account(session: Session, initiative: Initiative) -> Account:
     """Return an initiative's balances per budget line; memoized."""
-    return db.memoize(
-        session, f"account {initiative.id}", lambda: _compute_account(session, initiative)
-    )
+    return db.memoize(session, f"account {initiative.id}", lambda: _compute_account(session, initiative))
 
 
 def _compute_account(session: Session, initiative: Initiative) -> Account:
@@ -71,11 +63,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
         sums[Key(line.text, line.year)]["agreed"] += line.ore
     signed_ids = initiatives.list_application_ids(initiative)
     unsigned_ids = _list_unsigned_change_ids(session, signed_ids)
-    for change in (
-        line_change
-        for line_change in list_line_changes(session, initiative)
-        if not line_change.struck_on
-    ):
+    for change in (line_change for line_change in list_line_changes(session, initiative) if not line_change.struck_on):
         if change.target is None:
             sums[change.key]["released"] += change.ore
         else:
@@ -96,12 +84,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
     used = reports.map_used_by_final_report(session, initiative)
     last_unknown = clock.today().year if initiative.payments_missing else 0
     lines = [
-        LineAccount(
-            key,
-            used=None if used is None else used.get(key, 0),
-            unknown=key.year <= last_unknown,
-            **sums[key],
-        )
+        LineAccount(key, used=None if used is None else used.get(key, 0), unknown=key.year <= last_unknown, **sums[key])
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
@@ -112,9 +95,7 @@ def _compute_account(session: Session, initiative: Initiative) -> Account:
 def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> list[int]:
     """Return the changes that the board has granted and that wait for their agreement."""
     return [
-        change.id
-        for change in agreement_queries.list_changes_under_way(session, signed_ids)
-        if change.awaits_agreement
+        change.id for change in agreement_queries.list_changes_under_way(session, signed_ids) if change.awaits_agreement
     ]
 
 
@@ -122,20 +103,14 @@ def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[t
     """Sum what the decisions on some changes add to or take from each line."""
     ore_by_line: Counter[tuple[int, Key]] = Counter()
     for decision in filter(
-        None,
-        (
-            ruling_queries.find_decision_in_effect(session, application_id)
-            for application_id in change_ids
-        ),
+        None, (ruling_queries.find_decision_in_effect(session, application_id) for application_id in change_ids)
     ):
         for line in decision.lines:
             ore_by_line[decision.application_id, Key(line.text, line.year)] += line.ore
     return ore_by_line
 
 
-def _apply_unsigned_cuts(
-    sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]
-) -> None:
+def _apply_unsigned_cuts(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
     """Add unsigned changes' cuts to ``sums``; an advance that only changes line is not owed."""
     raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
     for (_, key), ore in (-decided).items():
@@ -155,10 +130,7 @@ def _load_remaining_grants(
         for application_id in (*signed_ids, *unsigned_ids)
     ]
     return rules.compute_remaining_grants(
-        (
-            application_id,
-            {year: ore for year, ore in years.items() if ore < 0 or application_id in signed_ids},
-        )
+        (application_id, {year: ore for year, ore in years.items() if ore < 0 or application_id in signed_ids})
         for application_id, years in decided
     )
 
@@ -198,24 +170,16 @@ def sum_already_returned_by_year(
 
 def has_offered_change_agreement(session: Session, initiative: Initiative) -> bool:
     """Return whether a change's agreement, with a new budget, is waiting to be signed."""
-    changes = agreement_queries.list_changes_under_way(
-        session, initiatives.list_application_ids(initiative)
-    )
-    agreements = (
-        agreement_queries.find_agreement(session, change.id) for change in changes if change.topic
-    )
+    changes = agreement_queries.list_changes_under_way(session, initiatives.list_application_ids(initiative))
+    agreements = (agreement_queries.find_agreement(session, change.id) for change in changes if change.topic)
     return any(agreement and agreement.state is AgreementState.OFFERED for agreement in agreements)
 
 
-def may_have_unrecorded_payments(
-    session: Session, initiative: Initiative, balances: Account
-) -> bool:
+def may_have_unrecorded_payments(session: Session, initiative: Initiative, balances: Account) -> bool:
     """Return whether payments may be missing; the office's own statement takes precedence."""
     if initiative.payments_missing is not None:
         return initiative.payments_missing
-    return rules.is_probably_paid_elsewhere(
-        balances, compute_due_now(session, initiative, balances), clock.today()
-    )
+    return rules.is_probably_paid_elsewhere(balances, compute_due_now(session, initiative, balances), clock.today())
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
@@ -225,9 +189,7 @@ def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
 
 @db.prepared
 def _select_payments_missing() -> db.Statement:
-    is_finished_import = Initiative.moved_in & Initiative.state.in_(
-        FINISHED_STATES
-    )  # its own page still says so
+    is_finished_import = Initiative.moved_in & Initiative.state.in_(FINISHED_STATES)  # its own page still says so
     return (
         select(Initiative)
         .where(Initiative.payments_missing.is_(True), ~is_finished_import)
@@ -291,9 +253,7 @@ def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Appli
             for year, ore in line.years.items()
             if ore < 0
         }
-        for change in agreement_queries.list_changes_under_way(
-            session, initiatives.list_application_ids(initiative)
-        )
+        for change in agreement_queries.list_changes_under_way(session, initiatives.list_application_ids(initiative))
     }
 
 
@@ -312,20 +272,14 @@ def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, in
     }
 
 
-def list_year_accounts(
-    session: Session, initiative: Initiative, balances: Account
-) -> list[YearAccount]:
+def list_year_accounts(session: Session, initiative: Initiative, balances: Account) -> list[YearAccount]:
     """Return an initiative's money year by year."""
     ledger, activity = read_initiative(session, initiative), build_initiative_activity(initiative)
     years = sorted({*balances.years, *ledger.by_year(Measure.GRANTED)})
-    return [
-        summarize_year(ledger, activity, year, balances.list_year_lines(year)) for year in years
-    ]
+    return [summarize_year(ledger, activity, year, balances.list_year_lines(year)) for year in years]
 
 
-def list_accounts_for_year(
-    session: Session, year: int
-) -> list[tuple[Application, str, YearAccount]]:
+def list_accounts_for_year(session: Session, year: int) -> list[tuple[Application, str, YearAccount]]:
     """List (first application, owner, sums) for each activity with money for a year."""
     ledger, rows = read_grants(session, [year]), []
     for activity in ledger.list_activities(year, [Measure.GRANTED, Measure.PAID_FOR_YEAR]):
@@ -341,10 +295,7 @@ def list_accounts_for_year(
 def build_confidential_filter() -> ColumnElement[bool]:
     """Build the SQL condition for requests with a confidential case or record (rule O3)."""
     documents = (
-        select(FileVersion.document_id)
-        .join(RecordFile)
-        .join(Record)
-        .where(Record.confidentiality_provision != "")
+        select(FileVersion.document_id).join(RecordFile).join(Record).where(Record.confidentiality_provision != "")
     )
     frozen = aliased(FileVersion)
     versions = select(frozen.id).where(frozen.document_id.in_(documents))
@@ -353,18 +304,13 @@ def build_confidential_filter() -> ColumnElement[bool]:
 
 def is_request_confidential(session: Session, payment_request: PaymentRequest) -> bool:
     """Say whether one request may be secret (rule O3)."""
-    query = (
-        select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == payment_request.id)
-    )
+    query = select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == payment_request.id)
     return session.scalar(query.where(build_confidential_filter())) is not None
 
 
 def compute_due_now(session: Session, initiative: Initiative, balances: Account) -> Due:
     """Return the amount that the payment plan lets the owner request today."""
-    plan = [
-        (payment.due_on, payment.ore)
-        for payment in initiatives.list_planned_payments(session, initiative)
-    ]
+    plan = [(payment.due_on, payment.ore) for payment in initiatives.list_planned_payments(session, initiative)]
     return rules.compute_due(balances, plan, clock.today())
 
 
@@ -392,9 +338,7 @@ def list_requests(session: Session, initiative: Initiative) -> Sequence[PaymentR
 
 def get_request(session: Session, initiative: Initiative, number: int) -> PaymentRequest:
     """Return one request; raises NotFound."""
-    payment_request = session.scalar(
-        select(PaymentRequest).filter_by(initiative_id=initiative.id, number=number)
-    )
+    payment_request = session.scalar(select(PaymentRequest).filter_by(initiative_id=initiative.id, number=number))
     return db.or_404(payment_request)
 
 
@@ -410,9 +354,7 @@ def find_open_request(session: Session, initiative: Initiative) -> PaymentReques
     )
 
 
-def list_requests_in_states(
-    session: Session, states: Collection[RequestState]
-) -> Sequence[PaymentRequest]:
+def list_requests_in_states(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
     """Return all requests in some states, the one that has waited longest first."""
     return db.execute(session, _select_requests_in(states=list(states))).scalars().all()
 
@@ -448,14 +390,9 @@ def list_holds(session: Session, initiative: Initiative, balances: Account) -> l
 
 def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:
     """Return the errors of an unpaid request against today's balances and owner."""
-    initiative, balances = (
-        payment_request.initiative,
-        get_account(session, payment_request.initiative),
-    )
+    initiative, balances = (payment_request.initiative, get_account(session, payment_request.initiative))
     if payment_request.state is RequestState.APPROVED:
-        return rules.check_payable(
-            balances.without_approved(payment_request.amounts), payment_request.amounts
-        )
+        return rules.check_payable(balances.without_approved(payment_request.amounts), payment_request.amounts)
     if payment_request.state in domain.WITH_OWNER and payment_request.payee != initiative.owner:
         return [DomainError("payment.other_owner", owner=initiative.owner)]
     return rules.check_payable(balances, payment_request.amounts)
@@ -463,30 +400,18 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
 
 def list_former_payees(session: Session, payment_request: PaymentRequest) -> list[Person]:
     """List the people of a request's payee, if it has since handed the initiative over."""
-    former = (
-        initiatives.list_former_owners(session, payment_request.initiative)
-        if payment_request.sent_on
-        else ()
-    )
-    return [
-        person
-        for owner, person in former
-        if owner == payment_request.payee != payment_request.initiative.owner
-    ]
+    former = initiatives.list_former_owners(session, payment_request.initiative) if payment_request.sent_on else ()
+    return [person for owner, person in former if owner == payment_request.payee != payment_request.initiative.owner]
 
 
-def load_participants(
-    session: Session, payment_request: PaymentRequest, person_id: int
-) -> RequestParticipants:
+def load_participants(session: Session, payment_request: PaymentRequest, person_id: int) -> RequestParticipants:
     """Load the facts about who has handled a request, for the state machine's guards."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
     unconfirmed = find_unconfirmed(session) if payment_request.state in domain.NEXT_STEP else {}
     writers = _get_writer_ids(session, payment_request)
     handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
     helpers = frozenset[int]().union(*handlers.values())
-    return RequestParticipants(
-        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers
-    )
+    return RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers)
 
 
 def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
@@ -496,10 +421,7 @@ def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozen
     query = (
         select(User.person_id)
         .join(AuditEntry, AuditEntry.user_id == User.id)
-        .where(
-            AuditEntry.subject_type == payment_request.__tablename__,
-            AuditEntry.subject_id == payment_request.id,
-        )
+        .where(AuditEntry.subject_type == payment_request.__tablename__, AuditEntry.subject_id == payment_request.id)
         .where(AuditEntry.action.in_(["payment_request.saved", "payment_request.send"]))
     )
     return frozenset({payment_request.written_by_id, *session.scalars(query)})
@@ -507,9 +429,7 @@ def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozen
 
 def list_presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
-    seats = organisation.list_seats_on(
-        session, body_id=organisation.get_board(session).id, day=clock.today()
-    )
+    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.PRESIDIUM]
 
 
@@ -519,16 +439,10 @@ def list_next_approvers(session: Session, payment_request: PaymentRequest) -> li
         initiatives.load_access(session, payment_request.initiative).owner_side,
         domain.NEXT_STEP[payment_request.state],
     )
-    writers = (
-        _get_writer_ids(session, payment_request)
-        if step is domain.RequestEvent.APPROVE
-        else frozenset()
-    )
+    writers = _get_writer_ids(session, payment_request) if step is domain.RequestEvent.APPROVE else frozenset()
 
     def can_take_step(person_id: int) -> bool:
-        facts = RequestParticipants(
-            person_id, owner_side_ids, writers, payment_request.checked_by_id
-        )
+        facts = RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id)
         return not domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
 
     return _list_eligible_approvers(session, can_take_step)
@@ -549,14 +463,10 @@ def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool
     def filter_seats(seats: list[SeatRow]) -> list[SeatRow]:
         seat_by_person = {candidate.person_id: candidate for candidate in seats}
         return [
-            seat
-            for person_id, seat in seat_by_person.items()
-            if person_id in confirmed_ids and is_eligible(person_id)
+            seat for person_id, seat in seat_by_person.items() if person_id in confirmed_ids and is_eligible(person_id)
         ]
 
-    return filter_seats(organisation.list_office_seats(session, clock.today())) or filter_seats(
-        list_presidium(session)
-    )
+    return filter_seats(organisation.list_office_seats(session, clock.today())) or filter_seats(list_presidium(session))
 
 
 @dataclass(frozen=True, slots=True)
@@ -577,8 +487,7 @@ def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Pay
     approved = [
         payment_request
         for payment_request in list_requests(session, initiative)
-        if payment_request.payee == owner
-        and payment_request.state in {RequestState.APPROVED, RequestState.PAID}
+        if payment_request.payee == owner and payment_request.state in {RequestState.APPROVED, RequestState.PAID}
     ]
     giros, signatories = (
         [payment_request.giro for payment_request in approved],
@@ -586,9 +495,7 @@ def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Pay
     )
     organisation_number = ""
     for grant in reversed(initiatives.list_grants(session, initiative)):
-        organisation_answers = applications.get_answers(session, grant.application.id).get(
-            "organisation", {}
-        )
+        organisation_answers = applications.get_answers(session, grant.application.id).get("organisation", {})
         if grant.application.organisation == owner:
             giros += [
                 f"{kind} {organisation_answers[kind.lower()]}"
@@ -596,9 +503,7 @@ def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Pay
                 if organisation_answers.get(kind.lower())
             ]
             signatories.append(grant.agreement.owner_signatory)
-            organisation_number = (
-                organisation_number or organisation_answers.get("organisation_number") or ""
-            )
+            organisation_number = organisation_number or organisation_answers.get("organisation_number") or ""
     return Payee(organisation_number, tuple(giros), next(filter(None, signatories), ""))
 
 
@@ -640,12 +545,8 @@ def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
 
 def list_payments_for_case(session: Session, case_id: int) -> Sequence[Payment]:
     """List the non-zero, unvoided payments funded by a decision in a case."""
-    payment_ids = (
-        select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
-    )
-    case_payments = _list_payments_where(
-        session, Payment.id.in_(payment_ids), Payment.struck_on.is_(None)
-    )
+    payment_ids = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
+    case_payments = _list_payments_where(session, Payment.id.in_(payment_ids), Payment.struck_on.is_(None))
     return [payment for payment in case_payments if payment.ore]
 
 
@@ -666,9 +567,7 @@ def list_payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
     ).all()
 
 
-def list_outstanding_claims(
-    session: Session, initiative: Initiative | None = None
-) -> list[models.RepaymentClaim]:
+def list_outstanding_claims(session: Session, initiative: Initiative | None = None) -> list[models.RepaymentClaim]:
     """List the repayment claims not yet fully repaid, for one initiative or all."""
     statement = _select_claims()
     if initiative:
@@ -678,14 +577,10 @@ def list_outstanding_claims(
 
 @db.prepared
 def _select_claims() -> db.Statement:
-    return (
-        select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
-    )
+    return select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
 
 
-def map_voidable_entries(
-    session: Session, initiative: Initiative
-) -> dict[tuple[str, int], models.VoidableEntry]:
+def map_voidable_entries(session: Session, initiative: Initiative) -> dict[tuple[str, int], models.VoidableEntry]:
     """Map (URL kind, id) to each of the office's own entries that can still be voided."""
     manual_kinds = {PaymentKind.EARLIER, PaymentKind.REPAID}
     last_signed_day = initiatives.get_last_signed_move_day(initiative)
@@ -714,11 +609,7 @@ def get_association_giro(session: Session) -> str:
 
 def map_unsettled_initiatives(session: Session) -> dict[Initiative, int]:
     """Map each initiative that awaits settlement to its final report's version id."""
-    return {
-        initiative: version
-        for initiative, version, settled in list_ending_initiatives(session)
-        if not settled
-    }
+    return {initiative: version for initiative, version, settled in list_ending_initiatives(session) if not settled}
 
 
 def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, bool]]:

@@ -18,12 +18,7 @@ from app.funding.applications.models import Application, GroupMeeting, Opinion, 
 from app.funding.preparation import queries
 from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.documents import (
-    format_amounts_by_year,
-    format_comparison,
-    format_period,
-    get_office_signatory,
-)
+from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period, get_office_signatory
 from app.funding.rulings.domain import Ruling, build_clauses
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.kernel.core import clock, money
@@ -35,28 +30,17 @@ _MAX_OPINION_CHARS = 280  # Per opinion in the brief; the whole opinion is in th
 def build_group_report_context(session: Session, meeting: GroupMeeting) -> Context:
     """Build the GRUPPRAPPORT template data for a group's meeting."""
     rounds = queries.list_meeting_rounds(session, meeting.id)
-    applications = sorted(
-        {preparation.application for preparation in rounds}, key=lambda application: application.id
-    )
-    case_numbers = ", ".join(
-        filter(None, (application.case_number for application in applications))
-    )
+    applications = sorted({preparation.application for preparation in rounds}, key=lambda application: application.id)
+    case_numbers = ", ".join(filter(None, (application.case_number for application in applications)))
     group, day = meeting.body.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
         "motesdag": format_day(meeting.held_on, "EEEE 'den' d MMMM y"),
         "plats": meeting.place,
-        "narvarande": [
-            _parse_attendee(line) for line in meeting.present.splitlines() if line.strip()
-        ],
-        "franvarande": [
-            _parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()
-        ],
-        "arenden": [
-            _build_report_item(number, preparation)
-            for number, preparation in enumerate(rounds, start=1)
-        ],
+        "narvarande": [_parse_attendee(line) for line in meeting.present.splitlines() if line.strip()],
+        "franvarande": [_parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()],
+        "arenden": [_build_report_item(number, preparation) for number, preparation in enumerate(rounds, start=1)],
         "ovrigt": parse_prose(meeting.other_points, pasted=True),
     }
 
@@ -76,10 +60,7 @@ def _build_report_item(number: int, preparation: Preparation) -> Context:
         "rubrik": application.name,
         "dnr": application.case_number,
         "sokande": f"{application.organisation} söker {applied}.",
-        "anteckningar": [
-            *parse_prose(preparation.notes, pasted=True),
-            *_list_receipts(preparation),
-        ],
+        "anteckningar": [*parse_prose(preparation.notes, pasted=True), *_list_receipts(preparation)],
         "jav": [
             f"{opinion.organisation} har anmält jäv. {opinion.receipt}".strip()
             for opinion in preparation.opinions
@@ -96,9 +77,7 @@ def _list_receipts(round_: Preparation) -> list[dict[str, str]]:
     """Say which opinions the office entered, after naming every member that gave one."""
     sent = [opinion for opinion in round_.opinions if opinion.state is OpinionState.SENT]
     receipts = [
-        {"stycke": f"Yttrandet från {opinion.organisation}: {opinion.receipt}"}
-        for opinion in sent
-        if opinion.by_office
+        {"stycke": f"Yttrandet från {opinion.organisation}: {opinion.receipt}"} for opinion in sent if opinion.by_office
     ]
     if not receipts:
         return []
@@ -110,27 +89,17 @@ def format_position_clause(preparation: Preparation, name: str) -> str:
     """Format the group's position as an att-sats without "att"; empty if it has none."""
     if preparation.position is None:
         return ""
-    amount = (
-        money.format_kronor(preparation.position_ore)
-        if preparation.position_ore is not None
-        else ""
-    )
+    amount = money.format_kronor(preparation.position_ore) if preparation.position_ore is not None else ""
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
-        Stance.GRANT_IN_PART: (
-            f"bevilja ansökan om medfinansiering av {name} till en del, med högst {amount}"
-        ),
+        Stance.GRANT_IN_PART: (f"bevilja ansökan om medfinansiering av {name} till en del, med högst {amount}"),
         Stance.REJECT: f"avslå ansökan om medfinansiering av {name}",
         Stance.REFER_BACK: f"återremittera ansökan om medfinansiering av {name}",
     }[preparation.position]
 
 
 def build_brief_context(
-    session: Session,
-    application: Application,
-    *,
-    frame: Iterable[FrameImpact],
-    clauses: Sequence[str],
+    session: Session, application: Application, *, frame: Iterable[FrameImpact], clauses: Sequence[str]
 ) -> Context:
     """Build the BEREDNINGSUNDERLAG template data for the brief to the board.
 
@@ -142,13 +111,7 @@ def build_brief_context(
     years = queries.list_applied_years(session, application.id)
     group_name = preparation.group if preparation else ""
     return {
-        **build_header(
-            session,
-            "Beredningsunderlag",
-            application.name,
-            application.case_number,
-            issuer=group_name,
-        ),
+        **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
         "uppgifter": _build_fact_rows(application, answers),
         "sammanfattning": _build_summary(session, application, answers),
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
@@ -163,9 +126,7 @@ def _get_proposal_lead_in(session: Session) -> str:
     return organisation.get_charter(session).proposal_words.strip().rstrip(":")
 
 
-def _build_summary(
-    session: Session, application: Application, answers: dict[str, Any]
-) -> list[Any]:
+def _build_summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
     """Build the application's summary; for a change, what would change and why."""
     table = ruling_queries.build_comparison(session, application)
     if table is None:
@@ -184,10 +145,7 @@ def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
         ("Sökande", application.applicant),
-        (
-            "Insatsägare",
-            owner if owner != application.organisation and not application.topic else "",
-        ),
+        ("Insatsägare", owner if owner != application.organisation and not application.topic else ""),
         ("Gäller", application.kind_words),
         ("Inriktning", application.direction_words),
         ("Tid", "" if application.topic else _format_period(application)),
@@ -263,11 +221,7 @@ def _format_reasons(opinion: Opinion) -> str:
 def _shorten_for_cell(text: str) -> str:
     """Shorten a text for a table cell, keeping its points on separate lines."""
     lines = "\n".join(" ".join(line.split()) for line in text.splitlines() if line.strip())
-    return (
-        lines
-        if len(lines) <= _MAX_OPINION_CHARS
-        else f"{lines[:_MAX_OPINION_CHARS].rsplit(maxsplit=1)[0]} …"
-    )
+    return lines if len(lines) <= _MAX_OPINION_CHARS else f"{lines[:_MAX_OPINION_CHARS].rsplit(maxsplit=1)[0]} …"
 
 
 def _build_brief_frame_row(year: FrameImpact) -> dict[str, str]:
@@ -299,19 +253,13 @@ def _clean_name(name: str) -> str:
 
 
 def build_official_letter_context(
-    session: Session,
-    application: Application,
-    ruling: Ruling,
-    *,
-    frame: Sequence[FrameYear],
+    session: Session, application: Application, ruling: Ruling, *, frame: Sequence[FrameYear]
 ) -> Context:
     """Build the TJANSTESKRIVELSE template data for the office's letter to the board."""
     lines = ruling_queries.list_applied_lines(session, application.id)
     answers = application_queries.get_answers(session, application.id)
     preparation = queries.find_latest_round(session, application.id)
-    position_text = (
-        preparation.sentence if preparation else "Ansökan har inte beretts i någon grupp."
-    )
+    position_text = preparation.sentence if preparation else "Ansökan har inte beretts i någon grupp."
     heading = f"{application.about}, {application.name}"
 
     return {
@@ -325,12 +273,9 @@ def build_official_letter_context(
         "sokt_per_ar": format_amounts_by_year(read_budget(answers.get("budget")).applied),
         "sammanfattning": _build_summary(session, application, answers),
         "beredning": parse_prose(
-            f"{position_text}\n\n{preparation.position_text if preparation else ''}".strip(),
-            pasted=True,
+            f"{position_text}\n\n{preparation.position_text if preparation else ''}".strip(), pasted=True
         ),
-        "ram": _build_frame_rows(
-            frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA
-        ),
+        "ram": _build_frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
         "skal": parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),
         "forslag": list(build_clauses(ruling, ruling_queries.build_matter(application), lines)),
@@ -338,9 +283,7 @@ def build_official_letter_context(
     }
 
 
-def _build_frame_rows(
-    frame: Sequence[FrameYear], ruling: Ruling, *, proposed: bool
-) -> list[dict[str, str]]:
+def _build_frame_rows(frame: Sequence[FrameYear], ruling: Ruling, *, proposed: bool) -> list[dict[str, str]]:
     """Build a row, from frame to remainder, for each year that the ruling draws on.
 
     ``proposed`` means that the amount on agendas already includes the ruling.
@@ -357,9 +300,7 @@ def _build_frame_rows(
     ]
 
 
-def _build_frame_row(
-    frame_year: FrameYear, proposed_ore: int, *, other_proposals_ore: int
-) -> dict[str, str]:
+def _build_frame_row(frame_year: FrameYear, proposed_ore: int, *, other_proposals_ore: int) -> dict[str, str]:
     return {
         "ar": str(frame_year.year),
         "ram": money.format_kronor(frame_year.frame) if frame_year.frame is not None else "saknas",
@@ -367,7 +308,5 @@ def _build_frame_row(
         "reserverat": money.format_kronor(frame_year.elsewhere),
         "andra": money.format_kronor(other_proposals_ore),
         "forslag": money.format_kronor(proposed_ore),
-        "kvar": money.format_kronor(frame_year.if_here)
-        if frame_year.if_here is not None
-        else "okänt",
+        "kvar": money.format_kronor(frame_year.if_here) if frame_year.if_here is not None else "okänt",
     }

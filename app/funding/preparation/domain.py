@@ -36,21 +36,13 @@ OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, OpinionFacts | None] =
     [
         Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
         Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
-        Transition(
-            OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)
-        ),
-        Transition(
-            OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)
-        ),
+        Transition(OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)),
+        Transition(OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)),
     ],
 )
 
 
-OPINION_WORDS = {
-    OpinionState.OPEN: "Väntar",
-    OpinionState.SENT: "Lämnat",
-    OpinionState.RECUSED: "Jäv",
-}
+OPINION_WORDS = {OpinionState.OPEN: "Väntar", OpinionState.SENT: "Lämnat", OpinionState.RECUSED: "Jäv"}
 RECUSED_WORD = "Jäv"
 
 
@@ -76,17 +68,14 @@ MEMBERS_OPINION_LIMIT = 4_000
 SENTENCES = {
     "preparation.not_preparatory": "{body} bereder inte ansökningar. Välj en beredande grupp.",
     "preparation.nobody_seated": (
-        "Ingen medlem har ett uppdrag i {body} i dag. Lägg till uppdrag under Förbundet, eller "
-        "välj en annan grupp."
+        "Ingen medlem har ett uppdrag i {body} i dag. Lägg till uppdrag under Förbundet, eller välj en annan grupp."
     ),
     "preparation.due_passed": "Datumet har passerat. Välj i dag eller en senare dag.",
     "preparation.due_after_meeting": ("Gruppen möts den {day}. Be om yttranden senast den dagen."),
     "preparation.none_open": "Ansökan bereds inte just nu, så det här går inte att ändra.",
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
     "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
-    "opinion.not_yours": (
-        "Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."
-    ),
+    "opinion.not_yours": ("Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
     "opinion.received_in_future": "Datumet ligger i framtiden. Ange när yttrandet kom in.",
     "opinion.not_by_office": "Bara ett yttrande som kansliet har registrerat går att ångra.",
@@ -98,8 +87,7 @@ SENTENCES = {
     "opinion.stance_missing": "Välj er organisations ställningstagande.",
     "opinion.amount_missing": "Fyll i det belopp som ni tillstyrker.",
     "opinion.amount_not_part": (
-        "Ansökan gäller {applied}. Vid delvis tillstyrkan är beloppet större än noll och mindre "
-        "än det."
+        "Ansökan gäller {applied}. Vid delvis tillstyrkan är beloppet större än noll och mindre än det."
     ),
     "opinion.text_missing": "Skriv skälen, så att sökanden och styrelsen förstår er bedömning.",
     "opinion.ground_missing": "Välj jävsgrund.",
@@ -141,9 +129,7 @@ class LinkHolder:
     name: str
 
 
-def validate_stance(
-    stance: Stance | None, ore: int | None, text: str, applied_ore: int
-) -> int | None:
+def validate_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:
     """Validate a stance with its amount and reasons; return öre if partial (PART).
 
     Raises:
@@ -162,9 +148,7 @@ def validate_stance(
     return ore if stance is Stance.GRANT_IN_PART else None
 
 
-def validate_due_date(
-    due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
-) -> None:
+def validate_due_date(due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False) -> None:
     """Refuse a due date that is past, after the meeting, or in a meeting-only round.
 
     Raises:
@@ -200,12 +184,8 @@ def can_see_opinions(
 
 
 _WORD = re.compile(r"\w+")
-_GENERIC_WORDS = frozenset(
-    {"kommun", "region", "kommunen", "regionen", "förbundet", "organisation"}
-)
-_LEGAL_FORM_WORDS = frozenset(
-    {"ab", "aktiebolag", "ekonomisk", "förening", "stiftelsen", "stiftelse"}
-)
+_GENERIC_WORDS = frozenset({"kommun", "region", "kommunen", "regionen", "förbundet", "organisation"})
+_LEGAL_FORM_WORDS = frozenset({"ab", "aktiebolag", "ekonomisk", "förening", "stiftelsen", "stiftelse"})
 _MIN_DISTINCTIVE_LENGTH = 6  # letters; one short word alone says too little
 _PUBLIC_EMAIL_DOMAINS = frozenset(
     {
@@ -255,10 +235,7 @@ def extract_involved_parties(answers: Mapping[str, Mapping[str, Any]]) -> Involv
         for row in answers.get("contacts", {}).get("people") or ()
     )
     owner = answers.get("parties", {}).get("owner") or ""
-    financiers = [
-        contribution.financier
-        for contribution in budget.read_budget(answers.get("budget")).financing
-    ]
+    financiers = [contribution.financier for contribution in budget.read_budget(answers.get("budget")).financing]
     organisations = [("sökande", organisation.get("name") or ""), ("insatsägare", owner)]
     organisations += [("medfinansiär", name) for name in financiers]
     emails = [organisation.get("email") or "", *(contact.email for contact in contacts)]
@@ -278,22 +255,14 @@ def list_recusal_reasons(person: SeatHolder, parties: InvolvedParties) -> tuple[
     )
     return tuple(
         dict.fromkeys(
-            [
-                *_iter_contact_matches(person, parties),
-                *_iter_employer_matches(person, parties),
-                *member_findings,
-            ]
+            [*_iter_contact_matches(person, parties), *_iter_employer_matches(person, parties), *member_findings]
         )
     )
 
 
 def list_member_recusal_reasons(member: str, parties: InvolvedParties) -> tuple[str, ...]:
     """Return in Swedish why a member organisation itself may be recused (rules K12, K13)."""
-    return tuple(
-        f"{member} är {role}"
-        for role, name in parties.organisations
-        if is_same_organisation(member, name)
-    )
+    return tuple(f"{member} är {role}" for role, name in parties.organisations if is_same_organisation(member, name))
 
 
 def _iter_contact_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:

@@ -16,13 +16,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
-from app.funding.applications.models import (
-    Application,
-    AppliedYear,
-    GroupMeeting,
-    Opinion,
-    Preparation,
-)
+from app.funding.applications.models import Application, AppliedYear, GroupMeeting, Opinion, Preparation
 from app.funding.applications.queries import TOPIC
 from app.funding.preparation.models import OpinionLink
 from app.funding.rulings.domain import Stage
@@ -48,9 +42,7 @@ def list_meeting_rounds(session: Session, meeting_id: int) -> tuple[Preparation,
     return _list_rounds_where(session, Preparation.meeting_id == meeting_id)
 
 
-_IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (
-    Application.state == ApplicationState.IN_PREPARATION
-)
+_IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)
 
 
 def list_open_rounds(session: Session) -> tuple[Preparation, ...]:
@@ -65,9 +57,7 @@ def _select_open_rounds() -> db.Statement:
 
 def list_addable_rounds(session: Session, meeting: GroupMeeting) -> list[Preparation]:
     """List the group's open rounds that are not in this meeting."""
-    group_rounds = _list_rounds_where(
-        session, _IS_OPEN_ROUND, Preparation.body_id == meeting.body_id
-    )
+    group_rounds = _list_rounds_where(session, _IS_OPEN_ROUND, Preparation.body_id == meeting.body_id)
     return [round_ for round_ in group_rounds if round_.meeting_id != meeting.id]
 
 
@@ -137,9 +127,7 @@ _HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_pro
 def is_confidential(session: Session, application: Application) -> bool:
     """Return whether its case, a record in it, or an application it extends is secret (O3)."""
     query = (
-        select(Case.id)
-        .outerjoin(Record, Record.case_id == Case.id)
-        .where(Case.id == application.case_id, _HAS_MARK)
+        select(Case.id).outerjoin(Record, Record.case_id == Case.id).where(Case.id == application.case_id, _HAS_MARK)
     )
     if session.scalar(query.limit(1)) is not None:
         return True
@@ -161,13 +149,9 @@ def list_confidential_files(session: Session, checksums: Collection[str]) -> set
 
 def list_latest_reports(session: Session, *, until: date) -> list[GroupMeeting]:
     """Return each present group's latest meeting with a report, on or before a day."""
-    with_report = select(GroupMeeting).where(
-        GroupMeeting.file_version_id.is_not(None), GroupMeeting.held_on <= until
-    )
+    with_report = select(GroupMeeting).where(GroupMeeting.file_version_id.is_not(None), GroupMeeting.held_on <= until)
     latest = (
-        session.scalar(
-            with_report.filter_by(body_id=body.id).order_by(GroupMeeting.held_on.desc()).limit(1)
-        )
+        session.scalar(with_report.filter_by(body_id=body.id).order_by(GroupMeeting.held_on.desc()).limit(1))
         for body in list_groups(session)
     )
     return [meeting for meeting in latest if meeting is not None]
@@ -221,9 +205,7 @@ def list_unassigned(session: Session) -> Sequence[Application]:
     return session.scalars(registered.order_by(Application.id)).all()
 
 
-def list_seated_members(
-    session: Session, *, body_id: int, day: date
-) -> Sequence[MemberOrganisation]:
+def list_seated_members(session: Session, *, body_id: int, day: date) -> Sequence[MemberOrganisation]:
     """Return the member organisations that have a seat in a body on a day, in their own order."""
     seated = select(Seat.member_organisation_id).where(Seat.body_id == body_id, _seat_valid_on(day))
     return session.scalars(
@@ -233,15 +215,11 @@ def list_seated_members(
     ).all()
 
 
-def map_represented_members(
-    session: Session, person_id: int, day: date
-) -> dict[int, frozenset[int]]:
+def map_represented_members(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
     """Map each body id to the member ids that a person represents there on a date."""
     member_ids_by_body: dict[int, set[int]] = defaultdict(set)
     rows = session.execute(
-        select(Seat.body_id, Seat.member_organisation_id).where(
-            Seat.person_id == person_id, _seat_valid_on(day)
-        )
+        select(Seat.body_id, Seat.member_organisation_id).where(Seat.person_id == person_id, _seat_valid_on(day))
     )
     for body_id, member_id in rows:
         if body_id is not None and member_id is not None:
@@ -282,9 +260,7 @@ class RequestedOpinionRow:
         return self.open and self.state is OpinionState.OPEN
 
 
-def list_requested_opinions(
-    session: Session, person_id: int, day: date
-) -> list[RequestedOpinionRow]:
+def list_requested_opinions(session: Session, person_id: int, day: date) -> list[RequestedOpinionRow]:
     """Return the opinions that a person may write or has a part in, the latest rounds first."""
     member_ids_by_body = map_represented_members(session, person_id, day)
     if not member_ids_by_body:
@@ -351,9 +327,7 @@ def find_stored_brief(session: Session, case_id: int) -> FileVersion | None:
     )
 
 
-def list_group_meetings(
-    session: Session, body_ids: Collection[int] | None = None
-) -> Sequence[GroupMeeting]:
+def list_group_meetings(session: Session, body_ids: Collection[int] | None = None) -> Sequence[GroupMeeting]:
     """Return the groups' meetings, the latest first; of some bodies when they are given."""
     statement = _select_meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
     if body_ids is not None:
@@ -362,9 +336,7 @@ def list_group_meetings(
 
 
 def _select_meetings() -> Select[GroupMeeting]:
-    return select(GroupMeeting).options(
-        joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version)
-    )
+    return select(GroupMeeting).options(joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version))
 
 
 def count_matters_by_meeting(session: Session) -> dict[int, int]:
@@ -384,9 +356,7 @@ def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
 
 def find_group_meeting_on(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
     """Return a group's meeting of a day, or None."""
-    return session.scalar(
-        select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on)
-    )
+    return session.scalar(select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on))
 
 
 def list_case_ids_with_document(session: Session, document_id: int) -> list[int]:
@@ -418,23 +388,17 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
         .where(
             ApplicationDecision.application_id == Application.id,
             ApplicationDecision.record_id.is_not(None),
-            ApplicationDecision.kind.in_(
-                (domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)
-            ),
+            ApplicationDecision.kind.in_((domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)),
         )
         .correlate(Application)
         .scalar_subquery()
     )
     proposal = aliased(ApplicationDecision)
     proposed = exists().where(
-        proposal.application_id == Application.id,
-        proposal.stage == Stage.PROPOSAL,
-        proposal.round == ended_rounds + 1,
+        proposal.application_id == Application.id, proposal.stage == Stage.PROPOSAL, proposal.round == ended_rounds + 1
     )
     has_position = Application.id.in_(
-        select(Preparation.application_id).where(
-            Preparation.closed_at.is_(None), Preparation.position.is_not(None)
-        )
+        select(Preparation.application_id).where(Preparation.closed_at.is_(None), Preparation.position.is_not(None))
     )
     rows = session.execute(
         select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
@@ -446,9 +410,7 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
         .order_by(Application.id)
     )
     return [
-        ReadyRow(
-            row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made
-        )
+        ReadyRow(row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made)
         for row in rows
         if row.case_id is not None
     ]

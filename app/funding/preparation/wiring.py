@@ -6,14 +6,7 @@ from app.association.register import services as register
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain
 from app.funding.preparation.queries import list_marked_reports
-from app.funding.preparation.routes import (
-    agenda,
-    by_link,
-    group_meetings,
-    opinions,
-    recording,
-    rounds,
-)
+from app.funding.preparation.routes import agenda, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.matter import find_application_matter

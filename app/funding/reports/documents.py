@@ -11,12 +11,7 @@ from app.documents.word import parse_prose
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.display import HIDDEN, format_count
-from app.funding.figures.domain.goals import (
-    VERDICT_WORDS,
-    GoalVerdict,
-    JudgedGoal,
-    describe_goals_reached,
-)
+from app.funding.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
@@ -34,12 +29,7 @@ if TYPE_CHECKING:
 
 Context = dict[str, Any]
 _SIGNS = {GoalVerdict.REACHED: "✔ ", GoalVerdict.MISSED: "✘ ", GoalVerdict.OPEN: ""}
-_FLOW = {
-    "carried": "Pågående vid början",
-    "new": "Nya",
-    "ended": "Avslutade",
-    "ongoing": "Pågående vid slutet",
-}
+_FLOW = {"carried": "Pågående vid början", "new": "Nya", "ended": "Avslutade", "ongoing": "Pågående vid slutet"}
 _FIELDS = {
     "deltagare": "participants",
     "kvinnor": "women",
@@ -59,13 +49,7 @@ def build_filename(title: str, suffix: str = "docx") -> str:
 
 
 def build_report_context(
-    sheet: Sheet,
-    initiative: Initiative,
-    association: Letterhead,
-    *,
-    by: str,
-    serial: int,
-    today: date,
+    sheet: Sheet, initiative: Initiative, association: Letterhead, *, by: str, serial: int, today: date
 ) -> Context:
     """Build the INSATSRAPPORT template data for a progress or final report."""
     period = sheet.period
@@ -73,9 +57,7 @@ def build_report_context(
     if period.final and sheet.earlier:
         all_counts = [*sheet.before, *sheet.counts]
         flow = {
-            measure.value: [
-                domain.sum_figures(all_counts, measure, gender=gender) for gender in domain.GENDERS
-            ]
+            measure.value: [domain.sum_figures(all_counts, measure, gender=gender) for gender in domain.GENDERS]
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
         } | {"ongoing": [domain.count_ongoing(all_counts, gender) for gender in domain.GENDERS]}
         period_text = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
@@ -125,12 +107,8 @@ def _build_participants_part(
     has_flow = sheet.individual and (not headcount or any(any(flow[name]) for name in _FLOW))
     return {
         "rubrik": heading,
-        "flode": [
-            _build_gender_row(label, flow[name]) for name, label in _FLOW.items() if has_flow
-        ],
-        "antal": f"{domain.MEASURE_WORDS[headcount_measure]}: {format_count(headcount)}."
-        if headcount
-        else "",
+        "flode": [_build_gender_row(label, flow[name]) for name, label in _FLOW.items() if has_flow],
+        "antal": f"{domain.MEASURE_WORDS[headcount_measure]}: {format_count(headcount)}." if headcount else "",
         "orsaker": [_build_gender_row(label, row) for label, row in reasons.items() if any(row)],
         "remittenter": [
             {"rad": choice.name, "alla": format_count(referred)}
@@ -169,8 +147,7 @@ def _build_money_context(sheet: Sheet) -> Context:
         )
     return {
         "pengar": [
-            build_row(f"{line.text} {line.year}", line.ore, sheet.count(name))
-            for name, line in sheet.lines.items()
+            build_row(f"{line.text} {line.year}", line.ore, sheet.count(name)) for name, line in sheet.lines.items()
         ],
         "summa": build_row("Summa", granted, used),
         "om_pengar": notes,
@@ -189,34 +166,23 @@ def _format_amounts(*ore: int | None) -> Context:
     return dict(zip(("beviljat", "anvant", "prognos"), texts, strict=True))
 
 
-def _list_measure_amounts(
-    ledger: Ledger, year: int, initiative_year: InitiativeYear
-) -> list[int | None]:
-    return [
-        ledger.amount(measure, year, build_initiative_activity(initiative_year.initiative))
-        for measure in MEASURES
-    ]
+def _list_measure_amounts(ledger: Ledger, year: int, initiative_year: InitiativeYear) -> list[int | None]:
+    return [ledger.amount(measure, year, build_initiative_activity(initiative_year.initiative)) for measure in MEASURES]
 
 
 def _sum_measures(situation: Situation, ledger: Ledger) -> list[int | None]:
     """Return the sum of each measure over the initiatives that are listed."""
     rows = [
-        _list_measure_amounts(ledger, situation.year, initiative_year)
-        for initiative_year in situation.initiative_years
+        _list_measure_amounts(ledger, situation.year, initiative_year) for initiative_year in situation.initiative_years
     ]
-    amounts_by_measure = (
-        [ore for row in rows if (ore := row[index]) is not None] for index in range(len(MEASURES))
-    )
+    amounts_by_measure = ([ore for row in rows if (ore := row[index]) is not None] for index in range(len(MEASURES)))
     return [sum(amounts) if amounts else None for amounts in amounts_by_measure]
 
 
 def _iter_deviations(situation: Situation, ledger: Ledger) -> Iterator[str]:
     """Yield Swedish notes on missed goals, overspending and reports made elsewhere."""
     if situation.outside:
-        yield (
-            "Inte med i tabellerna, eftersom rapporterna kom tidigare: "
-            f"{join_words(situation.outside)}."
-        )
+        yield (f"Inte med i tabellerna, eftersom rapporterna kom tidigare: {join_words(situation.outside)}.")
     for initiative_year in situation.initiative_years:
         name = initiative_year.initiative.name
         for goal in initiative_year.goals:
@@ -239,8 +205,7 @@ def build_situation_context(
     notes = [
         NOT_PERSONS if len(results.lines) > 1 else "",
         *(
-            f"{initiative_year.initiative.name} har dessutom {format_count(volume)} som bara "
-            "räknas som antal."
+            f"{initiative_year.initiative.name} har dessutom {format_count(volume)} som bara räknas som antal."
             for initiative_year in initiative_years
             if (volume := results.lines.get(initiative_year.initiative.id, {}).get("volume"))
         ),
@@ -270,9 +235,7 @@ def build_situation_context(
         "summa": _format_amounts(*_sum_measures(situation, ledger)),
         "avvikelser": list(_iter_deviations(situation, ledger)),
         "deltagare": [
-            _build_participants_row(
-                initiative_year.initiative.name, results.lines[initiative_year.initiative.id]
-            )
+            _build_participants_row(initiative_year.initiative.name, results.lines[initiative_year.initiative.id])
             for initiative_year in initiative_years
             if initiative_year.initiative.id in results.lines
         ],
@@ -283,12 +246,7 @@ def build_situation_context(
             {
                 "rubrik": heading,
                 "rader": [
-                    {
-                        "rad": bar.label,
-                        "antal": bar.texts[0],
-                        "stapel": "█" * -(-bar.lengths[0] // 4),
-                    }
-                    for bar in bars
+                    {"rad": bar.label, "antal": bar.texts[0], "stapel": "█" * -(-bar.lengths[0] // 4)} for bar in bars
                 ],
             }
             for heading, bars in results.charts.items()
@@ -322,15 +280,7 @@ def iter_situation_rows(situation: Situation, ledger: Ledger) -> Iterator[Row]:
             ),
         )
     money = (None if ore is None else Ore(ore) for ore in _sum_measures(situation, ledger))
-    yield (
-        "Summa",
-        None,
-        None,
-        None,
-        *map(_format_count_cell, situation.results.whole.values()),
-        None,
-        *money,
-    )
+    yield ("Summa", None, None, None, *map(_format_count_cell, situation.results.whole.values()), None, *money)
 
 
 def _format_count_cell(value: int | None) -> int | str:
@@ -345,24 +295,10 @@ def iter_chart_rows(situation: Situation) -> Iterator[Row]:
 
 
 def iter_figure_rows(
-    schedules: Sequence[Schedule],
-    counts: Mapping[int, Sequence[FigureCount]],
-    choices: Sequence[BreakdownChoice],
+    schedules: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], choices: Sequence[BreakdownChoice]
 ) -> Iterator[Row]:
     """Yield a header and a row per current figure; money only from the latest report."""
-    yield (
-        "Insats",
-        "Rapport",
-        "Från",
-        "Till",
-        "Mått",
-        "Indelning",
-        "Kön",
-        "Antal",
-        "Kronor",
-        "Lämnad",
-        "Lämnad av",
-    )
+    yield ("Insats", "Rapport", "Från", "Till", "Mått", "Indelning", "Kön", "Antal", "Kronor", "Lämnad", "Lämnad av")
     names = {choice.key: choice.name for choice in choices}
     for schedule in schedules:
         batches = [version.batch for version in schedule.sent.values()]

@@ -48,9 +48,7 @@ class ReportForm(EditForm):
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """The errors, each prefixed with its field's label, as one message fits many cells."""
-        labels: dict[str | None, str] = {
-            f"#{field.id}": f"{field.label.text.rstrip('?')}: " for field in self
-        }
+        labels: dict[str | None, str] = {f"#{field.id}": f"{field.label.text.rstrip('?')}: " for field in self}
         return [(href, labels.get(href, "") + text) for href, text in super().summary_errors]
 
 
@@ -84,11 +82,9 @@ def _build_field(question: Question) -> Any:
         return field_class(question.label, [Optional()], choices=dict(question.choices))
     if question.sort is AnswerType.TEXT:
         return PrintedTextField(question.label, limit=10_000)
-    return {
-        AnswerType.COUNT: _CountField,
-        AnswerType.MONEY: _AmountField,
-        AnswerType.LINE: TextField,
-    }[question.sort](question.label)
+    return {AnswerType.COUNT: _CountField, AnswerType.MONEY: _AmountField, AnswerType.LINE: TextField}[question.sort](
+        question.label
+    )
 
 
 def build_report_form(sheet: Sheet, version: int) -> ReportForm:

@@ -29,29 +29,19 @@ def build_report_path(initiative: Initiative, number: int) -> str:
     return f"/insatser/{initiative.id}/rapporter/{number}"
 
 
-def _build_owner_email(
-    session: Session, initiative: Initiative, period: Period, email: Email
-) -> ReminderEmail:
+def _build_owner_email(session: Session, initiative: Initiative, period: Period, email: Email) -> ReminderEmail:
     people = queries.list_initiative_recipients(session, initiative)
     return ReminderEmail(people, email, page=build_report_path(initiative, period.number))
 
 
-def _build_reminder(
-    session: Session, initiative: Initiative, period: Period, today: date
-) -> ReminderEmail:
-    email = render_email(
-        "funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today
-    )
+def _build_reminder(session: Session, initiative: Initiative, period: Period, today: date) -> ReminderEmail:
+    email = render_email("funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today)
     return _build_owner_email(session, initiative, period, email)
 
 
 def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
-    email = render_email(
-        "funding/reports/email/accepted.txt", initiative=initiative, period=report.period
-    )
-    queue_reminder_email(
-        session, _build_owner_email(session, initiative, report.period, email), initiative
-    )
+    email = render_email("funding/reports/email/accepted.txt", initiative=initiative, period=report.period)
+    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
 
 
 def queue_returned(session: Session, initiative: Initiative, report: ProgressReport) -> None:
@@ -62,14 +52,10 @@ def queue_returned(session: Session, initiative: Initiative, report: ProgressRep
         today=clock.today(),
         remark=report.remark,
     )
-    queue_reminder_email(
-        session, _build_owner_email(session, initiative, report.period, email), initiative
-    )
+    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
 
 
-def queue_extension(
-    session: Session, initiative: Initiative, report: ProgressReport, reason: str
-) -> None:
+def queue_extension(session: Session, initiative: Initiative, report: ProgressReport, reason: str) -> None:
     """E-mail the owner the report's new deadline."""
     email = render_email(
         "funding/reports/email/extended.txt",
@@ -78,9 +64,7 @@ def queue_extension(
         today=clock.today(),
         remark=reason,
     )
-    queue_reminder_email(
-        session, _build_owner_email(session, initiative, report.period, email), initiative
-    )
+    queue_reminder_email(session, _build_owner_email(session, initiative, report.period, email), initiative)
 
 
 _DAYS_AHEAD = 30  # a report becomes a task this many days before its deadline

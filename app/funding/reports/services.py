@@ -36,9 +36,7 @@ _record_audit = audit_log.Recorder("report")
 _transition = audit_log.Transitioner(REPORT_MACHINE)
 
 
-def _load_editable_report(
-    session: Session, initiative: Initiative, number: int
-) -> tuple[queries.Schedule, Sheet]:
+def _load_editable_report(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
     schedule = queries.get_schedule(session, initiative)
     if code := get_write_blocker(schedule.period(number), schedule.periods, clock.today()):
         raise DomainError(code)
@@ -79,13 +77,7 @@ def _validate_reason(reason: str) -> None:
 
 
 def save_report(
-    session: Session,
-    *,
-    actor: Actor,
-    initiative: Initiative,
-    number: int,
-    version: int,
-    answers: Mapping[str, Any],
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int, answers: Mapping[str, Any]
 ) -> ProgressReport:
     """Save a draft report, even if its figures do not add up.
 
@@ -94,9 +86,7 @@ def save_report(
         EditConflict: when somebody else saved first.
     """
     schedule, sheet = _load_editable_report(session, initiative, number)
-    filled_answers = {
-        name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))
-    }
+    filled_answers = {name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))}
     for name, value in filled_answers.items():
         if isinstance(value, str):
             _require_no_personal_numbers(value, name)
@@ -114,17 +104,13 @@ def save_report(
     editing.save(session, row, {"answers": filled_answers}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
-    latest = [
-        (entry.action, entry.user_id) for entry in audit_log.list_entries(session, row, limit=1)
-    ]
+    latest = [(entry.action, entry.user_id) for entry in audit_log.list_entries(session, row, limit=1)]
     if latest != [("report.saved", actor.user_id)]:
         _record_audit(session, actor, row, "saved", "skrev i rapporten")
     return row
 
 
-def send_report(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
-) -> None:
+def send_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Validate a report, freeze its figures, register it and notify the office.
 
     Raises:
@@ -148,11 +134,7 @@ def send_report(
         reason=sheet.text("reason"),
     )
     association = organisation.get_association(session)
-    submitted_by = (
-        f"{actor.name}, förbundets kansli, åt insatsägaren"
-        if is_office(actor, None)
-        else actor.name
-    )
+    submitted_by = f"{actor.name}, förbundets kansli, åt insatsägaren" if is_office(actor, None) else actor.name
     context = documents.build_report_context(
         sheet, initiative, association, by=submitted_by, serial=serial, today=clock.today()
     )
@@ -170,19 +152,13 @@ def send_report(
     )
     # The reason belongs to this version: the next correction has to give its own.
     row.answers = {name: value for name, value in row.answers.items() if name != "reason"}
-    row.versions.append(
-        ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document)
-    )
+    row.versions.append(ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document))
     _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     text = f"{initiative.name}: {title.lower()} har kommit in"
-    record_arrival(
-        session, actor=actor, text=text, path=notifications.build_report_path(initiative, number)
-    )
+    record_arrival(session, actor=actor, text=text, path=notifications.build_report_path(initiative, number))
 
 
-def accept_report(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
-) -> None:
+def accept_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Accept a report and e-mail the owner; start the initiative if it is due."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     _transition(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
@@ -194,13 +170,7 @@ def accept_report(
 
 
 def return_report(
-    session: Session,
-    *,
-    actor: Actor,
-    initiative: Initiative,
-    number: int,
-    version: int,
-    reason: str,
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int, reason: str
 ) -> None:
     """Return a report to the owner, and e-mail what has to change."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
@@ -210,17 +180,13 @@ def return_report(
     notifications.queue_returned(session, initiative, row)
 
 
-def begin_correction(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
-) -> None:
+def begin_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Open a sent report for a new version; the previous one applies until that is sent."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     _transition(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
 
 
-def drop_correction(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
-) -> None:
+def drop_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Cancel an unsent correction, restoring the answers that were last sent."""
     row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     accepted = row.versions and row.versions[-1].accepted_at
@@ -229,9 +195,7 @@ def drop_correction(
     row.answers = row.versions[-1].answers
 
 
-def waive_report(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str
-) -> None:
+def waive_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str) -> None:
     """Waive the next report; the following one covers its period."""
     schedule = queries.get_schedule(session, initiative)
     if any(period.unsent for period in schedule.periods[: number - 1]):
@@ -243,13 +207,7 @@ def waive_report(
 
 
 def extend_deadline(
-    session: Session,
-    *,
-    actor: Actor,
-    initiative: Initiative,
-    number: int,
-    day: date | None,
-    reason: str,
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, day: date | None, reason: str
 ) -> None:
     """Extend a report's deadline and e-mail the owner.
 
@@ -265,9 +223,7 @@ def extend_deadline(
     notifications.queue_extension(session, initiative, row, reason)
 
 
-def request_waived_report(
-    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
-) -> None:
+def request_waived_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Request a waived report after all, unless a later one is sent or waived."""
     schedule = queries.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
@@ -278,9 +234,7 @@ def request_waived_report(
 
 def mark_past_reports_imported(session: Session, initiative: Initiative) -> None:
     """Mark an imported initiative's past reports as made elsewhere, so none is late."""
-    past_period = domain.merge_past_periods(
-        queries.get_schedule(session, initiative).periods, clock.today()
-    )
+    past_period = domain.merge_past_periods(queries.get_schedule(session, initiative).periods, clock.today())
     if past_period:
         session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(past_period)))
 

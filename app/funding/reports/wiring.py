@@ -20,19 +20,6 @@ def init_app(app: Flask) -> None:
     initiative_panels.subscribe(panels.build_results_panel)
     initiative_panels.subscribe(panels.build_reports_panel)
     menu.add_item(
-        app,
-        "Ansökningar",
-        "Rapporter",
-        "results.index",
-        order=32,
-        permission=domain.SEE_ALL,
-        covers=("figures.",),
+        app, "Ansökningar", "Rapporter", "results.index", order=32, permission=domain.SEE_ALL, covers=("figures.",)
     )
-    menu.add_item(
-        app,
-        "Ansökningar",
-        "Insatsuppföljning",
-        "results.situation",
-        order=32,
-        permission=domain.SEE_ALL,
-    )
+    menu.add_item(app, "Ansökningar", "Insatsuppföljning", "results.situation", order=32, permission=domain.SEE_ALL)

@@ -51,9 +51,7 @@ _GRANT_REVOKED = (
 _NEXT = {
     DecisionKind.GRANT: _AGREEMENT_COMES,
     DecisionKind.GRANT_IN_PART: _AGREEMENT_COMES,
-    DecisionKind.REJECT: (
-        "Ärendet avslutas hos oss. Ni kan lämna en ny ansökan om förutsättningarna ändras.",
-    ),
+    DecisionKind.REJECT: ("Ärendet avslutas hos oss. Ni kan lämna en ny ansökan om förutsättningarna ändras.",),
     DecisionKind.REFER_BACK: (
         "Ärendet bereds igen. Vi hör av oss om något behöver kompletteras.",
         "Styrelsen tar upp ärendet på nytt när beredningen är klar.",
@@ -72,10 +70,7 @@ def get_office_signatory(session: Session) -> dict[str, str]:
 
 
 def format_amounts_by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
-    return [
-        {"ar": str(year), "belopp": money.format_kronor(ore)}
-        for year, ore in sorted(amounts.items())
-    ]
+    return [{"ar": str(year), "belopp": money.format_kronor(ore)} for year, ore in sorted(amounts.items())]
 
 
 def format_period(application: Application) -> str:
@@ -97,21 +92,13 @@ def build_letter_context(
     charter = organisation_queries.get_charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     addressed_application = (application.extends if application.topic else None) or application
-    organisation = application_queries.get_answers(session, addressed_application.id).get(
-        "organisation", {}
-    )
+    organisation = application_queries.get_answers(session, addressed_application.id).get("organisation", {})
     table = queries.build_comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     heading = f"Beslut om er ansökan, {application.name}"
     return {
-        **build_header(
-            session,
-            "Beslutsmeddelande",
-            heading,
-            application.case_number,
-            issuer=paragraph.body_name,
-        ),
+        **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
         "mottagare": {
             "namn": addressed_application.organisation,
             "adress": _format_address_lines(organisation.get("postal_address") or ""),
@@ -127,16 +114,12 @@ def build_letter_context(
         "skal": [{"stycke": " ".join(ruling.reasons.split())}] if ruling.reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
-        "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends)
-        if row.kind in OUTCOMES
-        else "",
+        "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends) if row.kind in OUTCOMES else "",
         "underskrift": get_office_signatory(session),
     }
 
 
-def _format_opening(
-    session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision
-) -> str:
+def _format_opening(session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision) -> str:
     kind = DecisionKind.GRANT_IN_PART if decision.ends_on else decision.kind
     opening = _OPENINGS[kind].format(body=strip_abbreviation(paragraph.body_name))
     if not decision.cause:
@@ -148,20 +131,14 @@ def _format_opening(
     return f"{opening} Det här ersätter {replaced}. Grund för ändringen: {decision.cause}."
 
 
-def _get_next_steps(
-    session: Session, decision: models.ApplicationDecision, *, is_change: bool
-) -> tuple[str, ...]:
+def _get_next_steps(session: Session, decision: models.ApplicationDecision, *, is_change: bool) -> tuple[str, ...]:
     if queries.get_cause_since_signing(session, decision.application_id):
         return _AGREEMENT_STAYS if decision.kind in GRANTING else _GRANT_REVOKED
     return _CHANGE_COMES if is_change else _NEXT[decision.kind]
 
 
 def _format_appeal_text(text: str, last_day: date | None) -> str:
-    deadline_text = (
-        f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}."
-        if last_day
-        else ""
-    )
+    deadline_text = f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}." if last_day else ""
     return "\n".join(filter(None, [text, deadline_text]))
 
 

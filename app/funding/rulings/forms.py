@@ -38,9 +38,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
     reasons = forms.PrintedTextField(
-        "Skäl",
-        limit=_MAX_TEXT_LENGTH,
-        description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
+        "Skäl", limit=_MAX_TEXT_LENGTH, description="Behövs vid avslag. Står i beslutet och i brevet till sökanden."
     )
     refer_to = forms.LongTextField(
         "Syftet med återremissen",
@@ -48,12 +46,8 @@ class RulingForm(NumbersForm, forms.EditForm):
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
-    table_to = forms.DateField(
-        "Bordläggs till sammanträdet", description="Lämna tomt för nästa sammanträde."
-    )
-    ends_on = forms.DateField(
-        "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
-    )
+    table_to = forms.DateField("Bordläggs till sammanträdet", description="Lämna tomt för nästa sammanträde.")
+    ends_on = forms.DateField("Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta.")
 
     lines: Sequence[AppliedLine] = ()
     new_end: date | None = None  # that a change asks for
@@ -61,11 +55,7 @@ class RulingForm(NumbersForm, forms.EditForm):
     @property
     def cells(self) -> list[Cell]:
         """Return every line and year that can be granted in part."""
-        return (
-            sorted(domain.get_full_amounts(self.lines))
-            if domain.can_be_granted_in_part(self.lines)
-            else []
-        )
+        return sorted(domain.get_full_amounts(self.lines)) if domain.can_be_granted_in_part(self.lines) else []
 
     @property
     def years(self) -> list[int]:
@@ -141,14 +131,10 @@ def build_ruling_form(
         "version": version,
         **{domain.get_cell_field_name(*cell): ore for cell, ore in amounts.items()},
     }
-    form = RulingForm.with_fields(
-        {**fields, "lines": tuple(lines), "new_end": new_end}, data=initial
-    )
+    form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=initial)
     if not form.cells:
         undivided_kinds = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
-        form.kind.choices = {
-            str(kind): label for kind, label in DECISION_WORDS.items() if kind in undivided_kinds
-        }
+        form.kind.choices = {str(kind): label for kind, label in DECISION_WORDS.items() if kind in undivided_kinds}
     return form
 
 
@@ -157,7 +143,5 @@ class FrameForm(forms.Form):
 
     year = forms.WholeNumberField("År")
     ore = forms.MoneyField("Ram för insatser")
-    source = forms.TextField(
-        "Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016."
-    )
+    source = forms.TextField("Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016.")
     version = forms.VersionField()

@@ -54,9 +54,7 @@ class ApplicationDecision(Base):
             sqlite_where=_CURRENT,
             postgresql_where=_CURRENT,
         ),
-        CheckConstraint(
-            "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"
-        ),
+        CheckConstraint("stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"),
         CheckConstraint("kind <> 'reject' OR reasons <> ''", name="rejection_has_reasons"),  # A5
     )
 

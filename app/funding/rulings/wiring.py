@@ -18,11 +18,4 @@ def init_app(app: Flask) -> None:
     app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
-    menu.add_item(
-        app,
-        "Ekonomi",
-        "Ram för insatser",
-        "applications.frame",
-        order=40,
-        permission=policies.FOLLOW_MONEY,
-    )
+    menu.add_item(app, "Ekonomi", "Ram för insatser", "applications.frame", order=40, permission=policies.FOLLOW_MONEY)

@@ -81,9 +81,7 @@ class Permission:
 
 def permission(name: str, *grants: Predicate | tuple[Predicate, ...]) -> Permission:
     """Build a permission. Any one grant is enough; a tuple requires all of its predicates."""
-    return Permission(
-        name, tuple(grant if isinstance(grant, tuple) else (grant,) for grant in grants)
-    )
+    return Permission(name, tuple(grant if isinstance(grant, tuple) else (grant,) for grant in grants))
 
 
 def allow_anyone(_actor: Actor | None, _obj: object | None) -> bool:

@@ -22,9 +22,7 @@ class ClockJumpDetector:
     which time was right; the new time is trusted once it has held for an hour.
     """
 
-    def __init__(
-        self, clock: Callable[[], float] = time.time, counter: Callable[[], float] = _uptime
-    ) -> None:
+    def __init__(self, clock: Callable[[], float] = time.time, counter: Callable[[], float] = _uptime) -> None:
         self._clock, self._counter = clock, counter
         self._started_at = counter()
         self._offset = clock() - self._started_at

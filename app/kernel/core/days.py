@@ -83,9 +83,7 @@ _ONE_DAY = timedelta(days=1)
 @lru_cache(maxsize=32)
 def _holidays_in(year: int) -> frozenset[date]:
     """Public holidays plus midsommarafton, julafton and nyårsafton (lagen 1930:173, 2 §)."""
-    swedish_holidays = holidays.country_holidays(
-        "SE", years=year, categories=("public", "de_facto")
-    )
+    swedish_holidays = holidays.country_holidays("SE", years=year, categories=("public", "de_facto"))
     return frozenset(swedish_holidays)
 
 

@@ -56,12 +56,9 @@ class EditConflict(DomainError):  # noqa: N818 -- an expected outcome, like NotF
 
 
 _sentences: dict[str, str] = {
-    "edit.conflict": "Någon annan har sparat en ändring. Jämför texterna och välj vad som ska "
-    "gälla.",
+    "edit.conflict": "Någon annan har sparat en ändring. Jämför texterna och välj vad som ska gälla.",
     "limit.reached": "{what} Försök igen {when}, eller kontakta förbundets kansli.",
-    "transition.not_allowed": (
-        "Det går inte med nuvarande status. Ladda om sidan för att se aktuella uppgifter."
-    ),
+    "transition.not_allowed": ("Det går inte med nuvarande status. Ladda om sidan för att se aktuella uppgifter."),
     "transition.blocked": "Åtgärden kan inte utföras ännu: {reasons}",
 }
 

@@ -75,7 +75,4 @@ tasks: Hook[[Session, Actor, date], list[Task]] = Hook()
 def sort_tasks(all_tasks: list[Task]) -> list[Task]:
     """Sort the user's own tasks first, then by due date, undated ones last. Drops duplicates."""
     unique = {(task.text, task.href): task for task in all_tasks}
-    return sorted(
-        unique.values(),
-        key=lambda task: (not task.mine, task.due is None, task.due or date.max, task.text),
-    )
+    return sorted(unique.values(), key=lambda task: (not task.mine, task.due is None, task.due or date.max, task.text))

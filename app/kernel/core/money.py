@@ -11,9 +11,7 @@ K = TypeVar("K")
 
 NBSP = "\u00a0"
 
-SENTENCES = {
-    "money.unreadable": "Skriv beloppet i kronor med siffror, till exempel 600 000 eller 1 250,50.",
-}
+SENTENCES = {"money.unreadable": "Skriv beloppet i kronor med siffror, till exempel 600 000 eller 1 250,50."}
 
 
 def to_ore(kronor: Decimal) -> int:

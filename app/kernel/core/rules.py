@@ -154,8 +154,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "EVEN",
-        "Ett mått är jämställt vid 40–60 procent av vardera könet, eller högst 20 procentenheters "
-        "skillnad.",
+        "Ett mått är jämställt vid 40–60 procent av vardera könet, eller högst 20 procentenheters skillnad.",
         "god ordning",
         (E,),
         "reporting.goals.domain",
@@ -288,8 +287,7 @@ APPLICATIONS: tuple[Rule, ...] = (
 MEETINGS: tuple[Rule, ...] = (
     Rule(
         "F14",
-        "Vid lika röstetal avgör ordförandens utslagsröst. I val och ärenden om anställning avgör "
-        "lotten i stället.",
+        "Vid lika röstetal avgör ordförandens utslagsröst. I val och ärenden om anställning avgör lotten i stället.",
         "kommunallagen 6 kap. 33 § och 5 kap. 56 §, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
@@ -320,16 +318,14 @@ MEETINGS: tuple[Rule, ...] = (
     ),
     Rule(
         "K3",
-        "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i "
-        "protokollet.",
+        "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i protokollet.",
         "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (N,),
         "meetings.minutes.domain",
     ),
     Rule(
         "IMM",
-        "En paragraf kan justeras omedelbart. Den får sitt nummer genast, och protokollet hänvisar "
-        "till den.",
+        "En paragraf kan justeras omedelbart. Den får sitt nummer genast, och protokollet hänvisar till den.",
         "kommunallagen 5 kap., arbetsordningen",
         (N,),
         "meetings.minutes.services",
@@ -356,8 +352,7 @@ MEETINGS: tuple[Rule, ...] = (
     ),
     Rule(
         "F18",
-        "Budgeten beslutas senast den 30 november efter samråd med medlemmarna. Påminnelse från "
-        "den 1 oktober.",
+        "Budgeten beslutas senast den 30 november efter samråd med medlemmarna. Påminnelse från den 1 oktober.",
         "lag (2003:1210) 23 §",
         (W,),
         "meetings.calendar.domain",
@@ -458,8 +453,7 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "K6",
-        "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas "
-        "visas som en lista.",
+        "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas visas som en lista.",
         "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E, W),
         "meetings.minutes.domain",
@@ -474,8 +468,7 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "K10",
-        "Adjungerade och gäster tjänstgör aldrig. Närvaro kan gälla vissa paragrafer eller del av "
-        "en paragraf.",
+        "Adjungerade och gäster tjänstgör aldrig. Närvaro kan gälla vissa paragrafer eller del av en paragraf.",
         "kommunallagen 5 kap., arbetsordningen",
         (E,),
         "meetings.minutes.domain",
@@ -553,8 +546,7 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "K18",
-        "Anslagstavlan visar bara anslag: tillkännagivanden om justerade protokoll och om "
-        "sammanträden.",
+        "Anslagstavlan visar bara anslag: tillkännagivanden om justerade protokoll och om sammanträden.",
         "kommunallagen 8 kap.",
         (E,),
         "decisions.notice_board.queries",
@@ -578,16 +570,14 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "DOS",
-        "Varje sida följer WCAG 2.1 AA, och en tillgänglighetsredogörelse säger vart man vänder "
-        "sig med brister.",
+        "Varje sida följer WCAG 2.1 AA, och en tillgänglighetsredogörelse säger vart man vänder sig med brister.",
         "lag (2018:1937)",
         (E,),
         "decisions.notice_board.routes",
     ),
     Rule(
         "O1",
-        "Handlingar registreras utan dröjsmål. Efter en arbetsdag visas det som inte är "
-        "registrerat som försenat.",
+        "Handlingar registreras utan dröjsmål. Efter en arbetsdag visas det som inte är registrerat som försenat.",
         "offentlighets- och sekretesslagen 5 kap. 1 §",
         (W,),
         "association.register.domain",
@@ -634,8 +624,7 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "O7",
-        "Ingen allmän handling gallras utan att en person anger grunden. "
-        "Numret och datumet står kvar.",
+        "Ingen allmän handling gallras utan att en person anger grunden. Numret och datumet står kvar.",
         "arkivlagen (1990:782)",
         (E,),
         "site.erasure.services",
@@ -693,8 +682,7 @@ def render_markdown() -> str:
         "|---|---|---|---|---|",
     ]
     lines += [
-        f"| {rule.id} | {rule.text} | {rule.source} | {', '.join(rule.levels)} "
-        f"| `app.{rule.kept_in}` |"
+        f"| {rule.id} | {rule.text} | {rule.source} | {', '.join(rule.levels)} | `app.{rule.kept_in}` |"
         for rule in RULES
     ]
     return "\n".join(lines) + "\n"

@@ -110,6 +110,5 @@ def reset_attempts(attempts: int) -> int:
 
 
 JOB_FAILED_MESSAGE = (
-    "Arbetet avbröts flera gånger. Försök igen, och be den som sköter servern om hjälp om det "
-    "händer igen."
+    "Arbetet avbröts flera gånger. Försök igen, och be den som sköter servern om hjälp om det händer igen."
 )

@@ -8,17 +8,7 @@ triggers are defined by the migrations up to it, not by the current models.
 import re
 from collections.abc import Iterable, Mapping
 
-from sqlalchemy import (
-    DDL,
-    JSON,
-    Connection,
-    Executable,
-    MetaData,
-    Table,
-    create_mock_engine,
-    event,
-    text,
-)
+from sqlalchemy import DDL, JSON, Connection, Executable, MetaData, Table, create_mock_engine, event, text
 
 from app.kernel.database.db import Base, get_table
 
@@ -72,14 +62,8 @@ def append_only(
         reject_unless(model, "only_erased", condition, operation=update, message=message)
     for dialect in DRIVERS:
         _add_rejecting_trigger(table, dialect, "no_delete", "DELETE", message=message)
-        _add_rejecting_trigger(
-            table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", message=message
-        )
-    _register_ddl(
-        table,
-        "postgresql",
-        f"{_trigger_header(table, 'no_truncate', 'TRUNCATE')} {_CALL_REFUSE_FUNCTION}",
-    )
+        _add_rejecting_trigger(table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", message=message)
+    _register_ddl(table, "postgresql", f"{_trigger_header(table, 'no_truncate', 'TRUNCATE')} {_CALL_REFUSE_FUNCTION}")
 
 
 def _erasure_condition(table: Table, blanks: Mapping[str, str | None]) -> str:
@@ -106,9 +90,7 @@ def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "")
     for dialect, differs in (("sqlite", "IS NOT"), ("postgresql", "IS DISTINCT FROM")):
         values = [_as_comparable(table, name, dialect) for name in columns]
         changed = " OR ".join(f"NEW.{value} {differs} OLD.{value}" for value in values)
-        _add_rejecting_trigger(
-            table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message
-        )
+        _add_rejecting_trigger(table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message)
         _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
 
 
@@ -136,9 +118,7 @@ USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
     _register_ddl(table, "postgresql", body, trigger)
 
 
-def reject_when(
-    model: type[Base], name: str, operation: str, conditions: Mapping[str, str]
-) -> None:
+def reject_when(model: type[Base], name: str, operation: str, conditions: Mapping[str, str]) -> None:
     """Reject an ``operation`` ("INSERT", "UPDATE OF last_day") on rows that match a condition.
 
     ``conditions`` gives the same SQL condition on NEW and OLD for each dialect.
@@ -154,9 +134,7 @@ def _add_rejecting_trigger(
     head = _trigger_header(table, name, operation)
     if dialect == "postgresql":
         when = f" WHEN ({condition})" if condition else ""
-        _register_ddl(
-            table, dialect, _REFUSE_FUNCTION, f"{head} FOR EACH ROW{when} {_CALL_REFUSE_FUNCTION}"
-        )
+        _register_ddl(table, dialect, _REFUSE_FUNCTION, f"{head} FOR EACH ROW{when} {_CALL_REFUSE_FUNCTION}")
     else:
         when = f" WHEN {condition}" if condition else ""
         message = message or f"refused: {table.name}_{name}"
@@ -217,9 +195,7 @@ def ddl_from_migrations(migrations: Iterable[MigrationTriggers], dialect: str) -
 
 def list_names(migrations: Iterable[MigrationTriggers], dialect: str) -> set[str]:
     """Return the name of every trigger and function that any migration creates or drops."""
-    return {
-        _parse_name(statement) for triggers in migrations for statement in triggers.get(dialect, ())
-    }
+    return {_parse_name(statement) for triggers in migrations for statement in triggers.get(dialect, ())}
 
 
 def diff_ddl(before: Mapping[str, str], after: Mapping[str, str]) -> list[str]:
@@ -242,9 +218,7 @@ def drop_triggers(connection: Connection, trigger_names: Iterable[str]) -> None:
             connection.execute(text(f"DROP TRIGGER {name}{where}"))
 
 
-def create_triggers(
-    connection: Connection, ddl_by_name: Mapping[str, str], known_names: Iterable[str]
-) -> None:
+def create_triggers(connection: Connection, ddl_by_name: Mapping[str, str], known_names: Iterable[str]) -> None:
     """Create the given triggers, which must not exist, and drop functions no longer used."""
     for statement in ddl_by_name.values():
         connection.execute(text(statement))

@@ -138,11 +138,7 @@ def _try_lock_tables(session: Session) -> bool:
 def _seal_table(session: Session, name: str) -> int:
     """Add one seal over a table's next batch of unsealed rows, and return their number."""
     table, columns = SEALED_TABLES[name]
-    rows = list(
-        hash_rows(
-            session, table, columns, after=last_sealed_id(session, name), limit=MAX_ROWS_PER_SEAL
-        )
-    )
+    rows = list(hash_rows(session, table, columns, after=last_sealed_id(session, name), limit=MAX_ROWS_PER_SEAL))
     if not rows:
         return 0
     previous = get_head(session)
@@ -198,19 +194,12 @@ def hash_seal(seal: AuditSeal) -> str:
 
 
 def hash_rows(
-    session: Session,
-    table: Table,
-    columns: Sequence[str],
-    *,
-    after: int = 0,
-    limit: int | None = None,
+    session: Session, table: Table, columns: Sequence[str], *, after: int = 0, limit: int | None = None
 ) -> Iterator[tuple[int, bytes]]:
     """Yield (id, SHA-256) for the rows after an id, in order. The same on both databases."""
     dialect = session.get_bind().dialect.name
     raw_columns = [raw_column(table.c[name], dialect) for name in columns]
-    statement = (
-        select(table.c.id, *raw_columns).where(table.c.id > after).order_by(table.c.id).limit(limit)
-    )
+    statement = select(table.c.id, *raw_columns).where(table.c.id > after).order_by(table.c.id).limit(limit)
     for row_id, *values in session.connection().execute(statement):
         yield row_id, hash_values([normalize_value(value) for value in values])
 
@@ -220,11 +209,7 @@ def raw_column(column: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     if isinstance(column.type, JSON):
         return sql_cast(column, Text)
     column_type = column.type
-    if (
-        dialect == "sqlite"
-        or getattr(column_type, "enums", None)
-        or isinstance(column_type, EmailBody)
-    ):
+    if dialect == "sqlite" or getattr(column_type, "enums", None) or isinstance(column_type, EmailBody):
         return type_coerce(column, Text)
     return column
 
@@ -304,9 +289,7 @@ def _run_package_verifications(session: Session) -> Iterator[Verification]:
             place = subscriber.__module__.removeprefix("app.")
             log.warning("%s gick inte att kontrollera.", place, exc_info=error)
             sentence = f"Uppgifterna går inte att läsa: {type(error).__name__}."
-            verified = [
-                Verification("en kontroll som inte gick att göra", (Finding(place, sentence),))
-            ]
+            verified = [Verification("en kontroll som inte gick att göra", (Finding(place, sentence),))]
         yield from verified
 
 
@@ -320,9 +303,7 @@ def verify_chain(session: Session) -> list[Verification]:
     tables = pluralize(len(seals_by_table), "1 tabell", "tabeller")
     count = sum(seal.count for seal in chain)
     findings = [
-        finding
-        for name, table_seals in seals_by_table.items()
-        for finding in _verify_table(session, name, table_seals)
+        finding for name, table_seals in seals_by_table.items() for finding in _verify_table(session, name, table_seals)
     ]
     return [
         links,
@@ -344,12 +325,7 @@ def _verify_erased_rows(session: Session) -> Iterator[Verification]:
             erased_ids = select(ErasedRow.row_id).where(ErasedRow.table_name == name)
             # Who acted stays in an erased log entry, unless that login has been deleted.
             text_blanks = {key: blank for key, blank in blanks.items() if key != "actor_name"}
-            has_text = or_(
-                *(
-                    sql_cast(table.c[key], Text).not_in([blank, ""])
-                    for key, blank in text_blanks.items()
-                )
-            )
+            has_text = or_(*(sql_cast(table.c[key], Text).not_in([blank, ""]) for key, blank in text_blanks.items()))
             row_ids = select(table.c.id).where(table.c.id.in_(erased_ids), has_text)
             findings += (
                 _row_finding(table, row_id, "anges som gallrad men innehåller text.")
@@ -365,8 +341,7 @@ def _list_erasures(session: Session, table: Table) -> dict[tuple[int, str], str]
         return {}
     statement = select(ErasedRow.row_id, ErasedRow.sha256_before, ErasedRow.sha256_after)
     return {
-        (row_id, before): after
-        for row_id, before, after in session.execute(statement.filter_by(table_name=table.name))
+        (row_id, before): after for row_id, before, after in session.execute(statement.filter_by(table_name=table.name))
     }
 
 
@@ -386,9 +361,7 @@ def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
         if seal.sha256 != hash_seal(seal):
             yield Finding(place, "Kontrollsumman är ändrad: den stämmer inte med sitt underlag.")
         if seal.previous_sha256 != previous_sha256:
-            yield Finding(
-                place, "Kedjan är bruten: kontrollsumman före den här är borttagen eller ändrad."
-            )
+            yield Finding(place, "Kedjan är bruten: kontrollsumman före den här är borttagen eller ändrad.")
         previous_sha256 = seal.sha256
 
 
@@ -410,9 +383,7 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
     for columns, group in groupby(chain, key=lambda seal: seal.columns):
         group_seals = list(group)
         sealed_rows = {
-            row: (row_hash, seal)
-            for seal in group_seals
-            for row, row_hash in unpack_row_hashes(seal).items()
+            row: (row_hash, seal) for seal in group_seals for row, row_hash in unpack_row_hashes(seal).items()
         }
         current_hashes = hash_rows(session, table, columns, after=last_id)
         last_id = max(last_id, *(seal.last_id for seal in group_seals))
@@ -421,20 +392,14 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
                 break
             expected = sealed_rows.pop(row_id, None)
             if expected is None:
-                yield _row_finding(
-                    table, row_id, "är inlagd bland rader som redan hade en kontrollsumma."
-                )
+                yield _row_finding(table, row_id, "är inlagd bland rader som redan hade en kontrollsumma.")
             elif _follow_erasures(erasures, row_id, expected[0]) != row_hash.hex():
                 yield _row_finding(
-                    table,
-                    row_id,
-                    f"är ändrad sedan kontrollsumman beräknades {_format_sealed_at(expected[1])}.",
+                    table, row_id, f"är ändrad sedan kontrollsumman beräknades {_format_sealed_at(expected[1])}."
                 )
         for row_id, (_, seal) in sealed_rows.items():
             yield _row_finding(
-                table,
-                row_id,
-                f"är borttagen sedan kontrollsumman beräknades {_format_sealed_at(seal)}.",
+                table, row_id, f"är borttagen sedan kontrollsumman beräknades {_format_sealed_at(seal)}."
             )
 
 
@@ -489,6 +454,4 @@ def _is_check_due(previous_check: AuditCheck | None) -> bool:
     if previous_check is None:
         return True
     now = clock.local_now()
-    return (
-        clock.local_date(previous_check.checked_at) < now.date() and now.hour >= NIGHTLY_CHECK_HOUR
-    )
+    return clock.local_date(previous_check.checked_at) < now.date() and now.hour >= NIGHTLY_CHECK_HOUR

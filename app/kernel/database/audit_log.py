@@ -54,9 +54,7 @@ class StateChange(Base):
     note: Mapped[str]
 
 
-append_only(
-    AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_TEXT, "details": "{}"}
-)
+append_only(AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_TEXT, "details": "{}"})
 append_only(StateChange)
 
 SYSTEM_NAME = "Klubba"
@@ -81,13 +79,7 @@ recorded: Hook[[Session, AuditEntry, object], None] = Hook()
 
 
 def record(
-    session: Session,
-    *,
-    actor: Actor | None,
-    action: str,
-    subject: HasIdentity,
-    sentence: str,
-    **details: Any,
+    session: Session, *, actor: Actor | None, action: str, subject: HasIdentity, sentence: str, **details: Any
 ) -> None:
     """Add an audit log entry (rule O4) and call the ``recorded`` hook.
 
@@ -133,8 +125,7 @@ def batch(session: Session) -> Iterator[None]:
         if rows:
             table = get_table(model)
             ids = session.scalars(
-                insert(table).returning(table.c.id),
-                [values | {"subject_id": subject.id} for subject, values in rows],
+                insert(table).returning(table.c.id), [values | {"subject_id": subject.id} for subject, values in rows]
             ).all()
             get_batched_ids(session).extend(sorted(ids) if model is AuditEntry else ())
     for subject, values in pending[AuditEntry]:
@@ -153,13 +144,7 @@ class Recorder:
     part: str
 
     def __call__(
-        self,
-        session: Session,
-        actor: Actor | None,
-        subject: HasIdentity,
-        action: str,
-        sentence: str,
-        **details: Any,
+        self, session: Session, actor: Actor | None, subject: HasIdentity, action: str, sentence: str, **details: Any
     ) -> None:
         """Record an entry; with the part "agenda", the action "edited" is "agenda.edited"."""
         action = f"{self.part}.{action}"
@@ -220,9 +205,7 @@ class Transitioner(Generic[S, E, F]):
         transition(session, actor=actor, subject=subject, sentence=sentence, **arguments)
 
 
-def list_entries(
-    session: Session, subject: HasIdentity, *, limit: int = 100
-) -> Sequence[AuditEntry]:
+def list_entries(session: Session, subject: HasIdentity, *, limit: int = 100) -> Sequence[AuditEntry]:
     """Return the subject's audit log entries, newest first."""
     return list_entries_for_row(session, subject.__tablename__, subject.id, limit=limit)
 
@@ -237,9 +220,7 @@ def count_entries(session: Session, subject: HasIdentity, action: str) -> int:
     return session.execute(statement).scalar_one()
 
 
-def list_entries_for_row(
-    session: Session, table: str, row_id: int, *, limit: int = 100
-) -> Sequence[AuditEntry]:
+def list_entries_for_row(session: Session, table: str, row_id: int, *, limit: int = 100) -> Sequence[AuditEntry]:
     """Return the audit log entries for a table row, newest first.
 
     SQLite may reuse a deleted row's id, so an entry with the detail ``gone=True`` marks where the
@@ -269,8 +250,6 @@ def list_state_changes(session: Session, subject: HasIdentity) -> Sequence[State
     """Return the subject's state changes, oldest first."""
     return session.scalars(
         select(StateChange)
-        .where(
-            StateChange.subject_type == subject.__tablename__, StateChange.subject_id == subject.id
-        )
+        .where(StateChange.subject_type == subject.__tablename__, StateChange.subject_id == subject.id)
         .order_by(StateChange.id)
     ).all()

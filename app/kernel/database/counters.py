@@ -42,9 +42,9 @@ def lock(session: Session, name: str) -> Counter:
     """Return a series' row, creating it if needed, and lock it until the commit."""
     insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
     statement = insert(Counter).values(name=name)
-    upsert = statement.on_conflict_do_update(
-        index_elements=[Counter.name], set_={"value": Counter.value}
-    ).returning(Counter)
+    upsert = statement.on_conflict_do_update(index_elements=[Counter.name], set_={"value": Counter.value}).returning(
+        Counter
+    )
     session.flush()
     return session.scalars(upsert, execution_options={"populate_existing": True}).one()
 
@@ -108,16 +108,12 @@ def _record_deleted_id(_mapper: object, connection: Connection, row: Any) -> Non
     if connection.dialect.name == "sqlite":
         statement = sqlite_insert(Counter).values(name=f"id:{row.__tablename__}", value=row.id)
         highest = {"value": func.max(Counter.value, row.id)}
-        connection.execute(
-            statement.on_conflict_do_update(index_elements=[Counter.name], set_=highest)
-        )
+        connection.execute(statement.on_conflict_do_update(index_elements=[Counter.name], set_=highest))
 
 
 def _assign_unused_id(_mapper: object, connection: Connection, row: Any) -> None:
     if connection.dialect.name == "sqlite" and row.id is None:
-        row.id = connection.scalar(
-            _next_id_statement(row.__tablename__)
-        )  # None before any deletion
+        row.id = connection.scalar(_next_id_statement(row.__tablename__))  # None before any deletion
 
 
 @cache

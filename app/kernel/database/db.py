@@ -19,17 +19,7 @@ from typing import Any, NamedTuple, ParamSpec, TypeVar, cast
 import sqlalchemy as sa
 from flask import Flask, current_app, g, has_request_context, request
 from flask.typing import ResponseReturnValue
-from sqlalchemy import (
-    ColumnElement,
-    Connection,
-    Dialect,
-    Engine,
-    Result,
-    Select,
-    Table,
-    event,
-    select,
-)
+from sqlalchemy import ColumnElement, Connection, Dialect, Engine, Result, Select, Table, event, select
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError, IntegrityError, OperationalError
 from sqlalchemy.orm import DeclarativeBase, InstrumentedAttribute, Session
@@ -79,9 +69,7 @@ def prepared(build: Callable[P, Statement]) -> Callable[P, BoundStatement]:
     return bind
 
 
-def execute(
-    executor: Session | Connection, statement: Statement | BoundStatement
-) -> Result[*tuple[Any, ...]]:
+def execute(executor: Session | Connection, statement: Statement | BoundStatement) -> Result[*tuple[Any, ...]]:
     if isinstance(statement, BoundStatement):
         return executor.execute(statement.statement, statement.values)
     return executor.execute(statement)
@@ -138,9 +126,7 @@ class OccasionType(TypeDecorator[MeetingDate]):
 
 
 # Enums are stored as text and validated by a CHECK (``enum_check``), not by a native enum type.
-_ENUM = sa.Enum(
-    Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum]
-)
+_ENUM = sa.Enum(Enum, native_enum=False, length=40, values_callable=lambda enum: [str(v.value) for v in enum])
 
 
 class Base(DeclarativeBase):
@@ -225,9 +211,7 @@ def _check_encoding(dbapi: Any, _record: object) -> None:
 def _strip_error_detail(context: sa.ExceptionContext) -> None:
     """Keep user data out of logs: PostgreSQL puts the whole row in an error's DETAIL."""
     for error in filter(None, (context.original_exception, context.sqlalchemy_exception)):
-        error.args = tuple(
-            arg.partition("\nDETAIL:")[0] if isinstance(arg, str) else arg for arg in error.args
-        )
+        error.args = tuple(arg.partition("\nDETAIL:")[0] if isinstance(arg, str) else arg for arg in error.args)
 
 
 def _configure_sqlite(dbapi: Any, _record: object) -> None:
@@ -393,9 +377,7 @@ def fetch_rows(session: Session, statement: Statement | BoundStatement) -> Resul
     return execute(session.connection() if bypass_orm else session, statement)
 
 
-def fetch_all(
-    session: Session, row_type: type[R], statement: Statement | BoundStatement
-) -> list[R]:
+def fetch_all(session: Session, row_type: type[R], statement: Statement | BoundStatement) -> list[R]:
     """Build a ``row_type`` from each row, matching its fields to the column names."""
     records = fetch_rows(session, statement)
     columns = tuple(records.keys())
@@ -404,9 +386,7 @@ def fetch_all(
     return [row_type(**dict(zip(columns, row, strict=True))) for row in records]
 
 
-def fetch_first(
-    session: Session, row_type: type[R], statement: Statement | BoundStatement
-) -> R | None:
+def fetch_first(session: Session, row_type: type[R], statement: Statement | BoundStatement) -> R | None:
     """Like ``fetch_all``, but return only the first row, or None."""
     limited = statement.limit(1) if isinstance(statement, Select) else statement
     return next(iter(fetch_all(session, row_type, limited)), None)
@@ -422,9 +402,7 @@ def or_404(value: R | None) -> R:
 def from_row(row_type: type[R], row: Any, **overrides: Any) -> R:
     """Build a dataclass from the same-named attributes of ``row``; ``overrides`` take priority."""
     fields = [name for name in getattr(row_type, "__match_args__", ()) if name not in overrides]
-    return row_type(
-        **{name: getattr(row, name) for name in fields if hasattr(row, name)}, **overrides
-    )
+    return row_type(**{name: getattr(row, name) for name in fields if hasattr(row, name)}, **overrides)
 
 
 def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[int, ...]:
@@ -437,9 +415,7 @@ def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[in
 @prepared
 def _select_min_max(column: InstrumentedAttribute[Any]) -> Statement:
     # Separate subqueries: with min and max in one SELECT, SQLite scans instead of using the index.
-    return select(
-        *(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max))
-    )
+    return select(*(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max)))
 
 
 def after_rollback(session: Session, callback: Callable[[], None]) -> None:

@@ -87,9 +87,7 @@ def save(
             subject.version_id += 1
     for name in changed:
         setattr(subject, name, values[name])
-    return PreviousValues(
-        before={name: format_value(before[name]) for name in changed}, replaced=replaced
-    )
+    return PreviousValues(before={name: format_value(before[name]) for name in changed}, replaced=replaced)
 
 
 def pair_clauses(mine: Iterable[str], theirs: Iterable[str]) -> list[ConflictField]:

@@ -40,8 +40,7 @@ DATABASE_UNREACHABLE = Outage(
 ACCESS_DENIED = Outage(
     "Databasen svarar inte.",
     "Databasen släpper inte in Klubba.",
-    "Rätta användare, lösenord och databasens namn i DATABASE_URL, och kör kommandon som "
-    "programmets användare.",
+    "Rätta användare, lösenord och databasens namn i DATABASE_URL, och kör kommandon som programmets användare.",
 )
 SCHEMA_MISMATCH = Outage(
     "Programmet och databasen hör inte till samma version.",
@@ -52,8 +51,7 @@ SCHEMA_MISMATCH = Outage(
 WRONG_ENCODING = Outage(
     "Databasen kan inte spara all text.",
     "Databasens teckenkodning saknar tecken som svensk text behöver.",
-    "Skapa en ny databas med createdb --encoding UTF8 --template template0, och ange den i "
-    "DATABASE_URL.",
+    "Skapa en ny databas med createdb --encoding UTF8 --template template0, och ange den i DATABASE_URL.",
 )
 STORAGE_MESSAGE = "Fillagringen går inte att använda just nu."
 _DISK_FULL_MESSAGE = "Det finns ingen plats kvar att spara på."
@@ -83,11 +81,7 @@ long_writers: Hook[[], str] = Hook()
 def attribute_lock_to_writer(outage: Outage) -> Outage:
     """Return the outage with a message naming Klubba's own long job, if that holds the lock."""
     writer_message = next(filter(None, long_writers()), "") if outage is DATABASE_LOCKED else ""
-    return (
-        Outage(writer_message, outage.reason, "Låset släpps när det är klart.")
-        if writer_message
-        else outage
-    )
+    return Outage(writer_message, outage.reason, "Låset släpps när det är klart.") if writer_message else outage
 
 
 def explain_error(error: BaseException, settings: Settings | None) -> str | None:
@@ -138,21 +132,13 @@ def diagnose_database_error(error: DBAPIError) -> Outage | None:
         return ACCESS_DENIED
     if not sqlstate and "server_encoding=" in str(error.orig):
         return WRONG_ENCODING
-    matches = (
-        outage for outage, prefixes in _SQLSTATE_PREFIXES.items() if sqlstate.startswith(prefixes)
-    )
-    return next(
-        matches,
-        DATABASE_UNREACHABLE if isinstance(error, OperationalError | InterfaceError) else None,
-    )
+    matches = (outage for outage, prefixes in _SQLSTATE_PREFIXES.items() if sqlstate.startswith(prefixes))
+    return next(matches, DATABASE_UNREACHABLE if isinstance(error, OperationalError | InterfaceError) else None)
 
 
 def _is_wrong_path(error: BaseException, problem: storage.DiskProblem) -> bool:
     """Return whether an OSError is a missing or wrong path: a bug, not a disk outage."""
-    return isinstance(error, OSError) and problem in {
-        storage.DiskProblem.GONE,
-        storage.DiskProblem.NO_FOLDER,
-    }
+    return isinstance(error, OSError) and problem in {storage.DiskProblem.GONE, storage.DiskProblem.NO_FOLDER}
 
 
 def _sqlite_paths(settings: Settings | None) -> list[Path]:

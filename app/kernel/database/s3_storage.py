@@ -28,18 +28,12 @@ from app.kernel.database.storage import Storage, StorageUnavailableError, is_sha
 log = logging.getLogger(__name__)
 
 _PROBE = ".probe"
-_UNREACHABLE = (
-    "Fillagringen svarar inte.",
-    "Se efter att den är igång och att KLUBBA_S3_URL är rätt.",
-)
+_UNREACHABLE = ("Fillagringen svarar inte.", "Se efter att den är igång och att KLUBBA_S3_URL är rätt.")
 _UNTRUSTED = (
     "Fillagringen går inte att nå med ett certifikat som den här datorn litar på.",
     "Rätta KLUBBA_S3_URL, eller lägg till utfärdaren bland systemets betrodda certifikat.",
 )
-_WRONG_KEY = (
-    "Fillagringen godtar inte nyckeln.",
-    "Rätta KLUBBA_S3_ACCESS_KEY och KLUBBA_S3_SECRET_KEY.",
-)
+_WRONG_KEY = ("Fillagringen godtar inte nyckeln.", "Rätta KLUBBA_S3_ACCESS_KEY och KLUBBA_S3_SECRET_KEY.")
 _WRONG_REGION = "Bucketen ligger i en annan region.", "Rätta KLUBBA_S3_REGION och KLUBBA_S3_URL."
 _CAUSES = {  # by S3's error code
     "InvalidAccessKeyId": _WRONG_KEY,
@@ -56,10 +50,7 @@ _CAUSES = {  # by S3's error code
         "Låt båda hämta tiden från en tidsserver (NTP).",
     ),
 }
-_REFUSED = (
-    "Fillagringen svarar med fel.",
-    "Kontrollera KLUBBA_S3_URL, dess lediga utrymme och dess logg.",
-)
+_REFUSED = ("Fillagringen svarar med fel.", "Kontrollera KLUBBA_S3_URL, dess lediga utrymme och dess logg.")
 _VERSIONS_REMAIN = (
     "Nyckeln kan inte ta bort äldre versioner. Har bucketen versionshantering finns gallrade filer "
     "kvar tills en livscykelregel tar bort dem."
@@ -117,9 +108,7 @@ class S3Storage(Storage):
 
     def _list_keys(self, prefix: str) -> list[str]:
         with self._request() as client:
-            pages = client.get_paginator("list_objects_v2").paginate(
-                Bucket=self._config.bucket, Prefix=prefix
-            )
+            pages = client.get_paginator("list_objects_v2").paginate(Bucket=self._config.bucket, Prefix=prefix)
             return [entry["Key"] for page in pages for entry in page.get("Contents", ())]
 
     def _download(self, key: str) -> BinaryIO:

@@ -94,10 +94,7 @@ class DiskProblem(Enum):
     """A kind of disk failure, with a description and advice in Swedish."""
 
     FULL = "Disken är full.", "Ta bort sådant som inte behövs, eller ge mer plats."
-    CLOSED = (
-        "Programmet får inte läsa eller skriva där.",
-        "Ge programmets användare rätt till platsen.",
-    )
+    CLOSED = ("Programmet får inte läsa eller skriva där.", "Ge programmets användare rätt till platsen.")
     READ_ONLY = (
         "Disken går bara att läsa.",
         "Montera den så att den går att skriva på. Blev den så av sig själv kan den vara trasig.",
@@ -139,11 +136,7 @@ _SQLITE_CODES = {
     DiskProblem.BROKEN: (sqlite3.SQLITE_IOERR,),
     DiskProblem.CORRUPT: (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB),
 }
-_SQLSTATES = {
-    DiskProblem.FULL: ("53100",),
-    DiskProblem.READ_ONLY: ("25006",),
-    DiskProblem.BROKEN: ("58030",),
-}
+_SQLSTATES = {DiskProblem.FULL: ("53100",), DiskProblem.READ_ONLY: ("25006",), DiskProblem.BROKEN: ("58030",)}
 
 
 def diagnose_error(error: BaseException, *paths: Path) -> DiskProblem | None:
@@ -177,9 +170,7 @@ def diagnose_path(path: Path) -> DiskProblem | None:
     return DiskProblem.FULL if stats.f_bavail * stats.f_frsize < _MIN_FREE_SPACE else None
 
 
-def _find_problem(
-    codes_by_problem: Mapping[DiskProblem, Iterable[object]], code: object
-) -> DiskProblem | None:
+def _find_problem(codes_by_problem: Mapping[DiskProblem, Iterable[object]], code: object) -> DiskProblem | None:
     return next((problem for problem, codes in codes_by_problem.items() if code in codes), None)
 
 
@@ -410,9 +401,7 @@ def temp_directory(purpose: str) -> Iterator[Path]:
     directory = Path(tempfile.mkdtemp(prefix=_temp_prefix(purpose)))
     with (directory / _PENDING_LOCK_FILE).open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        (directory / _PENDING_LOCK_FILE).rename(
-            directory / _LOCK_FILE
-        )  # so others never see it unlocked
+        (directory / _PENDING_LOCK_FILE).rename(directory / _LOCK_FILE)  # so others never see it unlocked
         try:
             yield directory
         finally:
@@ -423,9 +412,7 @@ def temp_directory(purpose: str) -> Iterator[Path]:
 def clean_temp_directories() -> None:
     """Remove abandoned temporary directories, killing any programs still using them."""
     temp_root = Path(tempfile.gettempdir())
-    for directory in [
-        path for purpose in TEMP_PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")
-    ]:
+    for directory in [path for purpose in TEMP_PURPOSES for path in temp_root.glob(f"{_temp_prefix(purpose)}*")]:
         with suppress(OSError):  # another process was first
             if _is_abandoned(directory):
                 _remove_temp_directory(directory)

@@ -36,9 +36,7 @@ WORKER = TimeLimits(statement_timeout=600, idle_in_transaction_session_timeout=3
 COMMAND = TimeLimits(statement_timeout=0, idle_in_transaction_session_timeout=0)
 
 # A limit that the operator has set for the server, database, role or URL shows in reset_val.
-_SET_UNLESS_CONFIGURED = (
-    "SELECT set_config(name, %s, false) FROM pg_settings WHERE name = %s AND reset_val = '0'"
-)
+_SET_UNLESS_CONFIGURED = "SELECT set_config(name, %s, false) FROM pg_settings WHERE name = %s AND reset_val = '0'"
 
 
 def use(limits: TimeLimits) -> None:

@@ -52,10 +52,7 @@ def check_database() -> Iterator[CheckResult]:
     message = f"{name} {version} svarar."
     # No warning: the fault is very rare, and a distribution may have fixed it in an older version.
     if dialect.name == "sqlite" and (dialect.server_version_info or ()) < _SQLITE_WAL_RESET_FIXED:
-        message += (
-            " Före version 3.51.3 kan ett mycket ovanligt fel skada databasen "
-            "(docs/operations/install.md)."
-        )
+        message += " Före version 3.51.3 kan ett mycket ovanligt fel skada databasen (docs/operations/install.md)."
     yield CheckResult(DATABASE, HealthState.OK, message)
 
 
@@ -94,11 +91,7 @@ def check_files() -> Iterator[CheckResult]:
     missing = [filename for sha256, filename in filenames.items() if sha256 not in stored]
     if missing:
         examples = ", ".join(missing[:_MAX_LISTED_FILES])
-        more = (
-            f" och {len(missing) - _MAX_LISTED_FILES} till"
-            if len(missing) > _MAX_LISTED_FILES
-            else ""
-        )
+        more = f" och {len(missing) - _MAX_LISTED_FILES} till" if len(missing) > _MAX_LISTED_FILES else ""
         message = f"{len(missing)} av {len(filenames)} filer saknas i {files.location}: "
         advice = (
             f"Är {'bucketen' if settings().s3 else 'mappen'} fel? Rätta {files.setting}. "
@@ -106,20 +99,14 @@ def check_files() -> Iterator[CheckResult]:
         )
         yield CheckResult(FILES, HealthState.STOPPED, f"{message}{examples}{more}.", advice)
     else:
-        message = (
-            f"Alla {len(filenames)} filer finns i {files.location}."
-            if filenames
-            else "Inga filer ännu."
-        )
+        message = f"Alla {len(filenames)} filer finns i {files.location}." if filenames else "Inga filer ännu."
         yield CheckResult(FILES, HealthState.OK, message, remark)
 
 
 def _read_filenames() -> dict[str, str]:
     """Map the SHA-256 of every file version to its latest filename."""
     with read_only_session() as session:
-        rows = session.execute(
-            select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id)
-        )
+        rows = session.execute(select(_FILE_VERSION.c.sha256, _FILE_VERSION.c.filename).order_by(_FILE_VERSION.c.id))
         return {row.sha256: row.filename for row in rows}
 
 
@@ -210,9 +197,7 @@ def explain_connection_error(error: OSError, *, host: str) -> ConnectionProblem:
 
 def _explain_certificate_error(error: ssl.SSLCertVerificationError, host: str) -> ConnectionProblem:
     if error.verify_code == _CERT_EXPIRED:
-        return ConnectionProblem(
-            f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True
-        )
+        return ConnectionProblem(f"Certifikatet för {host} har gått ut.", "Förnya det.", certain=True)
     if error.verify_code in _CERT_NAME_MISMATCH:
         advice = "Rätta adressen, eller skaffa ett certifikat för den."
         return ConnectionProblem(f"Certifikatet gäller inte för {host}.", advice, certain=True)
@@ -240,10 +225,7 @@ def check_public_url() -> Iterator[CheckResult]:
     if base_url == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # the default
         if not settings().production:  # in production, ``startup`` reports the missing URL
             message = "Ingen publik adress är inställd: Klubba används på den här datorn."
-            advice = (
-                "Allmänheten når inte anslagstavlan, så anslag där startar ingen överklagandetid. "
-                "Ange KLUBBA_URL."
-            )
+            advice = "Allmänheten når inte anslagstavlan, så anslag där startar ingen överklagandetid. Ange KLUBBA_URL."
             yield CheckResult(ADDRESS, HealthState.WARNING, message, advice)
         return
     opener = build_opener(ProxyHandler({}), _NoRedirectHandler)
@@ -255,9 +237,7 @@ def check_public_url() -> Iterator[CheckResult]:
             yield _explain_http_error(base_url, error)
         return
     except ValueError:
-        yield CheckResult(
-            ADDRESS, HealthState.STOPPED, f"{base_url} är ingen adress.", "Rätta KLUBBA_URL."
-        )
+        yield CheckResult(ADDRESS, HealthState.STOPPED, f"{base_url} är ingen adress.", "Rätta KLUBBA_URL.")
         return
     except OSError as error:
         problem = explain_connection_error(error, host=urlsplit(base_url).hostname or base_url)
@@ -267,9 +247,7 @@ def check_public_url() -> Iterator[CheckResult]:
         return
     if not body.startswith(b"ok"):
         message = f"Något annat än Klubba svarar på {base_url}."
-        yield CheckResult(
-            ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn."
-        )
+        yield CheckResult(ADDRESS, HealthState.STOPPED, message, "Rätta KLUBBA_URL, DNS eller proxyn.")
         return
     yield CheckResult(ADDRESS, HealthState.OK, f"{base_url} svarar.")
     if self_link := _SELF_LINK.match(headers["Link"] or ""):
@@ -314,9 +292,7 @@ def check_clock() -> Iterator[CheckResult]:
         yield from drift_warnings
         return
     now = clock.local_now()
-    yield CheckResult(
-        CLOCK, HealthState.OK, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige."
-    )
+    yield CheckResult(CLOCK, HealthState.OK, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige.")
 
 
 def _check_database_clock() -> Iterator[CheckResult]:
@@ -331,9 +307,7 @@ def check_clock_drift(other_time: datetime, source: str) -> Iterator[CheckResult
     drift = clock.now() - other_time
     if settings().clock is None and abs(drift) > _MAX_CLOCK_DRIFT:
         direction = "före" if drift > timedelta() else "efter"
-        message = (
-            f"Datorns klocka går {_format_duration(abs(drift))} {direction} klockan hos {source}."
-        )
+        message = f"Datorns klocka går {_format_duration(abs(drift))} {direction} klockan hos {source}."
         advice = "Låt båda hämta tiden från en tidsserver (NTP)."
         yield CheckResult(CLOCK, HealthState.WARNING, message, advice)
 

@@ -85,24 +85,16 @@ def _start_check(app: Flask, check: HealthCheck) -> Future[list[CheckResult]]:
         except Exception as error:  # noqa: BLE001 -- reported as a check result
             future.set_exception(error)
 
-    threading.Thread(
-        target=run, name=f"check {_component_names.get(check, '')}", daemon=True
-    ).start()
+    threading.Thread(target=run, name=f"check {_component_names.get(check, '')}", daemon=True).start()
     return future
 
 
-def _await_results(
-    name: str, future: Future[list[CheckResult]], deadline: float
-) -> list[CheckResult]:
+def _await_results(name: str, future: Future[list[CheckResult]], deadline: float) -> list[CheckResult]:
     """Wait for a check's results; a timeout or an exception becomes a result too."""
     try:
         return future.result(max(0.0, deadline - time.monotonic()))
     except TimeoutError:
-        return [
-            CheckResult(
-                name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund."
-            )
-        ]
+        return [CheckResult(name, HealthState.STOPPED, "Svarade inte i tid.", "Försök igen om en stund.")]
     except SQLAlchemyError:
         message = "Kan kontrolleras först när databasen svarar som den ska."
         return [CheckResult(name, HealthState.WARNING, message)]

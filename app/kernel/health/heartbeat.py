@@ -85,9 +85,7 @@ def worker_health(session: Session, beat: Heartbeat | None) -> CheckResult:
     if since is None or abs(clock.now() - since) < _WORKER_TIMEOUT:
         message = "E-post, PDF:er och bevakning sköts." if beat else "Inget har behövt göras ännu."
         return CheckResult(WORKER_COMPONENT, HealthState.OK, message)
-    silence = (
-        f"har inte hörts av sedan {format_datetime(since)}" if beat else "har aldrig varit igång"
-    )
+    silence = f"har inte hörts av sedan {format_datetime(since)}" if beat else "har aldrig varit igång"
     message = f"Bakgrundsarbetet {silence}: e-post, PDF:er och bevakning står stilla."
     return CheckResult(WORKER_COMPONENT, HealthState.STOPPED, message, f"Starta {COMMAND} worker.")
 
@@ -109,19 +107,13 @@ class HealthReport:
     def healthy(self) -> list[tuple[str, str]]:
         """(component, message) for each check result that is OK."""
         return [
-            (row.part, f"{row.sentence} {row.advice}".strip())
-            for row in self.conditions
-            if row.state is HealthState.OK
+            (row.part, f"{row.sentence} {row.advice}".strip()) for row in self.conditions if row.state is HealthState.OK
         ]
 
 
 def save_report(session: Session, results: Iterable[CheckResult]) -> None:
     """Store the results of the health checks, replacing the previous ones."""
-    record(
-        session,
-        HeartbeatSource.CHECK,
-        conditions=[asdict(check_result) for check_result in results],
-    )
+    record(session, HeartbeatSource.CHECK, conditions=[asdict(check_result) for check_result in results])
 
 
 def load_report(session: Session) -> HealthReport | None:
@@ -145,10 +137,7 @@ def current_failures(session: Session) -> list[CheckResult]:
 
 def _build_report(beat: Heartbeat, worker_result: CheckResult) -> HealthReport:
     """Rebuild the saved report with a fresh result for the worker, worst first."""
-    rows = [
-        CheckResult(**{**row, "state": HealthState(row["state"])})
-        for row in beat.told["conditions"]
-    ]
+    rows = [CheckResult(**{**row, "state": HealthState(row["state"])}) for row in beat.told["conditions"]]
     rows = [worker_result, *(row for row in rows if row.part != worker_result.part)]
     rows.sort(key=lambda row: list(HealthState).index(row.state), reverse=True)
     return HealthReport(beat.at, tuple(rows))
@@ -173,9 +162,7 @@ def monitor_forever(app: Flask) -> None:
         with app.app_context():
             try:
                 time_limits.use(time_limits.WORKER)
-                failed_runs = (
-                    failed_runs + 1 if conditions.filter_stopped(run_checks_and_save()) else 0
-                )
+                failed_runs = failed_runs + 1 if conditions.filter_stopped(run_checks_and_save()) else 0
             except Exception as error:
                 if reason := outages.explain_error(error, None):
                     log.warning("Kontrollen av installationen kunde inte sparas. %s", reason)

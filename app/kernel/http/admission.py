@@ -18,10 +18,7 @@ _MAX_RUNNING = 4
 _MAX_WITHOUT_TIMEOUT = 16  # running or waiting; more are kept only while the queue moves
 _STALLED_SECONDS = 3.0
 _POLL_SECONDS = 0.5
-_BUSY = (
-    "Klubba är överbelastat just nu, och inget har sparats. Gå tillbaka och försök igen om en "
-    "stund.\n"
-)
+_BUSY = "Klubba är överbelastat just nu, och inget har sparats. Gå tillbaka och försök igen om en stund.\n"
 
 
 class _Queue:
@@ -30,9 +27,7 @@ class _Queue:
         self._patient = threading.Semaphore(_MAX_WITHOUT_TIMEOUT)
         self._moved_at = time.monotonic()
 
-    def run(
-        self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse
-    ) -> Iterable[bytes]:
+    def run(self, app: WSGIApplication, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Run the request once a slot is free, or answer 503 if full and stalled."""
         may_wait_forever = self._patient.acquire(blocking=False)
         while not self._running.acquire(timeout=None if may_wait_forever else _POLL_SECONDS):

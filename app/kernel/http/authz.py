@@ -43,9 +43,7 @@ def request_origin() -> RequestOrigin:
     if source is None:
         return RequestOrigin.OTHERS
     is_insecure = source.scheme == "http" and current_app.config["SESSION_COOKIE_SECURE"]
-    if is_insecure and source.hostname in {
-        own_origin.hostname for own_origin in own_origins if own_origin
-    }:
+    if is_insecure and source.hostname in {own_origin.hostname for own_origin in own_origins if own_origin}:
         return RequestOrigin.INSECURE
     # Ignore the scheme: a proxy may hide that the visitor used https.
     return (

@@ -39,7 +39,4 @@ class ComponentsExtension(Extension):
         code = _COMMENT.sub("", source)
         defined = {*_MACRO.findall(code), *re.findall(r"\w+", " ".join(_IMPORTED.findall(code)))}
         called = sorted(self._paths.keys() & set(_CALLED.findall(code)) - defined)
-        return (
-            "".join(f'{{% from "{self._paths[macro]}" import {macro} %}}' for macro in called)
-            + source
-        )
+        return "".join(f'{{% from "{self._paths[macro]}" import {macro} %}}' for macro in called) + source

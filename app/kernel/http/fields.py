@@ -69,9 +69,7 @@ class _CleanedTextField(StringField):
         presence = DataRequired(required) if required else Optional(strip_whitespace=True)
         max_length = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
         chain = [no_control_characters, presence, max_length, *validators]
-        super().__init__(
-            label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs
-        )
+        super().__init__(label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs)
 
 
 class TextField(_CleanedTextField):
@@ -125,14 +123,10 @@ class UploadsField(MultipleFileField):
 class EnumRadioField(RadioField):
     """Radio buttons for the enum members in ``labels``."""
 
-    def __init__(
-        self, label: str, labels: Mapping[Any, str], required: str | None = None, **kwargs: Any
-    ) -> None:
+    def __init__(self, label: str, labels: Mapping[Any, str], required: str | None = None, **kwargs: Any) -> None:
         validators = [InputRequired(required)] if required else []
         choices = {str(value): text for value, text in labels.items()}
-        super().__init__(
-            label, validators, choices=choices, coerce=type(next(iter(labels))), **kwargs
-        )
+        super().__init__(label, validators, choices=choices, coerce=type(next(iter(labels))), **kwargs)
 
 
 class EmailField(TextField):
@@ -272,9 +266,7 @@ def format_field_value(field: Field, value: Any) -> str:
         return "Ja" if value else "Nej"
     if isinstance(field, SelectFieldBase) and value:
         chosen = set(map(str, value if isinstance(value, list | tuple) else [value]))
-        return ", ".join(
-            str(choice[1]) for choice in field.iter_choices() if str(choice[0]) in chosen
-        )
+        return ", ".join(str(choice[1]) for choice in field.iter_choices() if str(choice[0]) in chosen)
     if isinstance(field, _ParsedField) and value is not None:
         return field.format_value(value)
     return str(value or "")
@@ -305,7 +297,4 @@ def _format_row(row: Any, values: Mapping[str, Any]) -> str:
     cells = [(cell, values[cell.short_name]) for cell in visible if values.get(cell.short_name)]
     if all(isinstance(cell, SelectField) for cell, _ in cells):
         return ""
-    return ", ".join(
-        cell.label.text if value is True else format_field_value(cell, value)
-        for cell, value in cells
-    )
+    return ", ".join(cell.label.text if value is True else format_field_value(cell, value) for cell, value in cells)

@@ -8,26 +8,13 @@ from flask import flash, render_template, request
 from flask import session as cookie
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
-from wtforms import (
-    BooleanField,
-    Field,
-    FieldList,
-    FormField,
-    SelectFieldBase,
-    StringField,
-)
+from wtforms import BooleanField, Field, FieldList, FormField, SelectFieldBase, StringField
 from wtforms.i18n import get_builtin_gnu_translations
 from wtforms.validators import Length, Optional
 from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- re-exported
 from wtforms.widgets import HiddenInput
 
-from app.kernel.core.errors import (
-    WHOLE_VALUE_LABEL,
-    DomainError,
-    EditConflict,
-    LimitReached,
-    format_reasons,
-)
+from app.kernel.core.errors import WHOLE_VALUE_LABEL, DomainError, EditConflict, LimitReached, format_reasons
 from app.kernel.core.three_way import Hashes
 from app.kernel.database import db, editing
 from app.kernel.http import merging
@@ -77,8 +64,7 @@ _WHOLE_VALUE_MESSAGE = (
     "visar din version. Om du sparar igen ersätter den hela den sparade."
 )
 _DOUBLE_SUBMIT_MESSAGE = (
-    "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två "
-    "gånger."
+    "Du har nyss sparat samma uppgifter, och de finns kvar. Spara igen bara om de ska finnas två gånger."
 )
 
 
@@ -117,9 +103,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
         self.reset_names: set[str] = set()  # fields that autosave left as stored, lists included
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
-        self._prefilled_names = [
-            name for name in self._fields if name in data or hasattr(obj, name)
-        ]
+        self._prefilled_names = [name for name in self._fields if name in data or hasattr(obj, name)]
 
     @classmethod
     def with_fields(cls, fields: dict[str, Any], /, *args: Any, **kwargs: Any) -> Self:
@@ -143,18 +127,13 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def service_kwargs_except(self, *names: str) -> dict[str, Any]:
         """Return the field values by name, except for the named fields."""
         excluded = {*names, "csrf_token"}
-        return {
-            field.short_name: _field_value(field)
-            for field in self
-            if field.short_name not in excluded
-        }
+        return {field.short_name: _field_value(field) for field in self if field.short_name not in excluded}
 
     def to_dataclass(self, dataclass_type: type[T], **overrides: Any) -> T:
         """Build a dataclass from the fields that it shares with the form, plus ``overrides``."""
         fields = getattr(dataclass_type, "__match_args__", ())
         return dataclass_type(
-            **{name: value for name, value in self.service_kwargs.items() if name in fields}
-            | overrides
+            **{name: value for name, value in self.service_kwargs.items() if name in fields} | overrides
         )
 
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
@@ -222,43 +201,28 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 
     def _extend_conflict(self, conflict: EditConflict) -> None:
         """Add the prefilled fields that differ from their stored values to the conflict."""
-        self._add_differing_fields_to_conflict(
-            conflict, (self[name] for name in self._prefilled_names if name in self)
-        )
+        self._add_differing_fields_to_conflict(conflict, (self[name] for name in self._prefilled_names if name in self))
 
-    def _add_differing_fields_to_conflict(
-        self, conflict: EditConflict, fields: Iterable[Field]
-    ) -> None:
+    def _add_differing_fields_to_conflict(self, conflict: EditConflict, fields: Iterable[Field]) -> None:
         for field in () if self.service_lists_conflicts else fields:
             is_listed = any(_belongs_to(name, field) for name, *_ in conflict.fields)
             if not is_listed and not isinstance(field.widget, HiddenInput):
-                mine, theirs = (
-                    format_field_value(field, field.data),
-                    format_field_value(field, field.object_data),
-                )
+                mine, theirs = (format_field_value(field, field.data), format_field_value(field, field.object_data))
                 if mine != theirs:
                     conflict.fields += (("", self._full_label(field), mine, theirs),)
 
-    def _filter_differences(
-        self, differences: Iterable[editing.ConflictField]
-    ) -> Iterator[editing.ConflictField]:
+    def _filter_differences(self, differences: Iterable[editing.ConflictField]) -> Iterator[editing.ConflictField]:
         """Drop differences for fields not in this form, and make choices read-only."""
-        choices = {
-            field.name for field in self if isinstance(field, SelectFieldBase | BooleanField)
-        }
+        choices = {field.name for field in self if isinstance(field, SelectFieldBase | BooleanField)}
         for name, label, mine, theirs in differences:
             if not name or any(_belongs_to(name, field) for field in self):
                 yield "" if name in choices else name, label, mine, theirs
 
     def _full_label(self, field: Field) -> str:
         """Return the field's label, prefixed with its list and row if it is a cell."""
-        return next(
-            f"{prefix}{other.label.text}" for prefix, other in walk_fields(self) if other is field
-        )
+        return next(f"{prefix}{other.label.text}" for prefix, other in walk_fields(self) if other is field)
 
-    def run_service(
-        self, service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs
-    ) -> bool:
+    def run_service(self, service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs) -> bool:
         """Call ``service(session, ...)`` in a transaction; True if the form has no errors after.
 
         Does not validate. A ``DomainError`` rolls back and becomes a form error.
@@ -285,9 +249,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     def render(self, template: str, **context: Any) -> ViewResponse:
         """Render the template with this form as ``form``; a POST with errors gets status 422."""
         has_errors = request.method == "POST" and self.summary_errors
-        return render_template(
-            template, form=self, **context
-        ), self.error_status if has_errors else 200
+        return render_template(template, form=self, **context), self.error_status if has_errors else 200
 
     def next_version(self, stored: int) -> int | str:
         """Return the version field's next value after autosave has stored this version."""
@@ -325,8 +287,7 @@ def _belongs_to(name: str, field: Field) -> bool:
 def _is_composite(fields: list[Field]) -> bool:
     """Tell whether the fields hold more than one text or number, as submitted or as stored."""
     return len(fields) > 1 or any(
-        isinstance(field, FieldList)
-        and max(len(field.data), len(list(field.object_data or ()))) > 1
+        isinstance(field, FieldList) and max(len(field.data), len(list(field.object_data or ()))) > 1
         for field in fields
     )
 
@@ -441,9 +402,7 @@ class EditForm(VersionForm):
     _base_version = 0  # the version that was posted
     _is_behind = False  # whether the stored data may be newer than the page
 
-    def process(
-        self, formdata: Any = None, obj: Any = None, data: Any = None, **kwargs: Any
-    ) -> None:
+    def process(self, formdata: Any = None, obj: Any = None, data: Any = None, **kwargs: Any) -> None:
         """Load the stored values, then the submitted ones, and merge them."""
         if hasattr(obj, "version_id"):
             kwargs.setdefault("version", obj.version_id)
@@ -459,9 +418,7 @@ class EditForm(VersionForm):
             submitted = merging.FormSnapshot(self)
             self._three_way = merging.ThreeWayMerge(base, submitted, stored, linked)
             self.version.token = token
-            is_row_action = str(posted.get("do", "")).startswith(
-                _ROW_ACTIONS
-            )  # uses the page's row order
+            is_row_action = str(posted.get("do", "")).startswith(_ROW_ACTIONS)  # uses the page's row order
             if self._may_be_behind(filled=bool(obj or data)) and not is_row_action:
                 self._merge(self._three_way)
 
@@ -475,10 +432,7 @@ class EditForm(VersionForm):
     def _may_be_behind(self, *, filled: bool) -> bool:
         """Whether the stored data may have changed since the page was rendered."""
         # A form without stored data or a version holds only suggested defaults.
-        return (filled and self.has_unversioned_data) or self.version.object_data not in {
-            None,
-            self.expected_version,
-        }
+        return (filled and self.has_unversioned_data) or self.version.object_data not in {None, self.expected_version}
 
     def _merge(self, merge: merging.ThreeWayMerge) -> None:
         """Take over other users' changes, and update the version unless they conflict."""
@@ -505,20 +459,14 @@ class EditForm(VersionForm):
         if not (self._three_way and self._is_behind):
             return super()._extend_conflict(conflict)
         if conflicts := self._three_way.conflicts:
-            agreed = [
-                field for name, field in self._three_way.parts.items() if name not in conflicts
-            ]
+            agreed = [field for name, field in self._three_way.parts.items() if name not in conflicts]
             conflict.fields = tuple(
-                diff
-                for diff in conflict.fields
-                if not any(_belongs_to(diff[0], field) for field in agreed)
+                diff for diff in conflict.fields if not any(_belongs_to(diff[0], field) for field in agreed)
             )
             for group in self._three_way.conflicting_groups:
                 self._add_group(conflict, self._fields_named(group))
             if self._three_way.mine:
-                conflict.keep_theirs_version = self._version_token(
-                    self._three_way.base_preferring_theirs()
-                )
+                conflict.keep_theirs_version = self._version_token(self._three_way.base_preferring_theirs())
         if self.autosaved and conflict.other_person == require_actor().name:
             conflict.other_person, conflict.other_time = "", None  # own save may be of other fields
         conflict.version = self._version_token(self._three_way.base_after_seeing(conflicts))
@@ -541,9 +489,7 @@ class EditForm(VersionForm):
         """Tell the user which fields kept a value that was saved after the page was opened."""
         super()._on_success()
         theirs = self._three_way.theirs if self._is_behind and self._three_way else ()
-        kept_labels = [
-            field.label.text for field in self if any(_belongs_to(name, field) for name in theirs)
-        ]
+        kept_labels = [field.label.text for field in self if any(_belongs_to(name, field) for name in theirs)]
         if kept_labels and not wants_json():
             names = (
                 join_words(f"”{label}”" for label in kept_labels)
@@ -559,9 +505,7 @@ class EditForm(VersionForm):
     @property
     def is_page_outdated(self) -> bool:
         """Whether the page that autosaved may be missing another user's changes."""
-        return bool(
-            self._is_behind and self._three_way and (self._three_way.theirs or self.skipped_fields)
-        )
+        return bool(self._is_behind and self._three_way and (self._three_way.theirs or self.skipped_fields))
 
     def next_version(self, stored: int) -> int | str:
         """Return the next version token. It keeps the old number while the page is outdated."""
@@ -607,9 +551,7 @@ class InlineConflictForm(EditForm):
             if len(fields := [field for field in self if field.name in group]) > 1:
                 saved = format_fields(fields, stored=True).replace(":\n", ": ").replace("\n", "; ")
                 self.general_errors.append(_WHOLE_VALUE_MESSAGE.format(saved=saved or "(tomt)"))
-        self.version.token = self._version_token(
-            merge.base_after_seeing(merge.theirs | merge.conflicts)
-        )
+        self.version.token = self._version_token(merge.base_after_seeing(merge.theirs | merge.conflicts))
         return is_valid and not merge.conflicts
 
     def service_kwargs_except(self, *names: str) -> dict[str, Any]:

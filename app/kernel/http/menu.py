@@ -26,9 +26,7 @@ class MenuItem:
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
-        return max(
-            (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
-        )
+        return max((len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0)
 
 
 class MenuLink(NamedTuple):
@@ -119,10 +117,7 @@ def init_app(app: Flask) -> None:
     @lru_cache(maxsize=1024)
     def build_public_menu(endpoint: str, hidden: frozenset[Feature]) -> Menu:
         entries = [entry for entry in list_items(hidden) if entry.section == PUBLIC_PAGES]
-        links = (
-            MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0)
-            for entry in entries
-        )
+        links = (MenuLink(entry.label, href(entry.endpoint), entry.match_length(endpoint) > 0) for entry in entries)
         return Menu(tuple(links), (), ())
 
     def public_menu() -> Menu:

@@ -34,9 +34,7 @@ class ThreeWayMerge(ThreeWayComparison):
     each row is a group, as long as all three sides have the same ids. Any other field is a group.
     """
 
-    def __init__(
-        self, base: Hashes, submitted: FormSnapshot, stored: FormSnapshot, linked: Collection[str]
-    ) -> None:
+    def __init__(self, base: Hashes, submitted: FormSnapshot, stored: FormSnapshot, linked: Collection[str]) -> None:
         super().__init__(dict(base), dict(submitted.hashes), dict(stored.hashes))
         self.parts: dict[str, Any] = dict(submitted.fields)
         self._cells: dict[str, list[list[str]]] = {}  # cell names of the lists that were split
@@ -117,9 +115,7 @@ class ThreeWayMerge(ThreeWayComparison):
         """Combine per-part hashes into per-field hashes."""
         hashes = dict(parts)
         for name, rows in self._cells.items():
-            hashes[name] = _join_table(
-                filter(any, ([hashes.pop(cell) for cell in row] for row in rows))
-            )
+            hashes[name] = _join_table(filter(any, ([hashes.pop(cell) for cell in row] for row in rows)))
         return hashes
 
 
@@ -166,9 +162,7 @@ def _filled_rows(field: Any) -> list[list[Any]]:
 
 
 def _cells(row: Any) -> list[Any]:
-    return [
-        field for _, field in walk_fields([row]) if not isinstance(field, FieldList | FormField)
-    ]
+    return [field for _, field in walk_fields([row]) if not isinstance(field, FieldList | FormField)]
 
 
 def _join_table(rows: Iterable[Iterable[str]]) -> str:

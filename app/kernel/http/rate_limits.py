@@ -33,9 +33,7 @@ def count_request(limit: Limit) -> None:
         return
     key, now = (limit.name, actor.user_id if actor else client_network()), clock.now()
     with _lock:
-        uses: OrderedDict[object, list[datetime]] = current_app.extensions.setdefault(
-            "recent_uses", OrderedDict()
-        )
+        uses: OrderedDict[object, list[datetime]] = current_app.extensions.setdefault("recent_uses", OrderedDict())
         times = [time for time in uses.get(key, ()) if time > now - limit.window]
         limit.check(times)
         uses[key] = [now, *times]

@@ -16,13 +16,9 @@ MAX_COLUMNS = 30
 MAX_CELLS = 5000  # of one table
 MAX_FORMATS = 2000  # bold, italic and linked ranges in one paragraph or table
 _MAX_TREE_LENGTH = 3_000_000  # characters of JSON
-_UNREADABLE = (
-    "Formateringen gick inte att läsa. Texten finns kvar. Spara igen för att spara den utan "
-    "formatering."
-)
+_UNREADABLE = "Formateringen gick inte att läsa. Texten finns kvar. Spara igen för att spara den utan formatering."
 _TOO_LARGE = (
-    f"En tabell får ha högst {MAX_COLUMNS} kolumner och {MAX_CELLS} celler. Dela upp den eller "
-    "lägg den som bilaga."
+    f"En tabell får ha högst {MAX_COLUMNS} kolumner och {MAX_CELLS} celler. Dela upp den eller lägg den som bilaga."
 )
 _TOO_MANY_FORMATS = "Ett stycke eller en tabell har för mycket formatering. Dela upp texten."
 

@@ -21,9 +21,7 @@ class PlainRule(Rule):
         if self.defaults or self.subdomain or self.host:
             return super()._compile_builder(append_unknown)
         parts = [
-            (self._converters[text].to_url, text)
-            if is_variable
-            else (None, quote(text, _PATH_SAFE))
+            (self._converters[text].to_url, text) if is_variable else (None, quote(text, _PATH_SAFE))
             for is_variable, text in self._trace[1:]  # the first one ends the empty domain
         ]
 

@@ -22,9 +22,7 @@ from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text.swedish import capfirst, format_day
 
 # Skips tags and the contents of textarea and select; group 1 is a date in running text.
-_DATE = re.compile(
-    r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
-)
+_DATE = re.compile(r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL)
 _LINE_BREAK = Markup("<br>")
 
 association_of_page: Hook[[], Any] = Hook()
@@ -240,10 +238,6 @@ def _fingerprint(*files: Path) -> str:
 def stepper(dates: Mapping[str, str], now: int) -> list[dict[str, str]]:
     """Build the steps of a progress indicator from {label: date}; ``now`` is the current index."""
     return [
-        {
-            "label": label,
-            "date": day,
-            "state": "done" if index < now else "current" if index == now else "coming",
-        }
+        {"label": label, "date": day, "state": "done" if index < now else "current" if index == now else "coming"}
         for index, (label, day) in enumerate(dates.items())
     ]

@@ -26,12 +26,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import outages
 from app.kernel.database.storage import get_storage
 from app.kernel.http import autosave, logs, ui
-from app.kernel.http.authz import (
-    RequestOrigin,
-    ViewT,
-    current_actor,
-    request_origin,
-)
+from app.kernel.http.authz import RequestOrigin, ViewT, current_actor, request_origin
 from app.kernel.http.rich_text_field import TREE_SUFFIX
 from app.kernel.text.table_writer import XLSX_MIMETYPE
 
@@ -97,9 +92,7 @@ def init_app(app: Flask) -> None:
     app.register_error_handler(NotFound, lambda e: _render_error(404, explanation=str(e)))
     app.register_error_handler(EditConflict, _handle_conflict)
     app.register_error_handler(StaleDataError, lambda _e: _render_error(409))
-    app.register_error_handler(
-        LimitReached, lambda e: _render_error(429, explanation=format_reasons(e)[0])
-    )
+    app.register_error_handler(LimitReached, lambda e: _render_error(429, explanation=format_reasons(e)[0]))
     app.register_error_handler(DomainError, _handle_domain_error)
     app.register_error_handler(Exception, _handle_exception)
 
@@ -120,11 +113,7 @@ def year_tabs(
 ) -> list[dict[str, Any]]:
     """Build one ``section_nav`` tab per year; ``url_arg`` is the URL argument for the year."""
     return [
-        {
-            "label": year,
-            "href": url_for(endpoint, **values | {url_arg: year}),
-            "current": year == current_year,
-        }
+        {"label": year, "href": url_for(endpoint, **values | {url_arg: year}), "current": year == current_year}
         for year in years
     ]
 
@@ -148,10 +137,7 @@ def autosave_ok(form: Any = None, *, version: int, **extra: Any) -> Response:
 
 def autosave_failed(form: Any) -> ViewResponse:
     """Return the JSON (422) for an autosave that stored nothing, with the errors."""
-    invalid = {
-        field["name"]: field
-        for field in (*form.skipped_fields, *autosave.list_invalid_fields(form))
-    }
+    invalid = {field["name"]: field for field in (*form.skipped_fields, *autosave.list_invalid_fields(form))}
     messages = [text for _, text in form.summary_errors]
     return jsonify(error=422, sentences=messages, wrong=list(invalid.values())), 422
 
@@ -174,9 +160,7 @@ class StoredFile(Protocol):
 
 def download_stored(file: StoredFile) -> Response:
     """Send a stored file unchanged, as an attachment under its own name."""
-    return download(
-        get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type
-    )
+    return download(get_storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
 
 
 def stream_stored(file: StoredFile) -> Response:
@@ -201,9 +185,7 @@ def download(content: bytes, *, filename: str, media_type: str) -> Response:
     ascii_name = unicodedata.normalize("NFKD", filename).encode("ascii", "ignore").decode()
     ascii_name = re.sub(r'["\\\x00-\x1f]', "", ascii_name).strip() or "fil"
     encoded_name = quote(filename, safe="!#$&+-.^_`|~", errors="replace")
-    response.headers["Content-Disposition"] = (
-        f"attachment; filename=\"{ascii_name}\"; filename*=UTF-8''{encoded_name}"
-    )
+    response.headers["Content-Disposition"] = f"attachment; filename=\"{ascii_name}\"; filename*=UTF-8''{encoded_name}"
     response.headers["X-Content-Type-Options"] = "nosniff"
     return response
 
@@ -297,9 +279,7 @@ def _reject_cross_site() -> ViewResponse | None:
         return None
     base_url = settings().base_url
     log.warning(
-        "Ett formulär skickades från %s, inte från %s. Är KLUBBA_URL rätt?",
-        request.headers.get("Origin"),
-        base_url,
+        "Ett formulär skickades från %s, inte från %s. Är KLUBBA_URL rätt?", request.headers.get("Origin"), base_url
     )
     insecure = origin is RequestOrigin.INSECURE
     return render_template("errors/400_elsewhere.html", insecure=insecure, address=base_url), 400

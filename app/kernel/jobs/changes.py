@@ -24,6 +24,4 @@ def read_change_mark() -> object:
         return None
     # A fleet asks this very often, and autocommit saves the round trips for BEGIN and ROLLBACK.
     with db.engine().connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
-        return connection.exec_driver_sql(
-            _ROWS_WRITTEN, {"heartbeats": Heartbeat.__tablename__}
-        ).scalar_one()
+        return connection.exec_driver_sql(_ROWS_WRITTEN, {"heartbeats": Heartbeat.__tablename__}).scalar_one()

@@ -91,9 +91,7 @@ class LeaseQueue(Generic[R]):
             work()
         except LeaseLost:
             log.warning(
-                "%s %s har en annan worker tagit över eller gjort klart.",
-                self._model.__tablename__,
-                lease.row_id,
+                "%s %s har en annan worker tagit över eller gjort klart.", self._model.__tablename__, lease.row_id
             )
 
 
@@ -129,9 +127,7 @@ class JobQueue(LeaseQueue[R]):
             while acquired := self.acquire(session):
                 lease, row = acquired
                 job: Any = row
-                if job.state is JobState.QUEUED or not state_machine.is_last_attempt(
-                    lease.number - 1
-                ):
+                if job.state is JobState.QUEUED or not state_machine.is_last_attempt(lease.number - 1):
                     job.state, job.trouble = JobState.RUNNING, None
                     return lease
                 _mark_failed(job, state_machine.JOB_FAILED_MESSAGE)
@@ -184,11 +180,7 @@ class JobQueue(LeaseQueue[R]):
             session.flush()
             session.execute(
                 update(self._job_model)
-                .where(
-                    self._job_model.state == JobState.QUEUED,
-                    self._job_model.claimed_until < retry_at,
-                    also_blocked,
-                )
+                .where(self._job_model.state == JobState.QUEUED, self._job_model.claimed_until < retry_at, also_blocked)
                 .values(claimed_until=retry_at, trouble=trouble)
             )
 

@@ -67,9 +67,7 @@ def run_round(settings: Settings, mailer: Mailer) -> None:
         run_logging_errors(work)
 
 
-def deliver_due_mail(
-    settings: Settings, mailer: Mailer, stop: threading.Event | None = None
-) -> None:
+def deliver_due_mail(settings: Settings, mailer: Mailer, stop: threading.Event | None = None) -> None:
     while deliver_next(settings, mailer) and not (stop and stop.is_set()):
         pass
 

@@ -57,29 +57,21 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
     except HaltedError as halted:
         log.warning("Meddelandet %s väntar. %s", message.message_id, halted)
         with db.committing(session):
-            reason = (
-                str(halted)
-                if halted.only_this_message or not str(halted)
-                else f"{OUTAGE_PREFIX}{halted}"
-            )
+            reason = str(halted) if halted.only_this_message or not str(halted) else f"{OUTAGE_PREFIX}{halted}"
             outbox.release(message, reason, retry_after=halted.retry_after)
         if not halted.only_this_message:
             mailer.close()
             _postpone_all(session, halted)
         return halted.only_this_message
     except StorageUnavailableError as error:
-        log.warning(
-            "Meddelandet %s väntar. %s", message.message_id, outages.explain_error(error, None)
-        )
+        log.warning("Meddelandet %s väntar. %s", message.message_id, outages.explain_error(error, None))
         with db.committing(session):
             outbox.release(message, outages.STORAGE_MESSAGE, retry_after=_STORAGE_RETRY_DELAY)
     except RefusedError as error:
         return _record_failure(session, message, str(error), final=True)
     except UncertainError as error:
         # Retry exactly once: a missed summons is worse than a duplicate.
-        return _record_failure(
-            session, message, str(error), final=message.last_error == UNCERTAIN_NOTE
-        )
+        return _record_failure(session, message, str(error), final=message.last_error == UNCERTAIN_NOTE)
     except TemporaryError as error:
         return _record_failure(session, message, str(error))
     except (OSError, ValueError) as error:
@@ -98,17 +90,13 @@ def _record_sent(session: Session, message: OutboxMessage, *, saved_as_file: boo
         except DBAPIError:
             if delay is None:
                 raise
-            log.exception(
-                "Meddelandet %s har skickats, och det registreras strax.", message.message_id
-            )
+            log.exception("Meddelandet %s har skickats, och det registreras strax.", message.message_id)
             time.sleep(delay)
         else:
             return
 
 
-def _record_failure(
-    session: Session, message: OutboxMessage, error: str, *, final: bool = False
-) -> bool:
+def _record_failure(session: Session, message: OutboxMessage, error: str, *, final: bool = False) -> bool:
     """Log the failure and schedule a retry, or give up if ``final``; always return True."""
     log.warning("Meddelandet %s skickades inte. %s", message.message_id, error)
     with db.committing(session):

@@ -40,8 +40,7 @@ def build_envelope(message: EmailMessage, *, utf8: bool, host: str) -> Envelope:
     non_ascii = [address for address in (*senders, *recipients) if not address.isascii()]
     if non_ascii and not utf8:
         raise RefusedError(
-            f"Adressen {non_ascii[0]} har å, ä, ö eller något annat tecken före @ som {host} "
-            "inte kan skicka till."
+            f"Adressen {non_ascii[0]} har å, ä, ö eller något annat tecken före @ som {host} inte kan skicka till."
         )
     return Envelope(senders[0], recipients, bool(non_ascii))
 
@@ -60,9 +59,7 @@ def format_addresses(addresses: str) -> str:
 
     The input may be separated by commas or, as people often write it, by semicolons.
     """
-    return ", ".join(
-        encode_domain(address.strip()) for address in addresses.replace(";", ",").split(",")
-    )
+    return ", ".join(encode_domain(address.strip()) for address in addresses.replace(";", ",").split(","))
 
 
 def encode_domain(address: str) -> str:
@@ -119,16 +116,11 @@ def build_message(row: OutboxMessage, *, sender: str, storage: Storage) -> Email
     for attachment in row.attachments:
         maintype, _, subtype = attachment["media_type"].partition("/")
         message.add_attachment(
-            storage.get(attachment["sha256"]),
-            maintype=maintype,
-            subtype=subtype,
-            filename=attachment["filename"],
+            storage.get(attachment["sha256"]), maintype=maintype, subtype=subtype, filename=attachment["filename"]
         )
     if row.calendar:
         ics_bytes = fold_calendar_lines(row.calendar).encode()
-        message.add_attachment(
-            ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME
-        )
+        message.add_attachment(ics_bytes, maintype="application", subtype="ics", filename=_CALENDAR_FILENAME)
     return message
 
 

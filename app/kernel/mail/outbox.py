@@ -109,10 +109,7 @@ def _due_filters(now: datetime) -> tuple[ColumnElement[bool], ...]:
 
 
 def has_due_messages(session: Session) -> bool:
-    return (
-        session.scalar(select(OutboxMessage.id).where(*_due_filters(clock.now())).limit(1))
-        is not None
-    )
+    return session.scalar(select(OutboxMessage.id).where(*_due_filters(clock.now())).limit(1)) is not None
 
 
 def claim_next(session: Session) -> OutboxMessage | None:
@@ -179,10 +176,7 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
         .where(*_due_filters(clock.now()))
         .values(
             last_error=sa.case(
-                (
-                    OutboxMessage.last_error == statuses.UNCERTAIN_NOTE,
-                    statuses.UNCERTAIN_NOTE,
-                ),
+                (OutboxMessage.last_error == statuses.UNCERTAIN_NOTE, statuses.UNCERTAIN_NOTE),
                 else_=statuses.OUTAGE_PREFIX + error,
             ),
             next_try_at=until,
@@ -198,9 +192,7 @@ def get_outage(session: Session) -> tuple[str, datetime] | None:
         .order_by(OutboxMessage.next_try_at)
         .limit(1)
     ).first()
-    return (
-        (str(row.last_error).removeprefix(statuses.OUTAGE_PREFIX), row.next_try_at) if row else None
-    )
+    return (str(row.last_error).removeprefix(statuses.OUTAGE_PREFIX), row.next_try_at) if row else None
 
 
 def _postponed_filters() -> tuple[ColumnElement[bool], ...]:
@@ -209,9 +201,7 @@ def _postponed_filters() -> tuple[ColumnElement[bool], ...]:
 
 def resume_postponed(session: Session) -> None:
     """Make the messages that an outage postponed due now, in case it has been fixed."""
-    session.execute(
-        update(OutboxMessage).where(*_postponed_filters()).values(next_try_at=clock.now())
-    )
+    session.execute(update(OutboxMessage).where(*_postponed_filters()).values(next_try_at=clock.now()))
 
 
 def resend(message: OutboxMessage) -> None:
@@ -250,9 +240,7 @@ def change_recipient(session: Session, *, old: str, new: str) -> Sequence[Outbox
     ).all()
 
 
-def messages_about(
-    session: Session, *, subject_type: str, subject_id: int
-) -> Sequence[OutboxMessage]:
+def messages_about(session: Session, *, subject_type: str, subject_id: int) -> Sequence[OutboxMessage]:
     """The messages about one object, oldest first."""
     return session.scalars(
         select(OutboxMessage)
@@ -261,9 +249,7 @@ def messages_about(
     ).all()
 
 
-def delete_orphans(
-    session: Session, *, subject_type: str, existing_ids: Select[*tuple[int]]
-) -> None:
+def delete_orphans(session: Session, *, subject_type: str, existing_ids: Select[*tuple[int]]) -> None:
     """Delete messages whose subject no longer exists, given a query for the ids that still do.
 
     A message that is being delivered is left until the next call.

@@ -105,10 +105,7 @@ def _explain_connection_error(error: Exception, settings: Settings) -> str:
                 f"({error.reason or error})"
             )
         case socket.gaierror():
-            return (
-                f"Det går inte att hitta servern {host}. Kontrollera SMTP_HOST, och att maskinen "
-                "når en namnserver."
-            )
+            return f"Det går inte att hitta servern {host}. Kontrollera SMTP_HOST, och att maskinen når en namnserver."
         case ConnectionRefusedError():
             return (
                 f"{host} tar inte emot förbindelser på port {port}. Kontrollera SMTP_HOST och "
@@ -129,9 +126,7 @@ def _explain_cert_error(error: ssl.SSLCertVerificationError, host: str) -> str:
     if error.verify_code in _CERT_NAME_MISMATCH:
         return f"Certifikatet gäller inte för {host}. Ange i SMTP_HOST det namn som det gäller för."
     if error.verify_code in {_CERT_EXPIRED, _CERT_NOT_YET_VALID}:
-        return (
-            f"Certifikatet för {host} gäller inte i dag. Den som sköter servern behöver förnya det."
-        )
+        return f"Certifikatet för {host} gäller inte i dag. Den som sköter servern behöver förnya det."
     if error.verify_code in _CERT_UNKNOWN_ISSUER:
         return (
             f"Certifikatet för {host} kommer från en utfärdare som maskinen inte känner. Ange "
@@ -187,9 +182,7 @@ class TokenSource:
             lifetime = timedelta(seconds=int(payload.get("expires_in") or 0))
             return str(payload["access_token"]), lifetime
         except HTTPError as error:
-            raise HaltedError(
-                _explain_oauth_error(error, oauth), retry_after=_AUTH_RETRY_DELAY
-            ) from error
+            raise HaltedError(_explain_oauth_error(error, oauth), retry_after=_AUTH_RETRY_DELAY) from error
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
@@ -205,14 +198,9 @@ def _explain_oauth_error(error: HTTPError, oauth: OAuthSettings) -> str:
     except (OSError, ValueError, KeyError, TypeError):
         detail = str(error)
     if "AADSTS7000222" in detail:
-        explanation = (
-            "Appens hemlighet har gått ut. Skapa en ny och ange den i SMTP_OAUTH_CLIENT_SECRET."
-        )
+        explanation = "Appens hemlighet har gått ut. Skapa en ny och ange den i SMTP_OAUTH_CLIENT_SECRET."
     elif "invalid_client" in detail:
-        explanation = (
-            "Appens hemlighet godtas inte. Ange hemlighetens värde, inte dess "
-            "id, i SMTP_OAUTH_CLIENT_SECRET."
-        )
+        explanation = "Appens hemlighet godtas inte. Ange hemlighetens värde, inte dess id, i SMTP_OAUTH_CLIENT_SECRET."
     else:
         explanation = (
             f"Inloggningen för appen {oauth.client_id} nekades. Kontrollera SMTP_OAUTH_TENANT, "
@@ -250,9 +238,7 @@ def _log_in_with_password(server: smtplib.SMTP, settings: Settings, mechanisms: 
     for mechanism, authenticate in _PASSWORD_MECHANISMS.items():
         if mechanism in mechanisms:
             reply = authenticate(
-                server,
-                _encode_credential(settings.smtp_username),
-                _encode_credential(settings.smtp_password),
+                server, _encode_credential(settings.smtp_username), _encode_credential(settings.smtp_password)
             )
             if reply.is_positive:
                 return
@@ -296,9 +282,7 @@ _PASSWORD_MECHANISMS: dict[str, Callable[[smtplib.SMTP, bytes, bytes], Reply]] =
 }
 
 
-def _log_in_with_token(
-    server: smtplib.SMTP, settings: Settings, tokens: TokenSource, mechanisms: list[str]
-) -> None:
+def _log_in_with_token(server: smtplib.SMTP, settings: Settings, tokens: TokenSource, mechanisms: list[str]) -> None:
     """Authenticate with XOAUTH2. A rejected token may have been revoked, so it is renewed once."""
     if "XOAUTH2" not in mechanisms:
         _raise_no_mechanism(settings, mechanisms, "OAuth")
@@ -327,14 +311,9 @@ def _send_line(server: smtplib.SMTP, line: str) -> Reply:
 
 def _raise_no_mechanism(settings: Settings, mechanisms: list[str], login_method: str) -> NoReturn:
     mechanism_names = ", ".join(mechanisms)
-    hint = (
-        f"Den erbjuder: {mechanism_names}."
-        if mechanism_names
-        else "Den erbjuder ingen inloggning alls."
-    )
+    hint = f"Den erbjuder: {mechanism_names}." if mechanism_names else "Den erbjuder ingen inloggning alls."
     raise HaltedError(
-        f"{settings.smtp_host} tar inte emot inloggning med {login_method}. {hint}",
-        retry_after=_AUTH_RETRY_DELAY,
+        f"{settings.smtp_host} tar inte emot inloggning med {login_method}. {hint}", retry_after=_AUTH_RETRY_DELAY
     )
 
 
@@ -345,10 +324,7 @@ def _raise_login_failed(settings: Settings, reply: Reply) -> NoReturn:
         raise smtplib.SMTPServerDisconnected(reply.text)
     if not reply.is_permanent_failure:
         raise HaltedError(f"{host} kan inte ta emot inloggningar just nu. Svaret var: {reply}")
-    raise HaltedError(
-        f"{_explain_login_failure(settings, reply)} Svaret var: {reply}",
-        retry_after=_AUTH_RETRY_DELAY,
-    )
+    raise HaltedError(f"{_explain_login_failure(settings, reply)} Svaret var: {reply}", retry_after=_AUTH_RETRY_DELAY)
 
 
 def _explain_login_failure(settings: Settings, reply: Reply) -> str:
@@ -366,8 +342,7 @@ def _explain_login_failure(settings: Settings, reply: Reply) -> str:
             "använd OAuth (SMTP_OAUTH_CLIENT_ID)."
         )
     non_ascii_hint = (
-        " Lösenordet har å, ä, ö eller något annat tecken som inte alla servrar förstår. Byt till "
-        "ett utan."
+        " Lösenordet har å, ä, ö eller något annat tecken som inte alla servrar förstår. Byt till ett utan."
     )
     return (
         f"{host} tog inte emot inloggningen för {username}. Kontrollera SMTP_USERNAME och "
@@ -455,12 +430,8 @@ class SmtpMailer(Mailer):
             HaltedError: the server accepts no mail from this installation.
         """
         server = self._server or self._ensure_connected()
-        smtp_envelope = build_envelope(
-            message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host
-        )
-        content = message.as_bytes(
-            policy=SubjectFoldingPolicy(linesep="\r\n", utf8=smtp_envelope.utf8)
-        )
+        smtp_envelope = build_envelope(message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host)
+        content = message.as_bytes(policy=SubjectFoldingPolicy(linesep="\r\n", utf8=smtp_envelope.utf8))
         try:
             self._send_envelope(server, smtp_envelope, len(content))
             self._send_data(server, smtp_envelope, content)

@@ -13,8 +13,7 @@ from datetime import timedelta
 _MAX_REPLY_LENGTH = 300  # characters
 _ENHANCED_STATUS = re.compile(r"\b([245]\.\d{1,3}\.\d{1,3})\b")
 _UNKNOWN_RECIPIENT = re.compile(
-    r"unknown|no such|not found|does ?n.?t exist|not exist|no mailbox|invalid (recipient|mailbox)",
-    re.IGNORECASE,
+    r"unknown|no such|not found|does ?n.?t exist|not exist|no mailbox|invalid (recipient|mailbox)", re.IGNORECASE
 )
 _TOO_BIG = re.compile(r"size|too (big|large)|exceed", re.IGNORECASE)
 _RELAY_DENIED = re.compile(r"\brelay", re.IGNORECASE)
@@ -50,11 +49,7 @@ class HaltedError(MailError):
     """
 
     def __init__(
-        self,
-        reason: str,
-        *,
-        retry_after: timedelta = timedelta(minutes=5),
-        only_this_message: bool = False,
+        self, reason: str, *, retry_after: timedelta = timedelta(minutes=5), only_this_message: bool = False
     ) -> None:
         super().__init__(reason)
         self.retry_after = retry_after
@@ -119,8 +114,7 @@ def classify_sender_reply(reply: Reply, sender: str, host: str) -> MailError:
         return halted
     if reply.code == 530 or reply.enhanced_status == "7.57":  # noqa: PLR2004 -- RFC 4954
         return HaltedError(
-            f"{host} kräver inloggning. Ange SMTP_USERNAME och SMTP_PASSWORD. "
-            f"{_quote_reply(reply)}",
+            f"{host} kräver inloggning. Ange SMTP_USERNAME och SMTP_PASSWORD. {_quote_reply(reply)}",
             retry_after=timedelta(minutes=30),
         )
     return _sender_refused_error(reply, sender, host)
@@ -164,9 +158,7 @@ def _sender_refused_error(reply: Reply, sender: str, host: str) -> HaltedError:
 def classify_recipient_reply(reply: Reply, address: str, host: str) -> MailError:
     """Classify a failed RCPT TO."""
     if not reply.is_permanent_failure:
-        return TemporaryError(
-            f"Servern kunde inte ta emot e-post till {address} just nu. {_quote_reply(reply)}"
-        )
+        return TemporaryError(f"Servern kunde inte ta emot e-post till {address} just nu. {_quote_reply(reply)}")
     if _RELAY_DENIED.search(reply.text) or reply.enhanced_status == "7.54":
         return HaltedError(
             f"{host} skickar inte vidare e-post till {address.rpartition('@')[2]}. Den som sköter "
@@ -196,9 +188,7 @@ def _explain_refusal(reply: Reply, address: str) -> str:
 def classify_data_reply(reply: Reply, sender: str, host: str) -> MailError:
     """Classify a failed DATA command or a rejection of the message content."""
     if not reply.is_permanent_failure:
-        return TemporaryError(
-            f"Servern kunde inte ta emot meddelandet just nu. {_quote_reply(reply)}"
-        )
+        return TemporaryError(f"Servern kunde inte ta emot meddelandet just nu. {_quote_reply(reply)}")
     if halted := _classify_account_reply(reply, sender, host):
         return halted
     if _SENDER_DENIED.search(reply.text) or reply.enhanced_status in {"1.7", "1.8"}:

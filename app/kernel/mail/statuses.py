@@ -10,8 +10,7 @@ from enum import StrEnum
 OUTAGE_PREFIX = "E-posten står stilla: "
 """Prefix of ``last_error`` when the cause is an outage of our mail service, not the recipient."""
 UNCERTAIN_NOTE = (
-    "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den "
-    "hade tagit emot det."
+    "Det är oklart om brevet kom fram: förbindelsen bröts när servern skulle svara att den hade tagit emot det."
 )
 """The ``last_error`` of a message that was transmitted in full but got no reply. Retried once.
 
@@ -76,26 +75,16 @@ class DeliveryStatus:
         return f"{self.word}. {self.why}" if self.why else self.word
 
 
-def derive_status(
-    sent_at: datetime | None, failed_at: datetime | None, error: str | None
-) -> DeliveryStatus:
+def derive_status(sent_at: datetime | None, failed_at: datetime | None, error: str | None) -> DeliveryStatus:
     """Derive the status from the columns of an outbox row."""
     last_error = error or ""
     if sent_at:
-        return (
-            DeliveryStatus(MailState.KEPT, "Ingen e-postserver är inställd.")
-            if last_error
-            else SENT
-        )
+        return DeliveryStatus(MailState.KEPT, "Ingen e-postserver är inställd.") if last_error else SENT
     if failed_at:
         if last_error.startswith(DISMISSED_PREFIX):
-            return DeliveryStatus(
-                MailState.SET_ASIDE, _format_error(last_error.removeprefix(DISMISSED_PREFIX))
-            )
+            return DeliveryStatus(MailState.SET_ASIDE, _format_error(last_error.removeprefix(DISMISSED_PREFIX)))
         if last_error == UNCERTAIN_NOTE:
-            return DeliveryStatus(
-                MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det."
-            )
+            return DeliveryStatus(MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det.")
         return DeliveryStatus(MailState.REFUSED, _format_error(last_error))
     if last_error.startswith(OUTAGE_PREFIX):
         return DeliveryStatus(MailState.HELD, last_error.removeprefix(OUTAGE_PREFIX))
@@ -112,9 +101,7 @@ SENT = DeliveryStatus(MailState.SENT)
 def _format_error(error: str) -> str:
     """Format an error for users. Earlier versions stored the Python repr of the SMTP reply."""
     match = _SMTP_REPLY_REPR.search(error)
-    return (
-        f"Servern tog inte emot meddelandet. Svaret var: {match[1]} {match[3]}" if match else error
-    )
+    return f"Servern tog inte emot meddelandet. Svaret var: {match[1]} {match[3]}" if match else error
 
 
 def summarize(statuses: Iterable[DeliveryStatus]) -> str:
@@ -124,11 +111,5 @@ def summarize(statuses: Iterable[DeliveryStatus]) -> str:
     """
     counts = Counter(status.state for status in statuses)
     omitted = {MailState.SENT, MailState.COMING}
-    others = [
-        f"{counts[state]} {_DISPLAY[state][2]}"
-        for state in MailState
-        if counts[state] and state not in omitted
-    ]
-    return ", ".join(
-        [f"{counts[MailState.SENT]} av {counts.total()} meddelanden har gått iväg", *others]
-    )
+    others = [f"{counts[state]} {_DISPLAY[state][2]}" for state in MailState if counts[state] and state not in omitted]
+    return ", ".join([f"{counts[MailState.SENT]} av {counts.total()} meddelanden har gått iväg", *others])

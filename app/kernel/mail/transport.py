@@ -74,9 +74,7 @@ def check_mail() -> Iterator[CheckResult]:
             yield CheckResult(COMPONENT, HealthState.STOPPED, NO_SERVER_MESSAGE, _QUEUED_ADVICE)
         else:
             summary = f"E-post skickas inte, utan sparas som filer i {get_mail_folder(config)}."
-            yield CheckResult(
-                COMPONENT, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST."
-            )
+            yield CheckResult(COMPONENT, HealthState.WARNING, summary, "Ange en e-postserver i SMTP_HOST.")
         return
     mailer = SmtpMailer(config, Timeouts.uniform(_CHECK_TIMEOUT))
     try:
@@ -95,10 +93,7 @@ def _outbox_condition(summary: str) -> CheckResult:
     The worker may be running with other settings than the process that runs this check.
     """
     outage = None
-    with (
-        suppress(SQLAlchemyError),
-        read_only_session() as session,
-    ):  # the database has its own check
+    with suppress(SQLAlchemyError), read_only_session() as session:  # the database has its own check
         outage = outbox.get_outage(session)
     if outage is None:
         return CheckResult(COMPONENT, HealthState.OK, f"{summary}.")
@@ -107,6 +102,4 @@ def _outbox_condition(summary: str) -> CheckResult:
         f"Nästa försök är kl. {retry_at.astimezone(clock.STOCKHOLM):%H.%M}. Har inställningarna "
         "ändrats? Starta om worker, så skickas meddelandena genast."
     )
-    return CheckResult(
-        COMPONENT, HealthState.WARNING, f"{summary}, men meddelanden väntar: {reason}", advice
-    )
+    return CheckResult(COMPONENT, HealthState.WARNING, f"{summary}, men meddelanden väntar: {reason}", advice)

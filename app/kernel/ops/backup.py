@@ -46,9 +46,7 @@ def find_referenced_files(connection: Connection) -> dict[str, str]:
     tables = set(inspector.get_table_names())
     filenames: dict[str, str] = {}
     for table in Base.metadata.tables.values():
-        marked = [
-            column.name for column in table.columns if column.info.get(storage.FILE_REFERENCE)
-        ]
+        marked = [column.name for column in table.columns if column.info.get(storage.FILE_REFERENCE)]
         if not marked or table.name not in tables:
             continue
         present = {column["name"] for column in inspector.get_columns(table.name)}
@@ -58,9 +56,7 @@ def find_referenced_files(connection: Connection) -> dict[str, str]:
     return filenames
 
 
-def _read_file_references(
-    connection: Connection, table: Table, column_name: str
-) -> Iterator[tuple[str, str]]:
+def _read_file_references(connection: Connection, table: Table, column_name: str) -> Iterator[tuple[str, str]]:
     """Yield (SHA-256, filename) from a column of hashes or of {"sha256", "filename"} lists."""
     column = table.c[column_name]
     if isinstance(column.type, sa.JSON):
@@ -111,8 +107,7 @@ def reject_newer_schema(revision: str) -> None:
     """
     if revision and revision not in _list_revisions():
         raise BackupError(
-            f"Databasen är gjord av en nyare version av programmet (schema {revision}). "
-            "Uppgradera programmet först."
+            f"Databasen är gjord av en nyare version av programmet (schema {revision}). Uppgradera programmet först."
         )
 
 
@@ -159,9 +154,7 @@ class Manifest:
     url: str = ""  # the installation's public address
 
 
-def create_backup(
-    engine: Engine, storage_dir: Path, target: Path, *, allow_missing: bool = False
-) -> Manifest:
+def create_backup(engine: Engine, storage_dir: Path, target: Path, *, allow_missing: bool = False) -> Manifest:
     """Back up database, files, keys and templates to the new directory ``target``.
 
     Returns the manifest, and leaves a note for the health check. The files come from the
@@ -218,9 +211,7 @@ def _try_lock(folder: Path) -> Iterator[bool]:
         os.close(descriptor)
 
 
-def _write_backup(
-    engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool
-) -> Manifest:
+def _write_backup(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: bool) -> Manifest:
     """Write the database snapshot, files, keys, templates and manifest to a folder."""
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, database_name):
@@ -231,9 +222,7 @@ def _write_backup(
     stored_names = [name for name in get_storage().list_names() if name not in erased]
     missing = sorted(set(filenames).difference(stored_names))
     if missing and not allow_missing:
-        raise BackupError(
-            _format_missing_files([(sha256, filenames[sha256]) for sha256 in missing])
-        )
+        raise BackupError(_format_missing_files([(sha256, filenames[sha256]) for sha256 in missing]))
     storage.make_directory(folder / FILES_DIR)
     damaged = copy_stored_files(get_storage(), DiskStorage(folder / FILES_DIR), stored_names)
     for kind, directory in _extra_directories(storage_dir):
@@ -270,10 +259,7 @@ def _extra_directories(storage_dir: Path) -> list[tuple[str, Path]]:
 
 def _format_missing_files(files: list[tuple[str, str]]) -> str:
     setting = get_storage().setting
-    lines = [
-        f"  {filename or 'PDF-kopia'} ({sha256})"
-        for sha256, filename in files[:_MAX_MISSING_LISTED]
-    ]
+    lines = [f"  {filename or 'PDF-kopia'} ({sha256})" for sha256, filename in files[:_MAX_MISSING_LISTED]]
     if (omitted := len(files) - _MAX_MISSING_LISTED) > 0:
         lines.append(f"  och {omitted} till")
     return "\n".join(
@@ -295,11 +281,7 @@ def _read_newest_seal(connection: Connection) -> str:
 
 def _record_last_backup(manifest: Manifest, target: Path) -> None:
     """Leave a note of the backup in the storage, for the health check."""
-    summary = {
-        "taken_at": manifest.taken_at,
-        "target": str(target),
-        "missing": len(manifest.missing),
-    }
+    summary = {"taken_at": manifest.taken_at, "target": str(target), "missing": len(manifest.missing)}
     with suppress(OSError, StorageUnavailableError):  # the backup itself has succeeded
         get_storage().write_note(LAST_BACKUP_NOTE, json.dumps(summary).encode())
 
@@ -356,8 +338,7 @@ def restore(engine: Engine, storage_dir: Path, source: Path) -> Manifest:
     backup_database.ensure_empty(engine)
     if manifest.database == backup_database.DUMP_FILENAME and engine.dialect.name == "sqlite":
         raise BackupError(
-            "Kopian är av en PostgreSQL-databas. Återställ den i en sådan, och flytta den sedan "
-            f"med {COMMAND} db copy."
+            f"Kopian är av en PostgreSQL-databas. Återställ den i en sådan, och flytta den sedan med {COMMAND} db copy."
         )
     if problems := find_damage(source, manifest):
         raise BackupError("\n".join(problems))
@@ -388,10 +369,7 @@ def _restore_database(engine: Engine, backup_file: Path, manifest: Manifest) -> 
     backup_database.restore(engine, backup_file)
     plain_engine = sa.create_engine(engine.url)
     with plain_engine.connect() as connection:
-        row_counts, revision = (
-            backup_database.count_rows(connection),
-            schema.current_revision(connection),
-        )
+        row_counts, revision = (backup_database.count_rows(connection), schema.current_revision(connection))
     plain_engine.dispose()
     if row_counts != manifest.rows:
         raise BackupError("Den återställda databasen har inte lika många rader som kopian.")
@@ -456,9 +434,7 @@ def check_last_backup() -> Iterator[CheckResult]:
         yield CheckResult(CHECK_NAME, HealthState.WARNING, sentence, problem.advice)
         return
     except (ValueError, KeyError, TypeError) as error:
-        yield CheckResult(
-            CHECK_NAME, HealthState.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE
-        )
+        yield CheckResult(CHECK_NAME, HealthState.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE)
         return
     when = format_datetime(taken_at)
     sentence = f"Den senaste togs {when} och ligger i {summary['target']}."

@@ -56,11 +56,7 @@ def dump(connection: Connection, target: Path) -> None:
     snapshot_id = connection.scalar(text("SELECT pg_export_snapshot()"))
     conninfo, environment = build_conninfo(connection.engine)
     command = (
-        *(
-            find_programs("pg_dump", server_major_version(connection))[0],
-            "--format=custom",
-            "--no-owner",
-        ),
+        *(find_programs("pg_dump", server_major_version(connection))[0], "--format=custom", "--no-owner"),
         *(
             "--no-privileges",
             f"--lock-wait-timeout={time_limits.LOCK_SECONDS * 1000}",
@@ -94,17 +90,10 @@ def restore_postgresql(engine: Engine, source: Path) -> None:
         tempfile.TemporaryFile() as stderr,
         subprocess.Popen(restore_command, stdout=subprocess.PIPE, stderr=stderr) as restore_process,  # noqa: S603 -- a fixed command
         subprocess.Popen(  # noqa: S603 -- a fixed command
-            psql_command,
-            env=environment,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.DEVNULL,
-            stderr=stderr,
+            psql_command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=stderr
         ) as psql_process,
     ):
-        script, psql_input = (
-            cast("IO[bytes]", restore_process.stdout),
-            cast("IO[bytes]", psql_process.stdin),
-        )
+        script, psql_input = (cast("IO[bytes]", restore_process.stdout), cast("IO[bytes]", psql_process.stdin))
         with suppress(BrokenPipeError):  # psql exits at the first error, and reports it
             filter_script(script, psql_input, known_settings)
         script.close()
@@ -244,8 +233,7 @@ def open_sqlite_copy(file: Path) -> Iterator[Connection]:
 def count_rows(connection: Connection) -> dict[str, int]:
     """Count the rows of every table, including tables that have no model."""
     return {
-        name: connection.scalar(select(sa.func.count()).select_from(sa.Table(name, sa.MetaData())))
-        or 0
+        name: connection.scalar(select(sa.func.count()).select_from(sa.Table(name, sa.MetaData()))) or 0
         for name in sorted(inspect(connection).get_table_names())
     }
 
@@ -264,9 +252,7 @@ def ensure_empty(engine: Engine) -> None:
         return
     with engine.connect() as connection:
         names = inspect(connection).get_table_names()
-        used = (
-            name for name in names if name not in _SYSTEM_TABLES and _has_rows(connection, name)
-        )
+        used = (name for name in names if name not in _SYSTEM_TABLES and _has_rows(connection, name))
         if next(used, None) or (names and _MARKER_TABLE not in names):
             where = file or engine.url.database
             raise BackupError(f"Databasen {where} är inte tom. Ange en tom eller ny databas.")

@@ -41,9 +41,7 @@ def alembic_config(url: str) -> Config:
 log = logging.getLogger(__name__)
 
 PART = "Databasens schema"
-_NEWER_SCHEMA_ADVICE = (
-    "Det känner inte till databasens. Installera den version som gjorde det, eller en senare."
-)
+_NEWER_SCHEMA_ADVICE = "Det känner inte till databasens. Installera den version som gjorde det, eller en senare."
 _FOREIGN_SCHEMA_ADVICE = (
     "Den kommer inte från en utgiven version, eller har ändrats efteråt. Läs tillbaka en "
     "säkerhetskopia i en tom databas."
@@ -96,9 +94,7 @@ def migrate(engine: Engine, revision: str = "head") -> None:
         if revision == "head" and not inspect(connection).get_table_names():
             db.Base.metadata.create_all(connection, checkfirst=False)
             connection.execute(text(_CREATE_VERSION_TABLE))
-            connection.execute(
-                text("INSERT INTO alembic_version VALUES (:n)"), {"n": head_revision()}
-            )
+            connection.execute(text("INSERT INTO alembic_version VALUES (:n)"), {"n": head_revision()})
             return
     from alembic import command  # noqa: PLC0415 -- as above
 
@@ -127,9 +123,7 @@ def check_health() -> Iterator[CheckResult]:
     if problem := find_problem(engine):
         yield CheckResult(PART, HealthState.STOPPED, problem.sentence, problem.advice)
     else:
-        yield CheckResult(
-            PART, HealthState.OK, f"Databasen har programmets schema ({head_revision()})."
-        )
+        yield CheckResult(PART, HealthState.OK, f"Databasen har programmets schema ({head_revision()}).")
 
 
 def exit_on_mismatch(url: str) -> None:
@@ -166,20 +160,14 @@ def compare_with_models(connection: Connection) -> SchemaProblem | None:
     if revision and revision != head_revision():
         sentence = f"Databasen har schema {revision}, men programmet behöver {head_revision()}."
         migration_files = list((ROOT / "migrations" / "versions").glob(f"{revision}_*.py"))
-        return SchemaProblem(
-            sentence, outages.UPGRADE_ADVICE if migration_files else _NEWER_SCHEMA_ADVICE
-        )
+        return SchemaProblem(sentence, outages.UPGRADE_ADVICE if migration_files else _NEWER_SCHEMA_ADVICE)
     differences = list(_iter_differences(connection))
     if not differences:
         return None
     remaining = len(differences) - _MAX_DIFFERENCES_SHOWN
-    listed = differences[:_MAX_DIFFERENCES_SHOWN] + (
-        [f"och {remaining} skillnader till"] if remaining > 0 else []
-    )
+    listed = differences[:_MAX_DIFFERENCES_SHOWN] + ([f"och {remaining} skillnader till"] if remaining > 0 else [])
     claim = f"säger sig ha schema {revision}" if revision else "har tabeller men inget schemanummer"
-    return SchemaProblem(
-        f"Databasen {claim}, men skiljer sig: {', '.join(listed)}.", _FOREIGN_SCHEMA_ADVICE
-    )
+    return SchemaProblem(f"Databasen {claim}, men skiljer sig: {', '.join(listed)}.", _FOREIGN_SCHEMA_ADVICE)
 
 
 def _iter_differences(connection: Connection) -> Iterator[str]:
@@ -210,18 +198,10 @@ def _iter_differences(connection: Connection) -> Iterator[str]:
 
 
 def _query(connection: Connection, sql_by_dialect: dict[str, str]) -> Iterator[tuple[object, ...]]:
-    yield from (
-        tuple(row) for row in connection.execute(text(sql_by_dialect[connection.dialect.name]))
-    )
+    yield from (tuple(row) for row in connection.execute(text(sql_by_dialect[connection.dialect.name])))
 
 
-_MODEL_MODULES = (
-    audit_chain,
-    counters,
-    audit_log,
-    outbox,
-    heartbeat,
-)  # imported to register their tables
+_MODEL_MODULES = (audit_chain, counters, audit_log, outbox, heartbeat)  # imported to register their tables
 
 
 def load_metadata(packages: Iterable[ModuleType]) -> MetaData:

@@ -29,8 +29,6 @@ def _check_waiting_mail() -> Iterator[CheckResult]:
         yield CheckResult(
             "E-post",
             HealthState.STOPPED,
-            f"Länkarna i {count} meddelanden som väntar går inte att läsa, eftersom SECRET_KEY "
-            "har bytts.",
-            "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, innan worker "
-            "startas.",
+            f"Länkarna i {count} meddelanden som väntar går inte att läsa, eftersom SECRET_KEY har bytts.",
+            "Sätt tillbaka den förra SECRET_KEY, eller filen secret i KLUBBA_HOME, innan worker startas.",
         )

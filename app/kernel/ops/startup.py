@@ -31,7 +31,7 @@ log = logging.getLogger(__name__)
 
 SENTENCES = {
     "starting.wrong_code": "Koden stämmer inte. Hämta den på nytt ur serverns logg eller med "
-    f"kommandot {COMMAND} set-up-code.",
+    f"kommandot {COMMAND} set-up-code."
 }
 PART = "Inställningar"
 _CRITICAL_VARIABLES = {"KLUBBA_ENV", "DATABASE_URL"}  # a typo starts another installation
@@ -80,8 +80,7 @@ def _check_production(config: Settings) -> Iterator[SettingProblem]:
         yield SettingProblem(
             "MAIL_FROM",
             f"E-post skickas från {config.mail_from}, dit inga svar når.",
-            "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss "
-            "skicka från.",
+            "Skriv MAIL_FROM= och en adress som någon läser och som e-postservern låter oss skicka från.",
             refused=False,
         )
 
@@ -90,9 +89,7 @@ def _check_data_locations(config: Settings) -> Iterator[SettingProblem]:
     """Report a database or file folder left at its default, unless KLUBBA_HOME is set."""
     if not _is_unset(config, "KLUBBA_HOME"):
         return
-    alternative = (
-        "eller KLUBBA_HOME= och en mapp för allt. Finns det redan data? Flytta den dit först."
-    )
+    alternative = "eller KLUBBA_HOME= och en mapp för allt. Finns det redan data? Flytta den dit först."
     if _is_unset(config, "DATABASE_URL"):
         path = make_url(config.database_url).database
         sentence = f"DATABASE_URL saknas: databasen är {path}, som ingen har valt."
@@ -117,9 +114,7 @@ def _check_base_url(config: Settings) -> Iterator[SettingProblem]:
             sentence = "KLUBBA_URL saknas: länkar i e-post och på anslagstavlan leder ingenstans."
         yield SettingProblem("KLUBBA_URL", sentence, example)
     elif not environment.get_origin(config.base_url):
-        yield SettingProblem(
-            "KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example
-        )
+        yield SettingProblem("KLUBBA_URL", f"KLUBBA_URL={config.base_url} är ingen adress.", example)
     elif is_local:
         sentence = f"KLUBBA_URL={config.base_url} går bara att öppna på den här datorn."
         yield SettingProblem("KLUBBA_URL", sentence, example, refused=False)
@@ -159,9 +154,7 @@ def _check_development(config: Settings) -> Iterator[SettingProblem]:
 def _check_spelling(config: Settings) -> Iterator[SettingProblem]:
     for name, suggestion in _find_misspelt(frozenset(config.given or ())).items():
         advice = f"Menas {suggestion}?" if suggestion else "Ta bort den, eller rätta namnet."
-        yield SettingProblem(
-            name, f"{name} är ingen inställning.", advice, refused=suggestion in _CRITICAL_VARIABLES
-        )
+        yield SettingProblem(name, f"{name} är ingen inställning.", advice, refused=suggestion in _CRITICAL_VARIABLES)
 
 
 @cache  # Översikt asks at every view, and a process's environment does not change
@@ -186,9 +179,7 @@ def has_association(database_url: str) -> bool | None:
             return row is not None
     except SQLAlchemyError as error:
         cause = getattr(error, "orig", None)
-        no_table = getattr(cause, "sqlstate", "") == _UNDEFINED_TABLE or "no such table" in str(
-            cause
-        )
+        no_table = getattr(cause, "sqlstate", "") == _UNDEFINED_TABLE or "no such table" in str(cause)
         return False if no_table else None
 
 
@@ -221,18 +212,14 @@ def validate_settings(app: Flask) -> None:
     serving = _is_serving()
     problems = find_problems(config)
     refused = [
-        problem
-        for problem in problems
-        if problem.refused and (serving or _is_data_location_problem(config, problem))
+        problem for problem in problems if problem.refused and (serving or _is_data_location_problem(config, problem))
     ]
     if not refused and not (serving and config.production):
         _log_problems(problems if serving else ())
         return
     is_set_up = has_association(config.database_url)
     if is_set_up is False and refused:
-        raise SettingsError(
-            _format_refusal([*refused, *(problem for problem in problems if not problem.refused)])
-        )
+        raise SettingsError(_format_refusal([*refused, *(problem for problem in problems if not problem.refused)]))
     _log_problems(problems if serving else ())
     if is_set_up is False:
         log.warning("%s", format_set_up_message(config))
@@ -250,9 +237,7 @@ def _is_data_location_problem(config: Settings, problem: SettingProblem) -> bool
 
 
 def _format_refusal(problems: Iterable[SettingProblem]) -> str:
-    lines = (
-        f"  {problem.name}\n    {problem.sentence}\n    {problem.advice}" for problem in problems
-    )
+    lines = (f"  {problem.name}\n    {problem.sentence}\n    {problem.advice}" for problem in problems)
     return "\n".join(("Klubba startar inte, eftersom inställningar saknas eller är fel.", *lines))
 
 
@@ -278,9 +263,7 @@ def check_set_up_code(secret_key: str, typed: str) -> None:
         DomainError: ``starting.wrong_code``.
     """
     normalized = "".join(typed.upper().translate(_LOOK_ALIKES).split())
-    if not hmac.compare_digest(
-        normalized.encode(), set_up_code(secret_key).replace("-", "").encode()
-    ):
+    if not hmac.compare_digest(normalized.encode(), set_up_code(secret_key).replace("-", "").encode()):
         raise DomainError("starting.wrong_code", field="code")
 
 

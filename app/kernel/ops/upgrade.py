@@ -55,10 +55,7 @@ def upgrade_database(engine: Engine, revision: str, report: Callable[[str], None
         return
     if before:
         if file := db.sqlite_path(engine):
-            report(
-                "En kopia av databasen före uppgraderingen finns i "
-                f"{_copy_sqlite_file(engine, file)}"
-            )
+            report(f"En kopia av databasen före uppgraderingen finns i {_copy_sqlite_file(engine, file)}")
         else:
             report(_POSTGRESQL_ADVICE)
     _migrate(engine, revision)

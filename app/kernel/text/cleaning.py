@@ -11,23 +11,16 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 
 # A zero-width joiner is kept between symbols, as in some emoji, but not next to a letter or digit.
-_INVISIBLE = re.compile(
-    "[\u00ad\u200b\u200c\u200e\u200f\u202a-\u202e\u2060-\u2064\ufeff]|\u200d\\b|\\b\u200d"
-)
+_INVISIBLE = re.compile("[\u00ad\u200b\u200c\u200e\u200f\u202a-\u202e\u2060-\u2064\ufeff]|\u200d\\b|\\b\u200d")
 _PLAIN_LATIN = re.compile("[ -~À-ÿ]*")
 _LINE_BREAK = re.compile("\r\n|[\r\v\f\x85\u2028\u2029]")
 # A line that ends like this was wrapped in the middle of an att-sats.
-_MID_SENTENCE_END = re.compile(
-    r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|från|i|med|och|om|på|samt|som|till|vid))$"
-)
+_MID_SENTENCE_END = re.compile(r"(?:,|\b(?:att|av|den|det|eller|en|ett|för|från|i|med|och|om|på|samt|som|till|vid))$")
 _CONTROL = re.compile("[\x00-\x1f\x7f]")
 _XML_LINE_BREAK = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
 _ILLEGAL_IN_XML = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 _WHITESPACE_RUN = re.compile(r" *[\t\n]+ *| {2,}")
-BULLET = re.compile(
-    "(?:[-–—*•·‣▪▫■□●○◦\uf000-\uf0ff][ \t\u00a0]+"
-    "|o(?:\t|[ \u00a0]{2})[ \t\u00a0]*|[§Øüqv]\t+(?!\\d))"
-)
+BULLET = re.compile("(?:[-–—*•·‣▪▫■□●○◦\uf000-\uf0ff][ \t\u00a0]+|o(?:\t|[ \u00a0]{2})[ \t\u00a0]*|[§Øüqv]\t+(?!\\d))")
 """A list bullet from any program. The letters are what Word's symbol fonts paste as."""
 _LIST_NUMBER = re.compile(r"(?:\(?(?:\d{1,2}|[a-zåäö])\)|\d{1,2}\.)\s+|[a-z]\.\t\s*")
 _ATT = re.compile(r"^(?:att\s*:?(?:\s+|$))+", re.IGNORECASE)
@@ -113,9 +106,7 @@ def _split_clauses(text: str) -> Iterator[str]:
     clause, in_sublist = "", False
     for previous, line in pairwise(["", *lines]):
         in_sublist = (in_sublist or previous.endswith(":")) and not _starts_with_att(line)
-        if not clause or (
-            starts_clause(line) and not in_sublist and not _is_continuation(previous, line)
-        ):
+        if not clause or (starts_clause(line) and not in_sublist and not _is_continuation(previous, line)):
             yield _TRAILING_CONJUNCTION.sub("", clause)
             clause = _ATT.sub("", strip_list_marker(line))
         else:

@@ -57,9 +57,7 @@ def _build_node(block: Block) -> Node:
 
 def _list_letters(text: str, formats: Iterable[Block]) -> list[Letter]:
     """Pair each character of the text with its link, bold and italic marks."""
-    columns: dict[str, list[Any]] = {
-        key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)
-    }
+    columns: dict[str, list[Any]] = {key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)}
     for fmt in formats:
         span = slice(fmt["fran"], fmt["till"])
         for key in fmt.keys() & columns.keys():
@@ -124,10 +122,7 @@ def _parse_node(node: Node) -> Block:
 
 
 def _parse_rows(table: Node) -> list[list[list[Letter]]]:
-    rows = [
-        [_parse_cell(cell) for cell in _get_children(row, "row")]
-        for row in _get_children(table, "table")
-    ]
+    rows = [[_parse_cell(cell) for cell in _get_children(row, "row")] for row in _get_children(table, "table")]
     if len(set(map(len, rows))) > 1:
         raise ValueError("rows of different lengths")
     return rows
@@ -155,10 +150,7 @@ def _parse_point(attrs: Node) -> Block:
         lowest = {"number": 0, "letter": 1}[attrs["list"]]
         if type(number) is not int or not lowest <= number <= _MAX_NUMBER:
             raise ValueError(number)
-        list_attributes = {
-            "nummer": number,
-            **({"bokstav": True} if attrs["list"] == "letter" else {}),
-        }
+        list_attributes = {"nummer": number, **({"bokstav": True} if attrs["list"] == "letter" else {})}
     return list_attributes | ({"niva": level} if level else {})
 
 

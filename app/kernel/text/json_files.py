@@ -89,9 +89,7 @@ def _read_text(file: BinaryIO) -> str:
             text = decoder.decode(chunk, final=not chunk)
         except UnicodeDecodeError as error:
             offset = bytes_read - buffered + error.start
-            raise _file_error(
-                f"filen är inte text i UTF-8: byte {offset} går inte att läsa."
-            ) from None
+            raise _file_error(f"filen är inte text i UTF-8: byte {offset} går inte att läsa.") from None
         limiter.add(text)
         chunks.append(text)
         bytes_read += len(chunk)
@@ -171,9 +169,7 @@ def _reject_constant(text: str) -> None:
 
 def _parse_json(text: str) -> Any:
     try:
-        return json.loads(
-            text, object_pairs_hook=_reject_duplicate_keys, parse_constant=_reject_constant
-        )
+        return json.loads(text, object_pairs_hook=_reject_duplicate_keys, parse_constant=_reject_constant)
     except json.JSONDecodeError as error:
         message = f"filen är inte JSON: fel på rad {error.lineno}, tecken {error.colno}."
     except _DuplicateKeyError as error:
@@ -199,15 +195,11 @@ def _find_unsafe_values(value: Any, path: list[str | int]) -> Iterator[JsonProbl
     if isinstance(value, str):
         if match := _CONTROL.search(value):
             code = f"U+{ord(match[0]):04X}"
-            yield JsonProblem(
-                format_path(path), f"texten innehåller styrtecknet {code}. Ta bort det."
-            )
+            yield JsonProblem(format_path(path), f"texten innehåller styrtecknet {code}. Ta bort det.")
     elif isinstance(value, (dict, list)):
         if len(path) == MAX_DEPTH:
             too_deep = f"här ligger fler än {MAX_DEPTH} listor och objekt i varandra."
-            yield JsonProblem(
-                format_path(path[:3]), f"{too_deep} Ta bort det som formatet inte har."
-            )
+            yield JsonProblem(format_path(path[:3]), f"{too_deep} Ta bort det som formatet inte har.")
             return
         children = value.items() if isinstance(value, dict) else enumerate(value)
         for step, child in children:
@@ -276,10 +268,7 @@ def _error_message(error: ValidationError, definitions: dict[str, Any]) -> str:
     """The Swedish message for the schema keyword that failed."""
     schema = cast("dict[str, Any]", error.schema)
     if error.validator == "pattern":
-        return (
-            f"väntade {_describe_pattern(schema, definitions)}, "
-            f"fann {format_value(error.instance)}."
-        )
+        return f"väntade {_describe_pattern(schema, definitions)}, fann {format_value(error.instance)}."
     return _MESSAGE_BUILDERS[str(error.validator)](error.validator_value, error.instance, schema)
 
 
@@ -294,19 +283,12 @@ def _unexpected_message(_expected: Any, actual: Any, schema: dict[str, Any]) -> 
 
 def _type_message(expected: Any, actual: Any, _schema: dict[str, Any]) -> str:
     kinds = expected if isinstance(expected, list) else [expected]
-    return (
-        f"väntade {' eller '.join(_TYPE_NAMES[kind] for kind in kinds)}, "
-        f"fann {format_value(actual)}."
-    )
+    return f"väntade {' eller '.join(_TYPE_NAMES[kind] for kind in kinds)}, fann {format_value(actual)}."
 
 
 def _describe_pattern(schema: dict[str, Any], definitions: dict[str, Any]) -> str:
     return next(
-        (
-            description
-            for name, description in _PATTERN_NAMES.items()
-            if definitions.get(name) == schema
-        ),
+        (description for name, description in _PATTERN_NAMES.items() if definitions.get(name) == schema),
         "64 hexadecimala siffror",
     )
 
@@ -326,9 +308,7 @@ _MESSAGE_BUILDERS: dict[str, Callable[[Any, Any, dict[str, Any]], str]] = {
     "enum": lambda expected, actual, _: (
         f"väntade något av {', '.join(map(str, expected))}, fann {format_value(actual)}."
     ),
-    "const": lambda expected, actual, _: (
-        f"väntade {format_value(expected)}, fann {format_value(actual)}."
-    ),
+    "const": lambda expected, actual, _: f"väntade {format_value(expected)}, fann {format_value(actual)}.",
     "format": lambda _expected, actual, _: _date_message(str(actual)[:10]),
     "minLength": lambda _expected, _actual, _: "väntade text, fann en tom text.",
     "minItems": lambda _expected, _actual, _: "väntade minst en rad i listan.",

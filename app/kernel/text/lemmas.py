@@ -77,14 +77,8 @@ def tokenize(text: str) -> Iterator[WordToken]:
     for match in _TOKEN.finditer(text.translate(SEARCH_FOLDING)):
         kind, token = str(match.lastgroup), match[0].lower()
         if kind == "word":
-            if (
-                len(token) > 1
-                and not _STOP_WORDS.fullmatch(token)
-                and len(token) <= _MAX_TOKEN_LENGTH
-            ):
-                yield WordToken(
-                    *match.span(), _word_forms(token), _last_part_forms(token), begins=True
-                )
+            if len(token) > 1 and not _STOP_WORDS.fullmatch(token) and len(token) <= _MAX_TOKEN_LENGTH:
+                yield WordToken(*match.span(), _word_forms(token), _last_part_forms(token), begins=True)
         else:
             keys = _numeric_keys(kind, token)
             months = _LETTERS.findall(token) if kind in {"day", "month", "yearly"} else ()
@@ -136,16 +130,12 @@ def _word_forms(word: str) -> tuple[str, ...]:
 
 
 def _drop_accents(word: str) -> str:
-    return "".join(
-        letter if letter in "åäö" else unicodedata.normalize("NFD", letter)[0] for letter in word
-    )
+    return "".join(letter if letter in "åäö" else unicodedata.normalize("NFD", letter)[0] for letter in word)
 
 
 def stem(word: str) -> str:
     """The prefix that a word's inflections share. Short or non-alphabetic words are unchanged."""
-    return (
-        _strip_ending(word.lower()) if word.isalpha() and len(word) > _MIN_STEM_LENGTH + 2 else word
-    )
+    return _strip_ending(word.lower()) if word.isalpha() and len(word) > _MIN_STEM_LENGTH + 2 else word
 
 
 def _strip_ending(word: str) -> str:

@@ -51,9 +51,7 @@ def _protect_markers(lines: Sequence[str], old_lines: Container[str]) -> Iterato
         is_literal = all(map(marker.match, run))
         for line in run:
             is_new = line not in old_lines
-            yield (
-                marker.sub(rf"\1{_NARROW_SPACE}", line, count=1) if is_literal and is_new else line
-            )
+            yield (marker.sub(rf"\1{_NARROW_SPACE}", line, count=1) if is_literal and is_new else line)
 
 
 def _protect_stars(line: str) -> str:

@@ -44,9 +44,7 @@ class _InlineParser(MarkdownIt):
     def normalizeLink(self, url: str) -> str:  # noqa: N802 -- the library's name
         """Restore protected characters and add https:// to a "www." address."""
         restored = url.translate(_RESTORE)
-        return super().normalizeLink(
-            f"https://{restored}" if restored.startswith("www.") else restored
-        )
+        return super().normalizeLink(f"https://{restored}" if restored.startswith("www.") else restored)
 
     def validateLink(self, url: str) -> bool:  # noqa: N802 -- the library's name
         return url.lower().startswith(LINK_SCHEMES) and _URL.fullmatch(url) is not None
@@ -90,9 +88,7 @@ def shift_formats(formats: Any, offset: int) -> list[Block]:
     return [{**fmt, "fran": fmt["fran"] + offset, "till": fmt["till"] + offset} for fmt in formats]
 
 
-_AMOUNT = re.compile(
-    r"[-–−+±]?\s?\d[\d\s.,]*(?:%|kr|tkr|mkr|kronor|procent|:-|[-–−])?\*?", re.IGNORECASE
-)
+_AMOUNT = re.compile(r"[-–−+±]?\s?\d[\d\s.,]*(?:%|kr|tkr|mkr|kronor|procent|:-|[-–−])?\*?", re.IGNORECASE)
 
 
 def is_amount(cell: str) -> bool:
@@ -103,12 +99,7 @@ MAX_LIST_DEPTH = 3  # levels of nested lists
 _HEADING = re.compile(r"#{1,6}\s+")
 _NUMBER = re.compile(r"(\d{1,2})\.\s+")
 _LABEL = re.compile(r"(?:\d+(?:\.\d+)*|[a-zA-Z])[.)][ \t]+|\d+(?:\.\d+)+\t+")  # "1.", "a)", "1.1"
-_BULLET_INDENTS = {
-    "o": 4,
-    "▪": 8,
-    "§": 8,
-    "\uf0a7": 8,
-}  # the indent that Word's nested bullets imply
+_BULLET_INDENTS = {"o": 4, "▪": 8, "§": 8, "\uf0a7": 8}  # the indent that Word's nested bullets imply
 _TAB_SIZE = 4
 _PIPE = re.compile(r"(?:^|\s)\|(?:\s|$)")
 _HEADER_RULE = re.compile(r"[\s|:-]*--[\s|:-]*")  # |---|--:| below a table's header row
@@ -260,6 +251,4 @@ def _has_header_row(rows: Sequence[Sequence[str]]) -> bool:
     if not others or any(is_amount(cell) and not YEAR.fullmatch(cell) for cell in first):
         return False
     bold = all(cell.startswith("**") for cell in first if cell)
-    return (
-        bold or len(first) >= _MIN_CELLS or any(is_amount(cell) for row in others for cell in row)
-    )
+    return bold or len(first) >= _MIN_CELLS or any(is_amount(cell) for row in others for cell in row)

@@ -24,18 +24,10 @@ MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", 
 _WEEKDAYS = ("måndag", "tisdag", "onsdag", "torsdag", "fredag", "lördag", "söndag")
 _ENGLISH_MONTHS = {"may": "maj", "oct": "okt"}  # from English-language spreadsheets
 _MONTH = "|".join([*MONTHS, *_ENGLISH_MONTHS])
-_DAY_MONTH_NAME = re.compile(
-    rf"(?P<day>\d{{1,2}})(?::?[ae])?[-.\s]*(?P<name>{_MONTH})[a-z]*[-.,\s]*'?(?P<year>\d+)?"
-)
-_YEAR_MONTH_NAME = re.compile(
-    rf"(?P<year>\d{{4}})[-,\s]*(?P<name>{_MONTH})[a-z]*[-\s]*(?P<day>\d{{1,2}})"
-)
-_YEAR_FIRST = re.compile(
-    r"(?P<year>\d{2,4})\s*(?P<sign>[-/. ])\s*(?P<month>\d{1,2})\s*(?P=sign)\s*(?P<day>\d{1,2})"
-)
-_DAY_FIRST = re.compile(
-    r"(?P<day>\d{1,2})\s*(?P<sign>[/.])\s*(?P<month>\d{1,2})(?:(?P<then>[-/. ]+)'?(?P<year>\d+))?"
-)
+_DAY_MONTH_NAME = re.compile(rf"(?P<day>\d{{1,2}})(?::?[ae])?[-.\s]*(?P<name>{_MONTH})[a-z]*[-.,\s]*'?(?P<year>\d+)?")
+_YEAR_MONTH_NAME = re.compile(rf"(?P<year>\d{{4}})[-,\s]*(?P<name>{_MONTH})[a-z]*[-\s]*(?P<day>\d{{1,2}})")
+_YEAR_FIRST = re.compile(r"(?P<year>\d{2,4})\s*(?P<sign>[-/. ])\s*(?P<month>\d{1,2})\s*(?P=sign)\s*(?P<day>\d{1,2})")
+_DAY_FIRST = re.compile(r"(?P<day>\d{1,2})\s*(?P<sign>[/.])\s*(?P<month>\d{1,2})(?:(?P<then>[-/. ]+)'?(?P<year>\d+))?")
 _ISO_DATE = re.compile(r"(?:19|20)\d\d-\d\d-\d\d", re.ASCII)
 _DAY_AND_HYPHENS = re.compile(r"(?P<day>\d{1,2})[- ](?P<month>\d{1,2})[- ](?P<year>\d{4})")
 _COMPACT_DATE = re.compile(r"(?P<year>(?:\d\d)?\d\d)(?P<month>\d\d)(?P<day>\d\d)")
@@ -57,10 +49,7 @@ def parse_date(text: str, *, year: int | None = None) -> date:
             return date.fromisoformat(text)
     normalized = " ".join(fold_for_search(text).lower().split()).rstrip(".,; ")
     weekday, date_text = _split_weekday(_TIME_SUFFIX.sub("", normalized))
-    match = next(
-        (candidate for pattern in _DATE_PATTERNS if (candidate := pattern.fullmatch(date_text))),
-        None,
-    )
+    match = next((candidate for pattern in _DATE_PATTERNS if (candidate := pattern.fullmatch(date_text))), None)
     if match is None:
         lacks_day = _MONTH_AND_YEAR.fullmatch(date_text)
         raise ParseError(f"Ange också dag. {_DATE_HINT}" if lacks_day else _DATE_HINT)
@@ -87,14 +76,7 @@ def parse_near_date(text: str) -> date:
         raise
 
 
-_DATE_PATTERNS = (
-    _COMPACT_DATE,
-    _DAY_FIRST,
-    _YEAR_FIRST,
-    _DAY_AND_HYPHENS,
-    _DAY_MONTH_NAME,
-    _YEAR_MONTH_NAME,
-)
+_DATE_PATTERNS = (_COMPACT_DATE, _DAY_FIRST, _YEAR_FIRST, _DAY_AND_HYPHENS, _DAY_MONTH_NAME, _YEAR_MONTH_NAME)
 
 
 def _split_weekday(text: str) -> tuple[str, str]:
@@ -116,9 +98,7 @@ def _date_from_match(match: re.Match[str], normalized: str, default_year: int | 
     if len(year) == len("17") and full_year and _has_clear_year(match):
         year = full_year
     if len(year) != len("2017") or int(year) not in _VALID_YEARS:
-        raise ParseError(
-            f"Året {year} kan inte stämma. Skriv det med fyra siffror: {full_year or today().year}."
-        )
+        raise ParseError(f"Året {year} kan inte stämma. Skriv det med fyra siffror: {full_year or today().year}.")
     day_of_month = int(parts["day"])
     if match.re is _DAY_FIRST and "/" in normalized and month > len(MONTHS) >= day_of_month:
         month, day_of_month = day_of_month, month  # US order: 2/24/2017
@@ -147,9 +127,7 @@ def _has_clear_year(match: re.Match[str]) -> bool:
     return match.re in (_DAY_MONTH_NAME, _COMPACT_DATE)
 
 
-_TIME = re.compile(
-    r"(?:kl(?:ockan)?\.?\s*)?(?P<hour>\d{1,2}?)(?:\s*[.:, ]?\s*(?P<minute>\d{2})(?:[.:]\d{2})?)?"
-)
+_TIME = re.compile(r"(?:kl(?:ockan)?\.?\s*)?(?P<hour>\d{1,2}?)(?:\s*[.:, ]?\s*(?P<minute>\d{2})(?:[.:]\d{2})?)?")
 _TIME_RANGE = re.compile(r"\d\s*(?:-|till|och)\s*(?:kl\.?\s*)?\d")
 
 
@@ -180,12 +158,7 @@ _MAX_INTEGER = 999_999_999
 
 def _normalize_number(text: str) -> str:
     """Strip the characters and words that do not affect the value, such as "ca" or Excel's "="."""
-    normalized = (
-        " ".join(fold_for_search(text).lower().split())
-        .lstrip("'=")
-        .strip(_NUMBER_PADDING)
-        .rstrip(".,")
-    )
+    normalized = " ".join(fold_for_search(text).lower().split()).lstrip("'=").strip(_NUMBER_PADDING).rstrip(".,")
     return "0" if normalized == "-" else _APPROXIMATELY.sub("", normalized)
 
 
@@ -203,9 +176,7 @@ def parse_integer(text: str) -> int:
     return number
 
 
-_CURRENCY = re.compile(
-    r"^(?:kr|sek)\.?\s*|(?<=[\d\s])(?:kr(?:onor)?\.?|sek|:-|,-)$|(?<=[a-z.] )kr(?:onor)?$"
-)
+_CURRENCY = re.compile(r"^(?:kr|sek)\.?\s*|(?<=[\d\s])(?:kr(?:onor)?\.?|sek|:-|,-)$|(?<=[a-z.] )kr(?:onor)?$")
 _MULTIPLIERS = (
     (re.compile(r"\s*(?<![a-z])(?:tkr|kkr|tsek|ksek|tusen|k)\.?$"), 1_000),
     (re.compile(r"\s*(?<![a-z])(?:mkr|mnkr|msek|milj(?:on(?:er)?)?|m)\.?$"), 1_000_000),
@@ -227,9 +198,7 @@ def parse_ore(text: str) -> int:
     """Parse "600 000", "1.220.000 kr", "1,22 miljoner" or "1220 tkr" into öre."""
     cells = [cell.strip() for cell in re.split(r"[\t\n]+", clean_text(text)) if cell.strip()]
     if len(cells) > 1:
-        raise ParseError(
-            f"Fältet innehåller flera belopp: {' och '.join(cells)}. Skriv ett i varje ruta."
-        )
+        raise ParseError(f"Fältet innehåller flera belopp: {' och '.join(cells)}. Skriv ett i varje ruta.")
     normalized = _normalize_number(text)
     parenthesized = re.fullmatch(r"\((.+)\)", normalized)  # accounting style for negatives
     normalized = f"-{parenthesized[1]}" if parenthesized else normalized
@@ -240,18 +209,14 @@ def parse_ore(text: str) -> int:
     match = _AMOUNT.fullmatch(bare)
     if match is None:
         trailing = _TRAILING_WORDS.search(normalized)
-        raise ParseError(
-            f"Skriv bara beloppet, utan ”{trailing['words'].strip()}”." if trailing else _MONEY_HINT
-        )
+        raise ParseError(f"Skriv bara beloppet, utan ”{trailing['words'].strip()}”." if trailing else _MONEY_HINT)
     digits = re.sub(r"[ .,']", "", match["whole"])
     amount = Decimal(f"{digits}.{match['part'] or match['old'] or 0}") * multiplier * 100
     _validate_amount(amount, match, normalized, bare, multiplier=multiplier)
     return int(-amount if match["sign"] else amount)
 
 
-def _validate_amount(
-    amount: Decimal, match: re.Match[str], normalized: str, bare: str, *, multiplier: int
-) -> None:
+def _validate_amount(amount: Decimal, match: re.Match[str], normalized: str, bare: str, *, multiplier: int) -> None:
     """Reject ambiguous and implausible amounts."""
     decimals = match["part"] or ""
     if multiplier == 1 and len(decimals) == len("000") and match["whole"] != "0":
@@ -294,9 +259,7 @@ _EMAIL_PADDING = " \t\n<>'\"’‘”“,;.()[]|/"
 def parse_email(text: str) -> str:
     """Extract "h@x.se" from "Helena Rosvall <h@x.se>", "mailto:h@x.se" or "H@X.SE;"."""
     normalized = fold_for_search(text).casefold()  # Word turns hyphens into dashes
-    tokens = [
-        token.strip(_EMAIL_PADDING) for token in re.split(r"[\s,;:<>()\[\]]+|\?\S*", normalized)
-    ]
+    tokens = [token.strip(_EMAIL_PADDING) for token in re.split(r"[\s,;:<>()\[\]]+|\?\S*", normalized)]
     addresses = list(dict.fromkeys(token for token in tokens if "@" in token))
     if len(addresses) > 1:
         raise ParseError(f"Fältet innehåller flera adresser: {' och '.join(addresses)}. Skriv en.")
@@ -312,9 +275,7 @@ _VAT_NUMBER = re.compile(r"se(\d{10})01")
 
 def parse_organisation_number(text: str) -> str:
     """Normalize "2220001933", "Org.nr 222000-1933" or "SE222000193301" to "222000-1933"."""
-    normalized = re.sub(
-        r"[\s-]|[.,;]+$", "", _ORG_NUMBER_LABEL.sub("", fold_for_search(text).lower())
-    )
+    normalized = re.sub(r"[\s-]|[.,;]+$", "", _ORG_NUMBER_LABEL.sub("", fold_for_search(text).lower()))
     match = _ORG_NUMBER.fullmatch(_VAT_NUMBER.sub(r"\1", normalized))
     if match is None or not is_luhn_valid("".join(match.groups())):
         raise ParseError("Organisationsnumret stämmer inte. Kontrollera de tio siffrorna.")
@@ -339,8 +300,6 @@ def parse_phone(text: str) -> str:
     if area_code is None or not re.fullmatch(r"\d{8,10}", digits):
         raise ParseError("Skriv ett telefonnummer med riktnummer, till exempel 070-174 06 11.")
     local = digits[area_code.end() :]
-    group_sizes = {5: (3, 2), 6: (2, 2, 2), 7: (3, 2, 2), 8: (3, 3, 2)}.get(
-        len(local), (len(local),)
-    )
+    group_sizes = {5: (3, 2), 6: (2, 2, 2), 7: (3, 2, 2), 8: (3, 3, 2)}.get(len(local), (len(local),))
     bounds = list(accumulate(group_sizes, initial=0))
     return f"{area_code[0]}-{' '.join(local[start:end] for start, end in pairwise(bounds))}"

@@ -30,10 +30,7 @@ class RichText(str):  # noqa: SLOT000 -- it caches its blocks
     notation: Notation
 
     def __new__(
-        cls,
-        words: str = "",
-        blocks: Iterable[Block] | None = None,
-        notation: Notation = Notation.NONE,
+        cls, words: str = "", blocks: Iterable[Block] | None = None, notation: Notation = Notation.NONE
     ) -> Self:
         text = super().__new__(cls, words)
         text.own_blocks, text.notation = None if blocks is None else list(blocks), notation
@@ -153,9 +150,7 @@ def has_words(blocks: Iterable[Block], words: str) -> bool:
 
 def _fold_lines(text: str) -> tuple[str, ...]:
     return tuple(
-        "\t".join(" ".join(cell.split()) for cell in line.split("\t"))
-        for line in text.split("\n")
-        if line.strip()
+        "\t".join(" ".join(cell.split()) for cell in line.split("\t")) for line in text.split("\n") if line.strip()
     )
 
 
@@ -204,14 +199,9 @@ def _substitute_in_block(block: Block, pattern: re.Pattern[str], replace: Replac
     ]
 
     def move(edge: int) -> int:
-        return edge + sum(
-            len(new) - (min(end, edge) - start) for start, end, new in spans if start < edge
-        )
+        return edge + sum(len(new) - (min(end, edge) - start) for start, end, new in spans if start < edge)
 
     for start, end, new in reversed(spans):
         text = text[:start] + new + text[end:]
-    formats = [
-        fmt | {"fran": move(fmt["fran"]), "till": move(fmt["till"])}
-        for fmt in block.get("utseende", ())
-    ]
+    formats = [fmt | {"fran": move(fmt["fran"]), "till": move(fmt["till"])} for fmt in block.get("utseende", ())]
     return block | {kind: text, **({"utseende": formats} if formats else {})}

@@ -41,9 +41,7 @@ def split_query(text: str) -> list[str]:
         for *phrases, single_word in _TERM.findall(fold_for_search(text))
     ]
     terms = [_SECTION_SIGN.sub("§ ", term) for term in raw_terms if term]
-    return (terms or fold_for_search(text).split())[
-        :MAX_TERMS
-    ]  # a query such as "?" is kept as it is
+    return (terms or fold_for_search(text).split())[:MAX_TERMS]  # a query such as "?" is kept as it is
 
 
 def spellings(term: str) -> tuple[str, ...]:
@@ -60,11 +58,7 @@ def spellings(term: str) -> tuple[str, ...]:
 def try_parse_date(text: str) -> date | None:
     """The date, if the whole text is one."""
     try:
-        return (
-            parsing.parse_date(text)
-            if re.fullmatch(DATE_PATTERN, fold_for_search(text), re.IGNORECASE)
-            else None
-        )
+        return parsing.parse_date(text) if re.fullmatch(DATE_PATTERN, fold_for_search(text), re.IGNORECASE) else None
     except parsing.ParseError:
         return None
 

@@ -89,9 +89,7 @@ def _find_candidates(text: str) -> Iterator[_Candidate]:
         if _has_valid_date(match) and not _is_false_positive(match):
             position = match.end()
             is_valid = is_luhn_valid(_digits(match))
-            yield _Candidate(
-                offsets[match.start()], offsets[position - 1] + 1, is_valid, _is_likely_typo(match)
-            )
+            yield _Candidate(offsets[match.start()], offsets[position - 1] + 1, is_valid, _is_likely_typo(match))
 
 
 def _digits(match: re.Match[str]) -> str:
@@ -133,9 +131,7 @@ def _is_likely_typo(match: re.Match[str]) -> bool:
         return False
     day, last = match["month"] + match["day"], match["last"]
     ends_in_year = match["first"] and "1900" < last < "2100"
-    ends_in_day = (
-        not match["first"] and day < last and _is_month_and_day(int(last[:2]), int(last[2:]))
-    )
+    ends_in_day = not match["first"] and day < last and _is_month_and_day(int(last[:2]), int(last[2:]))
     return not (match["century"] and (ends_in_year or ends_in_day))
 
 
@@ -168,9 +164,7 @@ KIND_LABELS: Mapping[SensitiveKind, str] = {
 }
 _EXPLANATIONS: Mapping[SensitiveKind, str] = {
     SensitiveKind.PERSONAL_NUMBER: "Ett personnummer får bara visas när det är klart motiverat.",
-    SensitiveKind.SECRECY: (
-        "Uppgiften kan vara hemlig, och vanlig e-post kan läsas av andra på vägen."
-    ),
+    SensitiveKind.SECRECY: ("Uppgiften kan vara hemlig, och vanlig e-post kan läsas av andra på vägen."),
     SensitiveKind.HIDDEN: "Den som får filen kan ta fram det som inte syns.",
     SensitiveKind.COMMENT: "Kommentaren följer med till den som får filen.",
     SensitiveKind.TRACKED: "Den som får filen ser också den text som har tagits bort.",
@@ -180,12 +174,8 @@ _ADVICE: Mapping[SensitiveKind, str] = {
     SensitiveKind.PERSONAL_NUMBER: "Ta bort det, eller ange skäl för att ändå skicka.",
     SensitiveKind.SECRECY: "Pröva uppgiften, och ange resultatet av prövningen om den får skickas.",
     SensitiveKind.HIDDEN: "Be om en fil utan det, eller ange skäl för att ändå skicka.",
-    SensitiveKind.COMMENT: (
-        "Ta bort den och lägg till filen igen, eller ange skäl för att ändå skicka."
-    ),
-    SensitiveKind.TRACKED: (
-        "Godkänn ändringarna och lägg till filen igen, eller ange skäl för att ändå skicka."
-    ),
+    SensitiveKind.COMMENT: ("Ta bort den och lägg till filen igen, eller ange skäl för att ändå skicka."),
+    SensitiveKind.TRACKED: ("Godkänn ändringarna och lägg till filen igen, eller ange skäl för att ändå skicka."),
     SensitiveKind.UNREAD: "Läs den själv.",
 }
 
@@ -230,9 +220,7 @@ def scan_text(text: str, *, place: str, where: str) -> Iterator[SensitiveFinding
     for start, end in personal_number_spans(text):
         number = " ".join(text[start:end].split())
         digits = "".join(filter(str.isdecimal, number))
-        yield SensitiveFinding(
-            SensitiveKind.PERSONAL_NUMBER, place, where, f"{number[:-_HIDDEN_DIGITS]}…", digits
-        )
+        yield SensitiveFinding(SensitiveKind.PERSONAL_NUMBER, place, where, f"{number[:-_HIDDEN_DIGITS]}…", digits)
 
 
 def truncated_personal_numbers(text: str) -> tuple[str, ...]:

@@ -10,13 +10,7 @@ from app.kernel.text.cleaning import clean_line
 from app.kernel.text.office_archive import LimitError, open_archive
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.unread import describe_sheet
-from app.kernel.text.workbook_reader import (
-    MAX_ROWS,
-    WORKBOOK_PART,
-    FileSheet,
-    SheetCell,
-    read_workbook,
-)
+from app.kernel.text.workbook_reader import MAX_ROWS, WORKBOOK_PART, FileSheet, SheetCell, read_workbook
 
 ZIP_MAGIC = b"PK\x03\x04"
 OLE_MAGIC = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted newer files
@@ -24,9 +18,7 @@ ENCRYPTED_MARKER = "EncryptedPackage".encode("utf-16-le")
 _SEPARATORS = "\t;,|"
 _PADDING = re.compile("[\ufeff\x00]")  # from concatenated files and fixed-width fields
 _BINARY = re.compile("[\x01-\x08\x0e-\x19\x1b-\x1f]")
-_MARKUP = re.compile(
-    r"\s*(?:\{\\rtf|[\[{\s]*\{\s*\x22|<\?xml|<!doctype|<html|<table)", re.IGNORECASE
-)
+_MARKUP = re.compile(r"\s*(?:\{\\rtf|[\[{\s]*\{\s*\x22|<\?xml|<!doctype|<html|<table)", re.IGNORECASE)
 _SEP_LINE = re.compile(r'"?sep=(.)"?\n', re.IGNORECASE)  # Excel's delimiter hint
 _ESCAPED_TEXT = re.compile(r'="(.*)"|\'([=+\-@\d].*)', re.DOTALL)  # Excel's escapes for text
 _EMPTY_ROW = re.compile(r"^[ \t;,|]+$", re.MULTILINE)
@@ -77,9 +69,7 @@ def _read_zip(content: bytes) -> list[FileSheet]:
         raise ParseError("Filen är skadad och går inte att öppna. Spara den igen.") from error
     if names & {"word/document.xml", "content.xml"}:
         raise ParseError(f"Filen är ett dokument av annan typ. {_SAVE_AS_HINT}")
-    raise ParseError(
-        f"Filen är ett zip-arkiv eller innehåller ingen tabell. Packa upp den. {_SAVE_AS_HINT}"
-    )
+    raise ParseError(f"Filen är ett zip-arkiv eller innehåller ingen tabell. Packa upp den. {_SAVE_AS_HINT}")
 
 
 def limit_rows(text: str, max_rows: int = MAX_ROWS) -> str:
@@ -129,9 +119,7 @@ def parse_delimited(text: str) -> tuple[str, list[list[str]]]:
     """
     hint = _SEP_LINE.match(text)
     text = text[hint.end() :] if hint else text
-    separator = max(
-        hint[1] if hint else _SEPARATORS, key=lambda candidate: _separator_score(text, candidate)
-    )
+    separator = max(hint[1] if hint else _SEPARATORS, key=lambda candidate: _separator_score(text, candidate))
     if not _separator_score(text, separator)[0]:
         return text, []
     return text, [list(map(_unescape_cell, row)) for row in _parse_rows(text, separator)]
@@ -156,9 +144,7 @@ def parse_pasted(text: str, separators: str = "\t") -> list[list[str]]:
 def _parse_rows(text: str, separator: str, max_rows: int | None = None) -> list[list[str]]:
     sample = "\n".join(text.split("\n", max_rows)[:max_rows]) if max_rows else text
     try:
-        rows = csv.reader(
-            io.StringIO(sample), delimiter=separator, skipinitialspace=True, strict=True
-        )
+        rows = csv.reader(io.StringIO(sample), delimiter=separator, skipinitialspace=True, strict=True)
         return list(rows)
     except csv.Error:  # a stray quotation mark must not swallow the following rows
         return [next(csv.reader([line], delimiter=separator), []) for line in sample.split("\n")]

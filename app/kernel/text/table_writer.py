@@ -96,9 +96,7 @@ def to_xlsx(title: str, header: Sequence[str], rows: Iterable[Row], *, made_on: 
     row_number = 0
     for row_number, row in enumerate(rows, start=1):
         for column, cell in enumerate(row):
-            widths[column] = max(
-                widths[column], _write_cell(sheet, row_number, column, cell, formats)
-            )
+            widths[column] = max(widths[column], _write_cell(sheet, row_number, column, cell, formats))
             if isinstance(cell, Ore | int):
                 sheet.write_string(0, column, header[column], formats["head of numbers"])
     for column, width in enumerate(widths):

@@ -197,11 +197,7 @@ class _Reader:
         def is_on(switch: str, run: etree._Element | None) -> bool:
             return self._styles.is_on(switch, run, paragraph)
 
-        runs = [
-            run
-            for run in _iter_nearest(paragraph, f"{W}r")
-            if not (is_on("vanish", run) or _is_placeholder(run))
-        ]
+        runs = [run for run in _iter_nearest(paragraph, f"{W}r") if not (is_on("vanish", run) or _is_placeholder(run))]
         if not runs and is_on("vanish", paragraph.find(f"{W}pPr")):
             return  # with its mark hidden it takes neither a line nor a number
         pieces = [

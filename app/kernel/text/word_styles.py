@@ -73,10 +73,7 @@ class Numbering:
         list_id = _get_first_value(holders, "pPr/numPr/numId")
         if list_id not in self._lists:
             return ""
-        list_element, depth = (
-            self._lists[list_id],
-            int(_get_first_value(holders, "pPr/numPr/ilvl") or 0),
-        )
+        list_element, depth = (self._lists[list_id], int(_get_first_value(holders, "pPr/numPr/ilvl") or 0))
         abstract_id = get_value(list_element, "abstractNumId")
         levels = _index(self._abstract.get(abstract_id, list_element), "lvl", "ilvl")
         overrides = _index(list_element, "lvlOverride", "ilvl")
@@ -95,19 +92,13 @@ class Numbering:
 
         def write_level(match: re.Match[str]) -> str:
             at = int(match[1]) - 1
-            return _format_list_number(
-                counts.get(at, 1), get_value(levels.get(str(at)), "numFmt") or ""
-            )
+            return _format_list_number(counts.get(at, 1), get_value(levels.get(str(at)), "numFmt") or "")
 
         return re.sub(r"%(\d)", write_level, get_value(level, "lvlText") or "")
 
 
 def _format_list_number(count: int, number_format: str) -> str:
-    text = (
-        ""
-        if number_format == "none"
-        else str(count).zfill(2 if number_format == "decimalZero" else 1)
-    )
+    text = "" if number_format == "none" else str(count).zfill(2 if number_format == "decimalZero" else 1)
     if number_format.endswith("Letter"):
         text = chr(ord("a") + (count - 1) % 26)
     elif number_format.endswith("Roman"):

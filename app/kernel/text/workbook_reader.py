@@ -71,9 +71,7 @@ class FileSheet:
     @property
     def rows(self) -> list[list[str]]:
         """The cells' texts, normalized and stripped. A scaled number has its unit."""
-        return [
-            [clean_text(f"{cell.text} {cell.implied_unit}") for cell in row] for row in self.cells
-        ]
+        return [[clean_text(f"{cell.text} {cell.implied_unit}") for cell in row] for row in self.cells]
 
 
 class _Style(NamedTuple):
@@ -112,9 +110,7 @@ class _Workbook:
         self._index = self._parse(WORKBOOK_PART)
         self._parts = read_links(archive, WORKBOOK_PART)
         # A program that cannot calculate saves 0 for each formula, and leaves the work to Excel.
-        self._is_uncalculated = any(
-            p.get("fullCalcOnLoad") in _TRUE for p in self._index.iterfind("{*}calcPr")
-        )
+        self._is_uncalculated = any(p.get("fullCalcOnLoad") in _TRUE for p in self._index.iterfind("{*}calcPr"))
         paths = dict(self._parts.values())
         self._styles = _read_styles(self._parse(paths.get("styles", "xl/styles.xml")))
         strings = self._stream(paths.get("sharedStrings", "xl/sharedStrings.xml"), "{*}si")
@@ -280,14 +276,9 @@ class _Workbook:
             (_format_ranges(grid.hidden_rows), "är rad {} dold. " + _CHECK),
             (_format_ranges(columns, letter), "är kolumn {} dold. " + _CHECK),
             (_format_ranges(grid.struck_rows), "har rad {} överstruken text. " + _CHECK),
-            (
-                _format_ranges(grid.partly_struck_rows),
-                "har rad {} överstrukna ord, som inte läses.",
-            ),
+            (_format_ranges(grid.partly_struck_rows), "har rad {} överstrukna ord, som inte läses."),
         )
-        return tuple(
-            f"På bladet {name} {text.format(places)}" for places, text in remarks if places
-        )
+        return tuple(f"På bladet {name} {text.format(places)}" for places, text in remarks if places)
 
 
 def _list_unread(grid: _Grid, objects: SheetObjects) -> Iterator[str]:
@@ -338,11 +329,7 @@ def _read_runs(string: etree._Element) -> _Runs:
 def _join_runs(runs: _Runs, *, struck: bool) -> tuple[str, bool, bool]:
     """Return the text, whether all of it is struck through, and whether a part was left out."""
     whole = "".join(text for text, _ in runs)
-    unstruck = "".join(
-        text
-        for text, is_run_struck in runs
-        if not (struck if is_run_struck is None else is_run_struck)
-    )
+    unstruck = "".join(text for text, is_run_struck in runs if not (struck if is_run_struck is None else is_run_struck))
     if not unstruck.strip():
         return whole, True, False
     return unstruck, False, unstruck.split() != whole.split()

@@ -10,12 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import (
-    BodyKind,
-    build_letterhead,
-    format_genitive,
-    format_mid_sentence,
-)
+from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
@@ -33,9 +28,7 @@ HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gälle
 _PUBLIC_MEETING_NOTICE = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
 
 
-def build_summons_context(
-    session: Session, meeting: Meeting, previous_summons: Summons | None
-) -> Context:
+def build_summons_context(session: Session, meeting: Meeting, previous_summons: Summons | None) -> Context:
     """Build the context for the summons template (KALLELSE) from the current meeting.
 
     With ``previous_summons`` it is a revised summons, and the differences are marked. Each item
@@ -66,9 +59,7 @@ def build_summons_context(
             charter.proposal_words.strip().rstrip(":"),
             meeting.starts_at,
         ),
-        "ovriga_bilagor": [
-            _build_annex_context(annex) for annex in annexes if annex.item_id is None
-        ],
+        "ovriga_bilagor": [_build_annex_context(annex) for annex in annexes if annex.item_id is None],
     }
     if budget_items := item_queries.list_budget_item_ids(session, meeting):
         context |= {"offentligt": _PUBLIC_MEETING_NOTICE, "budgetarenden": budget_items}
@@ -97,31 +88,20 @@ def _format_convener(session: Session, meeting: Meeting, association: Associatio
     seats = organisation_queries.list_person_seats(session, person.id)
     day = meeting.held_on
     current_seats = [
-        seat
-        for seat in seats
-        if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
+        seat for seat in seats if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
     roles_in_body = [seat.role_word for seat in current_seats if seat.body_id == meeting.body_id]
-    role = next(
-        iter([*roles_in_body, person.title, *(seat.role_word for seat in current_seats)]), ""
-    )
+    role = next(iter([*roles_in_body, person.title, *(seat.role_word for seat in current_seats)]), "")
     return f"{person.name}, {role}" if role else person.name
 
 
 def _build_convened_columns(convened: Convened) -> dict[str, list[dict[str, str]]]:
     columns = zip(changes.COLUMNS, convened, strict=True)
-    return {
-        column: [_build_person_context(person) for person in people] for column, people in columns
-    }
+    return {column: [_build_person_context(person) for person in people] for column, people in columns}
 
 
 def _build_person_context(person: Convenee) -> dict[str, str]:
-    return {
-        "namn": person.name,
-        "roll": person.role,
-        "organisation": person.organisation,
-        "text": person.text,
-    }
+    return {"namn": person.name, "roll": person.role, "organisation": person.organisation, "text": person.text}
 
 
 class ChangesSinceSummons(NamedTuple):
@@ -151,26 +131,18 @@ def compute_changes_since_summons(
         {"arenden": _build_item_contexts(items, "", meeting.starts_at)},
     )
     current_ids = {item.id for item in items}
-    removed_headings = tuple(
-        item["rubrik"] for item in sent_context["arenden"] if item["id"] not in current_ids
-    )
+    removed_headings = tuple(item["rubrik"] for item in sent_context["arenden"] if item["id"] not in current_ids)
     marks = {
-        item_id: _CHANGE_LABELS[mark]
-        for item_id, mark in changes.mark_changes(sent_context, current_context).items()
+        item_id: _CHANGE_LABELS[mark] for item_id, mark in changes.mark_changes(sent_context, current_context).items()
     }
     return ChangesSinceSummons(marks, removed_headings)
 
 
-def _build_item_contexts(
-    items: Sequence[ItemRow], proposal_intro: str, starts_at: time
-) -> list[Context]:
+def _build_item_contexts(items: Sequence[ItemRow], proposal_intro: str, starts_at: time) -> list[Context]:
     """Build each item's summons context, with its estimated starting time."""
-    times = agenda.format_starting_times(
-        starts_at, [item.details.planned_minutes for item in items]
-    )
+    times = agenda.format_starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [
-        _build_item_context(item, proposal_intro, start_time)
-        for item, start_time in zip(items, times, strict=True)
+        _build_item_context(item, proposal_intro, start_time) for item, start_time in zip(items, times, strict=True)
     ]
 
 

@@ -49,18 +49,13 @@ class MeetingForm(forms.EditForm):
     ends_at = forms.TimeField("Slutar", "Fyll i när sammanträdet slutar.")
     ends_on = forms.DateField(
         "Slutar en annan dag",
-        description="Fyll i när sammanträdet hålls under flera dagar. Efter midnatt räcker "
-        "klockslaget.",
+        description="Fyll i när sammanträdet hålls under flera dagar. Efter midnatt räcker klockslaget.",
     )
     place = forms.TextField(
-        "Plats",
-        "Fyll i var sammanträdet hålls.",
-        description="Lokal, gatuadress och ort, som det ska stå i kallelsen.",
+        "Plats", "Fyll i var sammanträdet hålls.", description="Lokal, gatuadress och ort, som det ska stå i kallelsen."
     )
     details = forms.LongTextField(
-        "Detaljer",
-        limit=2000,
-        description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
+        "Detaljer", limit=2000, description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls."
     )
     digital_link = forms.TextField(
         "Länk för den som deltar på distans",
@@ -126,21 +121,13 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
     clauses = forms.clauses_field()
     election_of = forms.TextField(
-        "Vad valet gäller",
-        limit=200,
-        description="Det som väljs, till exempel justerare eller ersättare i styrelsen.",
+        "Vad valet gäller", limit=200, description="Det som väljs, till exempel justerare eller ersättare i styrelsen."
     )
     election_count = forms.WholeNumberField("Antal som väljs", [Optional()])
-    election_term = forms.TextField(
-        "Period", limit=200, description="Till exempel: för mandatperioden 2019–2022."
-    )
-    presenter = forms.TextField(
-        "Föredragande", limit=200, description="Namn och roll, om någon föredrar."
-    )
+    election_term = forms.TextField("Period", limit=200, description="Till exempel: för mandatperioden 2019–2022.")
+    presenter = forms.TextField("Föredragande", limit=200, description="Namn och roll, om någon föredrar.")
     planned_minutes = forms.WholeNumberField(
-        "Beräknad tid i minuter",
-        [Optional()],
-        description="Starttiderna räknas ut från när sammanträdet börjar.",
+        "Beräknad tid i minuter", [Optional()], description="Starttiderna räknas ut från när sammanträdet börjar."
     )
     secrecy = _build_secrecy_field("ärendet")
     case_id = SelectField(
@@ -159,17 +146,10 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
 
     @classmethod
     def for_item(
-        cls,
-        item: AgendaItem | None,
-        cases: dict[str, str],
-        *,
-        subordinate: bool = False,
-        **kwargs: Any,
+        cls, item: AgendaItem | None, cases: dict[str, str], *, subordinate: bool = False, **kwargs: Any
     ) -> ItemForm:
         """Return the form filled from an item, or empty for a new one."""
-        stored = (
-            {"subordinate": subordinate, "version": 1} if item is None else item_form_data(item)
-        )
+        stored = {"subordinate": subordinate, "version": 1} if item is None else item_form_data(item)
         form = cls(data=stored, **kwargs)
         form.case_id.choices = {"0": "Inget ärende i diariet"} | cases
         return form
@@ -177,17 +157,12 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     def to_values(self) -> dict[str, Any]:
         """Return the submitted values as keyword arguments for the item services."""
         details = ((name, self[name].data) for name in ItemDetails.__slots__)
-        copied_fields, submitted = (
-            ("heading", "kind", "background", "presenter", "subordinate"),
-            self.service_kwargs,
-        )
+        copied_fields, submitted = (("heading", "kind", "background", "presenter", "subordinate"), self.service_kwargs)
         return {
             **{name: submitted[name] for name in copied_fields},
             "clauses": self.clause_texts,
             "case_id": self.case_id.data or None,
-            "details": ItemDetails(
-                **{name: detail for name, detail in details if detail is not None}
-            ),
+            "details": ItemDetails(**{name: detail for name, detail in details if detail is not None}),
         }
 
     @property
@@ -198,14 +173,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
 
 def item_form_data(item: AgendaItem) -> dict[str, Any]:
     """Return the form data that corresponds to a saved agenda item."""
-    copied_fields = (
-        "heading",
-        "kind",
-        "background",
-        "presenter",
-        "subordinate",
-        *ItemDetails.__slots__,
-    )
+    copied_fields = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
     return {
         **{name: getattr(item, name) for name in copied_fields},
         "clauses": list(item.free_texts),
@@ -250,9 +218,7 @@ class NewHeadingsForm(forms.Form):
                 f"Texten har {len(lines)} rader. Lägg till högst {MAX_HEADINGS} ärenden åt gången."
             )
         if any(len(line) > MAX_HEADING_LENGTH for line in lines):
-            raise forms.ValidationError(
-                f"En rubrik är för lång. Skriv högst {MAX_HEADING_LENGTH} tecken på varje rad."
-            )
+            raise forms.ValidationError(f"En rubrik är för lång. Skriv högst {MAX_HEADING_LENGTH} tecken på varje rad.")
 
 
 class WishForm(forms.Form):
@@ -271,9 +237,7 @@ class DropForm(forms.Form):
 class CopyForm(forms.Form):
     """Which item of another meeting is copied, and whether its annexes go along."""
 
-    item_id = RadioField(
-        "Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.coerce_id, choices={}
-    )
+    item_id = RadioField("Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.coerce_id, choices={})
     with_annexes = BooleanField("Kopiera även bilagorna")
 
 
@@ -310,9 +274,7 @@ class AnnexForm(forms.Form):
         render_kw={"accept": ACCEPT, "multiple": True},
     )
     title = forms.TextField(
-        "Titel",
-        limit=200,
-        description="Som det ska stå i kallelsen. Lämnas den tom används filens namn.",
+        "Titel", limit=200, description="Som det ska stå i kallelsen. Lämnas den tom används filens namn."
     )
 
 
@@ -331,8 +293,7 @@ class InviteesForm(forms.InlineConflictForm):
         """Return the form with a choice for each person."""
         parts = {"": "Nej"} | {str(part): words for part, words in PART_WORDS.items()}
         fields = {
-            f"person-{person.id}": SelectField(person.label, choices=parts, validate_choice=False)
-            for person in people
+            f"person-{person.id}": SelectField(person.label, choices=parts, validate_choice=False) for person in people
         }
         stored = {f"person-{person.id}": chosen.get(person.id, "") for person in people}
         return cls.with_fields(fields, data=stored)
@@ -341,9 +302,7 @@ class InviteesForm(forms.InlineConflictForm):
     def service_kwargs(self) -> dict[str, Any]:
         """The invitees as keyword arguments for the service; unknown parts are left out."""
         chosen = [(name.partition("-")[2], part) for name, part in super().service_kwargs.items()]
-        invited = [
-            (int(person_id), InviteePart(part)) for person_id, part in chosen if part in PART_WORDS
-        ]
+        invited = [(int(person_id), InviteePart(part)) for person_id, part in chosen if part in PART_WORDS]
         return {"invited": invited}
 
 
@@ -367,12 +326,7 @@ class OutsideSummonsForm(forms.Form):
 
     after_version = forms.VersionField()
     sent_on = forms.DateField("Datum för utskicket", "Ange det datum då kallelsen skickades.")
-    method = RadioField(
-        "Leveranssätt",
-        choices=METHOD_CHOICES,
-        coerce=OutsideMethod,
-        default=OutsideMethod.EMAIL,
-    )
+    method = RadioField("Leveranssätt", choices=METHOD_CHOICES, coerce=OutsideMethod, default=OutsideMethod.EMAIL)
 
 
 class CancelForm(forms.Form):
@@ -381,10 +335,7 @@ class CancelForm(forms.Form):
     reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
 
 
-PART_WORDS = {
-    InviteePart.OTHER: "Kallas (Övriga)",
-    InviteePart.FOR_INFORMATION: "För kännedom",
-}
+PART_WORDS = {InviteePart.OTHER: "Kallas (Övriga)", InviteePart.FOR_INFORMATION: "För kännedom"}
 
 
 class ReplyForm(forms.InlineConflictForm):
@@ -397,7 +348,5 @@ class ReplyForm(forms.InlineConflictForm):
         coerce=ReplyAnswer,
     )
     comment = forms.LongTextField(
-        "Meddelande till kansliet",
-        limit=500,
-        description="Till exempel att du kommer senare. Bara kansliet läser det.",
+        "Meddelande till kansliet", limit=500, description="Till exempel att du kommer senare. Bara kansliet läser det."
     )

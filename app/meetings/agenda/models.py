@@ -36,8 +36,7 @@ class Meeting(Base):
     __table_args__ = (
         enum_check("state", MeetingState),
         CheckConstraint(
-            "(ends_on IS NULL AND ends_at > starts_at) "
-            "OR (ends_on IS NOT NULL AND ends_on > held_on)",
+            "(ends_on IS NULL AND ends_at > starts_at) OR (ends_on IS NOT NULL AND ends_on > held_on)",
             name="ends_after_start",
         ),
         Index(None, "held_on"),
@@ -48,9 +47,7 @@ class Meeting(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
     held_on: Mapped[date]
     # The date as used in URLs and on pages; it tells apart meetings on the same day.
-    day: Mapped[MeetingDate] = mapped_column(
-        OccasionType, unique=True, default=_default_day_from_held_on
-    )
+    day: Mapped[MeetingDate] = mapped_column(OccasionType, unique=True, default=_default_day_from_held_on)
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day

@@ -14,12 +14,7 @@ from app.kernel.core import clock, days
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, format_body, render_email, render_text
-from app.meetings.agenda.domain import (
-    SUMMONS_WORDS,
-    MeetingState,
-    SummonsKind,
-    format_day_with_weekday,
-)
+from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
 
@@ -42,9 +37,7 @@ class Mailing:
     own_link: bool = False  # the link is this reader's own, and needs no login
 
 
-def _build_calendar(
-    meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = ""
-) -> tuple[str, str]:
+def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = "") -> tuple[str, str]:
     """Return the method and the iCalendar object for one recipient (RFC 5546, ADR 37).
 
     The UID is the meeting's own through all versions; SEQUENCE grows with each.
@@ -87,13 +80,9 @@ def _build_event(meeting: Meeting, mailing: Mailing, reply_link: str, *, cancell
     The recipient's own link to the papers is left out, since calendars are shared.
     """
     event = build_calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
-    reply = reply_link and render_text(
-        "meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link
-    )
+    reply = reply_link and render_text("meetings/agenda/email/_calendar_reply.txt", reply_link=reply_link)
     link = "" if mailing.own_link else mailing.link  # calendars are shared
-    if description := "\n\n".join(
-        filter(None, [reply, meeting.details, meeting.digital_link, link])
-    ):
+    if description := "\n\n".join(filter(None, [reply, meeting.details, meeting.digital_link, link])):
         event.add("description", description)
     event.add("transp", "OPAQUE")
     if link:
@@ -114,13 +103,7 @@ def _build_attendee(person: Convenee) -> vCalAddress:
 
 
 def queue_summons(
-    session: Session,
-    *,
-    meeting: Meeting,
-    mailing: Mailing,
-    person: Convenee,
-    summons: Summons,
-    reply_link: str = "",
+    session: Session, *, meeting: Meeting, mailing: Mailing, person: Convenee, summons: Summons, reply_link: str = ""
 ) -> OutboxMessage:
     """Queue one person's summons or cancellation, with the document and the calendar part.
 
@@ -183,11 +166,7 @@ def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
 def _format_announced_day(meeting: Meeting, mailing: Mailing) -> str:
     """Use the date in the summons that people have, if the meeting has been moved since."""
     announced_day = str(mailing.earlier.get("tid", {}).get("dag", ""))
-    return (
-        meeting.day.text
-        if announced_day in {"", format_day_with_weekday(meeting.held_on)}
-        else announced_day
-    )
+    return meeting.day.text if announced_day in {"", format_day_with_weekday(meeting.held_on)} else announced_day
 
 
 def _format_time(summons: Mapping[str, Any]) -> str:
@@ -218,9 +197,7 @@ def render_reminder(meeting: Meeting, summons: Summons) -> Email:
     )
 
 
-def render_substitute_request(
-    meeting: Meeting, *, regular: str, has_answered: bool, link: str
-) -> Email:
+def render_substitute_request(meeting: Meeting, *, regular: str, has_answered: bool, link: str) -> Email:
     return render_email(
         "meetings/agenda/email/substitute_request.txt",
         meeting=meeting,

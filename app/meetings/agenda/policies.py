@@ -2,15 +2,7 @@
 
 from typing import Any
 
-from app.kernel.core.actor import (
-    Actor,
-    Role,
-    has_meeting_seat,
-    is_auditor,
-    is_office,
-    is_signed_in,
-    permission,
-)
+from app.kernel.core.actor import Actor, Role, has_meeting_seat, is_auditor, is_office, is_signed_in, permission
 from app.meetings.agenda.domain import is_agenda_shared
 from app.meetings.agenda.domain.agenda import ItemAccess
 from app.meetings.agenda.models import Meeting
@@ -63,9 +55,7 @@ def writes_item(actor: Actor | None, obj: object | None) -> bool:
 
 
 # That there is a meeting, when and where.
-READ_MEETINGS = permission(
-    "meetings.read", is_office, (has_meeting_seat, in_its_body), is_auditor, is_summoned_ahead
-)
+READ_MEETINGS = permission("meetings.read", is_office, (has_meeting_seat, in_its_body), is_auditor, is_summoned_ahead)
 # Follow the link in a summons; a user without a seat sees why the papers are hidden.
 FOLLOW_SUMMONS = permission("meetings.follow_summons", is_signed_in)
 # What is on the agenda: a draft is the office's and the chair's until the summons is sent.

@@ -3,12 +3,7 @@
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from app.association.organisation.domain import (
-    Charter,
-    Letterhead,
-    build_letterhead,
-    format_genitive,
-)
+from app.association.organisation.domain import Charter, Letterhead, build_letterhead, format_genitive
 from app.documents.word import Properties, Value
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
@@ -47,9 +42,7 @@ def build_plan_context(
     }
 
 
-def build_plan_properties(
-    plan: MeetingPlan, association: Letterhead, created: datetime
-) -> Properties:
+def build_plan_properties(plan: MeetingPlan, association: Letterhead, created: datetime) -> Properties:
     """Build the Word document properties (title, author, ...) of a meeting plan."""
     return Properties(
         title=f"Sammanträdesplan {plan.year}",

@@ -67,10 +67,7 @@ def compute_deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
         (DeadlineKind.SUMMONS, charter.summons_days),
     )
     return (
-        *(
-            Deadline(kind, _working_day_on_or_before(held_on - timedelta(days=days)))
-            for kind, days in days_before
-        ),
+        *(Deadline(kind, _working_day_on_or_before(held_on - timedelta(days=days))) for kind, days in days_before),
         Deadline(DeadlineKind.MEETING, held_on),
         Deadline(DeadlineKind.ATTESTATION, attestation_day),
         Deadline(DeadlineKind.POSTING, attestation_day + timedelta(days=_POSTING_DAYS)),
@@ -84,9 +81,7 @@ def _working_day_on_or_before(day: date) -> date:
     return day
 
 
-def propose_meeting_days(
-    earlier_days: Iterable[date], year: int, planned: Iterable[date] = ()
-) -> dict[date, date]:
+def propose_meeting_days(earlier_days: Iterable[date], year: int, planned: Iterable[date] = ()) -> dict[date, date]:
     """Propose a year's meeting days from an earlier year's: the same week and weekday.
 
     Maps each new day to the day that it is based on. A day off moves to the nearest working day,
@@ -133,14 +128,9 @@ def check_meeting_plan(days: Iterable[date], year: int, today: date) -> list[str
     """
     sorted_days = sorted(set(days))
     coming = [day for day in sorted_days if day >= today]
-    warnings = [
-        f"D{_format_long_day(day)[1:]} är en {_describe_day_off(day)}."
-        for day in coming
-        if is_day_off(day)
-    ]
+    warnings = [f"D{_format_long_day(day)[1:]} är en {_describe_day_off(day)}." for day in coming if is_day_off(day)]
     warnings += [
-        f"Det är mindre än två veckor mellan {_format_long_day(first_day)} och "
-        f"{_format_long_day(next_day)}."
+        f"Det är mindre än två veckor mellan {_format_long_day(first_day)} och {_format_long_day(next_day)}."
         for first_day, next_day in pairwise(sorted_days)
         if (next_day - first_day).days < _MIN_DAYS_BETWEEN_MEETINGS and next_day >= today
     ]
@@ -151,8 +141,7 @@ def check_meeting_plan(days: Iterable[date], year: int, today: date) -> list[str
         )
     if _lacks_meeting_between(date(year, 1, 1), date(year, 3, 31), sorted_days, today):
         warnings.append(
-            "Inget sammanträde ligger före den 31 mars, då årsredovisningen för "
-            f"{year - 1} ska vara upprättad."
+            f"Inget sammanträde ligger före den 31 mars, då årsredovisningen för {year - 1} ska vara upprättad."
         )
     return warnings
 
@@ -180,9 +169,7 @@ SENTENCES = {
     "plan.wrong_year": "Välj en dag under {year}. Planen gäller det året.",
     "plan.day_taken": "Planen har redan ett sammanträde den dagen. Välj en annan dag.",
     "plan.empty": "Planen har inga sammanträden. Lägg till minst ett och fastställ sedan planen.",
-    "plan.already_meeting": (
-        "Sammanträdet är redan planerat. Ändra dagen på sammanträdets egen sida."
-    ),
+    "plan.already_meeting": ("Sammanträdet är redan planerat. Ändra dagen på sammanträdets egen sida."),
     "plan.no_place": "Skriv var sammanträdet hålls.",
     "duty.future": "Ange dagens datum eller ett tidigare.",
     "duty.no_reference": "Skriv var det beslutades eller lämnades, till exempel § 45.",
@@ -201,12 +188,7 @@ class DutyKind(StrEnum):
 # year that it concerns.
 _DUTY_SPECS = {
     DutyKind.ANNUAL_REPORT: ("Årsredovisning för {year}", (3, 1), (3, 31), -1),  # rule F20
-    DutyKind.CONSULTATION: (
-        "Samråd med medlemmarna om budgeten för {year}",
-        (9, 1),
-        (10, 31),
-        1,
-    ),
+    DutyKind.CONSULTATION: ("Samråd med medlemmarna om budgeten för {year}", (9, 1), (10, 31), 1),
     DutyKind.BUDGET: ("Verksamhetsplan och budget för {year}", (10, 1), (11, 30), 1),  # rule F18
 }
 
@@ -233,9 +215,7 @@ NOT_OURS = "Gäller inte oss"  # stored in a duty's reference
 NOT_OURS_LABEL = "Inte aktuellt"
 
 
-def build_duties(
-    year: int, done: Mapping[DutyKind, tuple[date, str]], started_on: date = date.min
-) -> tuple[Duty, ...]:
+def build_duties(year: int, done: Mapping[DutyKind, tuple[date, str]], started_on: date = date.min) -> tuple[Duty, ...]:
     """Build a calendar year's duties in order; ``done`` has the date and reference (§ 45)."""
     year_duties = (
         Duty(
@@ -266,18 +246,14 @@ def list_outstanding_duties(all_duties: Sequence[Duty], today: date) -> list[Dut
 
     Last year's samråd has no point once its budget is decided.
     """
-    budget_years = {
-        duty.due_on.year for duty in all_duties if duty.kind is DutyKind.BUDGET and duty.done_on
-    }
+    budget_years = {duty.due_on.year for duty in all_duties if duty.kind is DutyKind.BUDGET and duty.done_on}
     latest_by_kind = {duty.kind: duty for duty in all_duties if duty.remind_from <= today}
     return [
         duty
         for duty in all_duties
         if duty is latest_by_kind.get(duty.kind)
         and compute_duty_status(duty, today) in {"due", "late"}
-        and not (
-            duty.kind is DutyKind.CONSULTATION and duty.due_on.year in budget_years - {today.year}
-        )
+        and not (duty.kind is DutyKind.CONSULTATION and duty.due_on.year in budget_years - {today.year})
     ]
 
 
@@ -321,23 +297,15 @@ class Wheel:
     today: tuple[float, float, float, float] | None = None  # a hand from the hub to the rim
 
 
-def build_wheel(
-    year: int, days: Iterable[tuple[str, date, str]], today: date | None = None
-) -> Wheel:
+def build_wheel(year: int, days: Iterable[tuple[str, date, str]], today: date | None = None) -> Wheel:
     """Return the wheel of a year from (kind, day, label); days of other years are left out.
 
     January begins at the top, and the year goes clockwise.
     """
     marks = tuple(
-        Mark(kind, *_point_on_wheel(day, _RADII[kind]), label)
-        for kind, day, label in days
-        if day.year == year
+        Mark(kind, *_point_on_wheel(day, _RADII[kind]), label) for kind, day, label in days if day.year == year
     )
-    hand = (
-        (*_point_on_wheel(today, _HUB), *_point_on_wheel(today, _RIM))
-        if today and today.year == year
-        else None
-    )
+    hand = (*_point_on_wheel(today, _HUB), *_point_on_wheel(today, _RIM)) if today and today.year == year else None
     return Wheel(year, tuple(_build_month(year, number) for number in range(1, 13)), marks, hand)
 
 

@@ -23,9 +23,7 @@ class DayForm(InlineConflictForm):
     held_on = DayOfYear("Datum", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = TimeField("Börjar", "Fyll i när sammanträdet börjar.")
     ends_at = TimeField("Slutar", "Fyll i när sammanträdet slutar.")
-    ends_on = DayOfYear(
-        "Slutar en annan dag", description="Fyll i när sammanträdet hålls under flera dagar."
-    )
+    ends_on = DayOfYear("Slutar en annan dag", description="Fyll i när sammanträdet hålls under flera dagar.")
     place = TextField("Plats", "Fyll i var sammanträdet hålls.")
 
     def prefill(self, latest: PlannedMeeting | None) -> None:

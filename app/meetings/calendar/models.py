@@ -46,8 +46,7 @@ class PlannedMeeting(Base):
     __table_args__ = (
         UniqueConstraint("meeting_id"),
         CheckConstraint(
-            "(ends_on IS NULL AND ends_at > starts_at) "
-            "OR (ends_on IS NOT NULL AND ends_on > held_on)",
+            "(ends_on IS NULL AND ends_at > starts_at) OR (ends_on IS NOT NULL AND ends_on > held_on)",
             name="ends_after_start",
         ),
     )

@@ -17,9 +17,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def build_feed(
-    meetings: Iterable[Meeting], *, name: str, charter: Charter | None, private: bool
-) -> bytes:
+def build_feed(meetings: Iterable[Meeting], *, name: str, charter: Charter | None, private: bool) -> bytes:
     """Return a calendar to subscribe to (RFC 5545, METHOD:PUBLISH).
 
     With a ``charter`` the deadlines of each meeting are whole days in it. A ``private`` one has
@@ -38,9 +36,7 @@ def build_feed(
 
 def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
     prefix = "Inställt: " if meeting.state is MeetingState.CANCELLED else ""
-    event = build_calendar_event(
-        meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix)
-    )
+    event = build_calendar_event(meeting, f"{prefix}{meeting.body.name} sammanträder", cancelled=bool(prefix))
     if private and meeting.digital_link:
         event.add("description", meeting.digital_link)
     return event

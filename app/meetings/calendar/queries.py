@@ -26,10 +26,7 @@ def find_plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | Non
     return session.scalar(
         select(MeetingPlan)
         .where(MeetingPlan.body_id == body_id, MeetingPlan.year == year)
-        .options(
-            joinedload(MeetingPlan.body),
-            selectinload(MeetingPlan.days).joinedload(PlannedMeeting.meeting),
-        )
+        .options(joinedload(MeetingPlan.body), selectinload(MeetingPlan.days).joinedload(PlannedMeeting.meeting))
     )
 
 
@@ -38,18 +35,12 @@ def wrap_as_planned_day(meeting: Meeting) -> PlannedMeeting:
     return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
 
 
-def list_year_days(
-    session: Session, plan: MeetingPlan | None, *, body_id: int, year: int
-) -> list[PlannedMeeting]:
+def list_year_days(session: Session, plan: MeetingPlan | None, *, body_id: int, year: int) -> list[PlannedMeeting]:
     """Return a body's meeting days in a year: the plan's, and meetings outside the plan."""
     year_days = list(plan.days) if plan else []
     planned_meeting_ids = {day.meeting_id for day in year_days}
     year_meetings = list_meetings_in_year(session, body_id=body_id, year=year)
-    year_days += [
-        wrap_as_planned_day(meeting)
-        for meeting in year_meetings
-        if meeting.id not in planned_meeting_ids
-    ]
+    year_days += [wrap_as_planned_day(meeting) for meeting in year_meetings if meeting.id not in planned_meeting_ids]
     return sorted(year_days, key=lambda day: day.hours.begins)
 
 
@@ -61,9 +52,7 @@ def get_planned_day(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
 def list_dates_with_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
     """Return the dates of the given planned days that have become meetings."""
     has_meeting = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
-    return session.scalars(
-        select(PlannedMeeting.held_on).where(has_meeting).order_by("held_on")
-    ).all()
+    return session.scalars(select(PlannedMeeting.held_on).where(has_meeting).order_by("held_on")).all()
 
 
 def find_next_unadopted_day(session: Session, today: date) -> date | None:
@@ -88,17 +77,13 @@ def list_meetings_in_year(session: Session, *, body_id: int, year: int) -> Seque
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
     in_year = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
     not_cancelled = Meeting.state != MeetingState.CANCELLED
-    return agenda_queries.list_meetings_where(
-        session, Meeting.body_id == body_id, in_year, not_cancelled
-    )
+    return agenda_queries.list_meetings_where(session, Meeting.body_id == body_id, in_year, not_cancelled)
 
 
 def find_previous_meeting_year(session: Session, *, body_id: int, year: int) -> int | None:
     """Return the latest year before a year in which a body met, or None."""
     day = session.scalar(
-        select(func.max(Meeting.held_on)).where(
-            Meeting.body_id == body_id, Meeting.held_on < date(year, 1, 1)
-        )
+        select(func.max(Meeting.held_on)).where(Meeting.body_id == body_id, Meeting.held_on < date(year, 1, 1))
     )
     return day.year if day else None
 
@@ -108,9 +93,7 @@ def list_duties(session: Session, *years: int) -> tuple[Duty, ...]:
     done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
     for row in db.fetch_rows(session, _select_duties_done(years=years)):
         done[row.year][row.kind] = row.done_on, row.reference
-    return tuple(
-        duty for year in years for duty in build_duties(year, done[year], get_start_date(session))
-    )
+    return tuple(duty for year in years for duty in build_duties(year, done[year], get_start_date(session)))
 
 
 @db.prepared
@@ -126,9 +109,7 @@ def _select_first_entry() -> db.Statement:
 
 def get_start_date(session: Session) -> date:
     """Return the day that the association started using Klubba: its first audit entry."""
-    first_entry_at = db.memoize(
-        session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar()
-    )
+    first_entry_at = db.memoize(session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar())
     return clock.local_date(first_entry_at) if first_entry_at else date.min
 
 

@@ -19,14 +19,7 @@ from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import VersionForm
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    flash_and_redirect,
-    redirect_to,
-    year_tabs,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import STATE_WORDS
 from app.meetings.calendar import documents, domain, notifications, queries, services
@@ -73,9 +66,7 @@ def this_year() -> ViewResponse:
 @requires(domain.SEE_PLAN)
 def latest() -> ViewResponse:
     """Redirect to the plan that most recently had a day added."""
-    return redirect_to(
-        "planning.year", year=queries.find_last_planned_year(db.session()) or clock.today().year
-    )
+    return redirect_to("planning.year", year=queries.find_last_planned_year(db.session()) or clock.today().year)
 
 
 @pages.get(YEAR)
@@ -122,9 +113,7 @@ def _build_day_row(day: PlannedMeeting, charter: Charter, today: date) -> dict[s
         "state": STATE_WORDS[meeting.state] if meeting else "I planen",
         "cancelled": day.cancelled,
         "past": held_on < today,
-        "deadlines": {
-            str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)
-        },
+        "deadlines": {str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)},
     }
 
 
@@ -176,9 +165,7 @@ def adopt(year: int) -> ViewResponse:
         return redirect_to("planning.year", year=year)
     with db.transaction() as session:
         created_count = services.adopt_plan(session, actor=require_actor(), plan=plan)
-    count_text = pluralize(
-        created_count, "1 sammanträde är planerat.", "sammanträden är planerade."
-    )
+    count_text = pluralize(created_count, "1 sammanträde är planerat.", "sammanträden är planerade.")
     return flash_and_redirect(f"Planen är fastställd. {count_text}", "planning.year", year=year)
 
 
@@ -190,10 +177,7 @@ def add_day(year: int) -> ViewResponse:
     if not form.is_submitted():
         form.prefill(plan.days[-1] if plan.days else None)
     if form.validate_on_submit() and form.run_service(
-        services.add_day,
-        actor=require_actor(),
-        plan=plan,
-        facts=form.to_dataclass(services.DayFacts),
+        services.add_day, actor=require_actor(), plan=plan, facts=form.to_dataclass(services.DayFacts)
     ):
         return flash_and_redirect("Sammanträdet är med i planen.", "planning.year", year=year)
     heading = "Lägg till ett sammanträde"
@@ -210,11 +194,7 @@ def edit_day(year: int, day_id: int) -> ViewResponse:
     if not form.is_submitted():
         form.ends_on.data = row.hours.other_day
     if form.validate_on_submit() and form.run_service(
-        services.edit_day,
-        actor=require_actor(),
-        plan=plan,
-        day_id=day_id,
-        facts=form.to_dataclass(services.DayFacts),
+        services.edit_day, actor=require_actor(), plan=plan, day_id=day_id, facts=form.to_dataclass(services.DayFacts)
     ):
         return flash_and_redirect("Sammanträdet är ändrat i planen.", "planning.year", year=year)
     heading = f"Ändra sammanträdet {row.held_on.isoformat()}"
@@ -254,11 +234,7 @@ def duty(year: int, kind: str) -> ViewResponse:
 @requires(domain.MAKE_PLAN)
 def not_ours(year: int, kind: str) -> ViewResponse:
     """Record that a yearly duty does not apply to the association that year."""
-    duty_kwargs: dict[str, Any] = {
-        "actor": require_actor(),
-        "year": year,
-        "kind": _get_duty_or_404(year, kind).kind,
-    }
+    duty_kwargs: dict[str, Any] = {"actor": require_actor(), "year": year, "kind": _get_duty_or_404(year, kind).kind}
     with db.transaction() as session:
         services.mark_duty(session, **duty_kwargs, done_on=clock.today(), reference=domain.NOT_OURS)
     return flash_and_redirect("Det är registrerat.", "planning.year", year=year)
@@ -297,9 +273,7 @@ def list_plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     if day is None or day - today > _ADOPTION_REMINDER_PERIOD:
         return []
     text = f"Fastställ sammanträdesplanen för {day.year}, så att dagarna blir sammanträden"
-    return [
-        Task(text, url_for("planning.year", year=day.year), max(day - _ADOPTION_LEAD_TIME, today))
-    ]
+    return [Task(text, url_for("planning.year", year=day.year), max(day - _ADOPTION_LEAD_TIME, today))]
 
 
 _ADOPTION_REMINDER_PERIOD, _ADOPTION_LEAD_TIME = timedelta(days=60), timedelta(days=21)
@@ -358,9 +332,7 @@ def _load_feed_owner(session: Session, token: str) -> Actor:
     return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 
-def _make_calendar_response(
-    meetings: Iterable[Meeting], charter: Charter | None, *, private: bool
-) -> Response:
+def _make_calendar_response(meetings: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
     name = organisation.get_association(db.session()).name
     content = notifications.build_feed(meetings, name=name, charter=charter, private=private)
     response = Response(content, content_type="text/calendar; charset=utf-8")

@@ -55,9 +55,7 @@ def propose_plan(session: Session, *, actor: Actor | None, body_id: int, year: i
     except IntegrityError as error:  # two people at the same moment
         raise DomainError("plan.exists", year=year) from error
     _propose_days(session, plan)
-    _record_audit(
-        session, actor, plan, "proposed", f"gjorde ett förslag till sammanträdesplan för {year}"
-    )
+    _record_audit(session, actor, plan, "proposed", f"gjorde ett förslag till sammanträdesplan för {year}")
     return plan
 
 
@@ -68,13 +66,9 @@ def _propose_days(session: Session, plan: MeetingPlan) -> None:
     earlier_year = queries.find_previous_meeting_year(session, body_id=plan.body_id, year=plan.year)
     if earlier_year is None:
         return
-    earlier_meetings = queries.list_meetings_in_year(
-        session, body_id=plan.body_id, year=earlier_year
-    )
+    earlier_meetings = queries.list_meetings_in_year(session, body_id=plan.body_id, year=earlier_year)
     planned = [day.held_on for day in plan.days]
-    days = propose_meeting_days(
-        [meeting.held_on for meeting in earlier_meetings], plan.year, planned
-    )
+    days = propose_meeting_days([meeting.held_on for meeting in earlier_meetings], plan.year, planned)
     for day, earlier_day in days.items():
         for meeting in earlier_meetings:
             if meeting.held_on == earlier_day and day >= clock.today():  # nobody meets in the past
@@ -83,9 +77,7 @@ def _propose_days(session: Session, plan: MeetingPlan) -> None:
                 plan.days.append(PlannedMeeting(**asdict(facts)))
 
 
-def add_day(
-    session: Session, *, actor: Actor | None, plan: MeetingPlan, facts: DayFacts
-) -> PlannedMeeting:
+def add_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, facts: DayFacts) -> PlannedMeeting:
     """Add a meeting to the plan; in an adopted plan it becomes a meeting at once.
 
     Raises:
@@ -114,14 +106,10 @@ def import_day(session: Session, *, actor: Actor | None, body_id: int, facts: Da
     )
     plan.days.append(PlannedMeeting(**asdict(_validate_day(plan, facts))))
     session.add(plan)
-    _record_audit(
-        session, actor, plan, "day_added", f"importerade sammanträdet {facts.held_on} i planen"
-    )
+    _record_audit(session, actor, plan, "day_added", f"importerade sammanträdet {facts.held_on} i planen")
 
 
-def edit_day(
-    session: Session, *, actor: Actor | None, plan: MeetingPlan, day_id: int, facts: DayFacts
-) -> None:
+def edit_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, day_id: int, facts: DayFacts) -> None:
     """Change when and where a meeting of the plan is to be, until it has become a meeting.
 
     Raises:
@@ -182,41 +170,27 @@ def adopt_plan(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> i
     created_count = sum(_create_meeting_for_day(session, actor, plan, day) for day in plan.days)
     if plan.state is not PlanState.ADOPTED:
         plan.state, plan.adopted_at = PlanState.ADOPTED, clock.now()
-        _record_audit(
-            session, actor, plan, "adopted", f"fastställde sammanträdesplanen för {plan.year}"
-        )
+        _record_audit(session, actor, plan, "adopted", f"fastställde sammanträdesplanen för {plan.year}")
     return created_count
 
 
-def _create_meeting_for_day(
-    session: Session, actor: Actor | None, plan: MeetingPlan, day: PlannedMeeting
-) -> bool:
+def _create_meeting_for_day(session: Session, actor: Actor | None, plan: MeetingPlan, day: PlannedMeeting) -> bool:
     """Link a planned day to an existing or new meeting; return whether one was created."""
     if day.meeting_id is not None:
         return False
-    for other in agenda_queries.list_meetings_on_day(
-        session, body_id=plan.body_id, day=day.held_on
-    ):
+    for other in agenda_queries.list_meetings_on_day(session, body_id=plan.body_id, day=day.held_on):
         if other.hours.overlaps(day.hours):
             day.meeting_id = other.id
             return False
     time_and_place = {"place": day.place, **asdict(day.hours)}
-    meeting = agenda_services.create_meeting(
-        session, actor=actor, body_id=plan.body_id, **time_and_place
-    )
+    meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **time_and_place)
     day.meeting = meeting
     session.flush()
     return True
 
 
 def mark_duty(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    kind: DutyKind,
-    done_on: date,
-    reference: str,
+    session: Session, *, actor: Actor | None, year: int, kind: DutyKind, done_on: date, reference: str
 ) -> None:
     """Mark a yearly duty as done, with its date and reference (rules F18, F20).
 
@@ -233,13 +207,7 @@ def mark_duty(
         session.add(row)
     row.done_on, row.reference = done_on, reference.strip()
     heading = next(duty.heading for duty in build_duties(year, {}) if duty.kind is kind).lower()
-    _record_audit(
-        session,
-        actor,
-        row,
-        "duty_done",
-        f"registrerade att det är gjort: {heading} ({row.reference})",
-    )
+    _record_audit(session, actor, row, "duty_done", f"registrerade att det är gjort: {heading} ({row.reference})")
 
 
 def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyKind) -> None:
@@ -247,9 +215,7 @@ def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyK
     row = queries.find_duty_done(session, year, kind)
     if row is None:
         return
-    _record_audit(
-        session, actor, row, "duty_undone", "ångrade registreringen av att något är gjort"
-    )
+    _record_audit(session, actor, row, "duty_undone", "ångrade registreringen av att något är gjort")
     session.delete(row)
     session.flush()
 
@@ -266,10 +232,7 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
         today=clock.today(),
     )
     return render_document(
-        session,
-        SAMMANTRADESPLAN,
-        context,
-        documents.build_plan_properties(plan, association, clock.now()),
+        session, SAMMANTRADESPLAN, context, documents.build_plan_properties(plan, association, clock.now())
     )
 
 

@@ -11,10 +11,7 @@ from app.kernel.text.swedish import format_day
 
 LAW = "36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
-UNCHANGED = (
-    "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas "
-    "tillsammans med den."
-)
+UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
 MAX_TEXT_LENGTH = 500
 
 
@@ -24,8 +21,7 @@ SENTENCES = {
     "correction.recused": "Du var jävig i paragrafen och kan inte rätta den. Rättelser görs av "
     "ordföranden eller förbundschefen.",
     "correction.no_was": "Skriv av det som är fel, så som det står i paragrafen.",
-    "correction.not_said": "Texten finns inte i {label}. Skriv av texten ordagrant ur paragrafen "
-    "här ovanför.",
+    "correction.not_said": "Texten finns inte i {label}. Skriv av texten ordagrant ur paragrafen här ovanför.",
     "correction.no_should_be": "Skriv vad det ska stå i stället.",
     "correction.same": "Den nya lydelsen är samma som den nuvarande. Ange den rätta lydelsen.",
     "correction.too_long": "Det är för långt för ett skrivfel. Skriv högst {most} tecken, bara det "
@@ -102,9 +98,7 @@ def require_ruling_unaffected(
             passages = [part for passage in passages for part in passage.split(name)]
     if any(correction.was in passage for passage in passages):
         raise DomainError("correction.in_ruling", field="was", matter=matter.title)
-    if not correction.leaves_ruling and any(
-        correction.was in _normalize_space(text) for text in row["beslut"]
-    ):
+    if not correction.leaves_ruling and any(correction.was in _normalize_space(text) for text in row["beslut"]):
         raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter.title)
 
 

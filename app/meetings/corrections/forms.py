@@ -46,9 +46,7 @@ def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> Correc
     Raises:
         DomainError: on the field of a corrected ruling that is wrong.
     """
-    correction = CorrectionRequest.of(
-        form.was.data or "", form.should_be.data or "", form.reason.data or ""
-    )
+    correction = CorrectionRequest.of(form.was.data or "", form.should_be.data or "", form.reason.data or "")
     ruling = form.ruling.read(form) if form.ruling and form.ruling.is_answered else None
     if form.ruling and ruling and not ruling.has_same_effect(form.ruling.initial):
         form.ruling.check(form, ruling)

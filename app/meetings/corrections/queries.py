@@ -52,33 +52,25 @@ def _select_correction_rows(condition: ColumnElement[bool]) -> Select[*tuple[obj
     )
 
 
-def map_corrections_by_paragraph(
-    session: Session, paragraph_ids: Iterable[int]
-) -> dict[int, list[CorrectionRow]]:
+def map_corrections_by_paragraph(session: Session, paragraph_ids: Iterable[int]) -> dict[int, list[CorrectionRow]]:
     """Return the rättelser of each of these §§ that has any, in one statement."""
     unique_ids = sorted(set(paragraph_ids))
     rows_by_paragraph: dict[int, list[CorrectionRow]] = {}
     if not unique_ids:
         return rows_by_paragraph
-    for row in db.fetch_all(
-        session, CorrectionRow, _select_correction_rows(Correction.paragraph_id.in_(unique_ids))
-    ):
+    for row in db.fetch_all(session, CorrectionRow, _select_correction_rows(Correction.paragraph_id.in_(unique_ids))):
         rows_by_paragraph.setdefault(row.paragraph_id, []).append(row)
     return rows_by_paragraph
 
 
 def list_meeting_corrections(session: Session, meeting_id: int) -> list[CorrectionRow]:
     """Return the rättelser of a meeting's minutes."""
-    return db.fetch_all(
-        session, CorrectionRow, _select_correction_rows(Correction.meeting_id == meeting_id)
-    )
+    return db.fetch_all(session, CorrectionRow, _select_correction_rows(Correction.meeting_id == meeting_id))
 
 
 def list_case_corrections(session: Session, case_id: int) -> list[CorrectionRow]:
     """Return the rättelser of the §§ about a case."""
-    return db.fetch_all(
-        session, CorrectionRow, _select_correction_rows(Paragraph.case_id == case_id)
-    )
+    return db.fetch_all(session, CorrectionRow, _select_correction_rows(Paragraph.case_id == case_id))
 
 
 def get_correction(session: Session, *, meeting_id: int, number: int) -> Correction:
@@ -86,10 +78,7 @@ def get_correction(session: Session, *, meeting_id: int, number: int) -> Correct
     correction = session.scalar(
         select(Correction)
         .where(Correction.meeting_id == meeting_id, Correction.number == number)
-        .options(
-            joinedload(Correction.paragraph),
-            joinedload(Correction.file_version).joinedload(FileVersion.document),
-        )
+        .options(joinedload(Correction.paragraph), joinedload(Correction.file_version).joinedload(FileVersion.document))
     )
     return db.or_404(correction)
 

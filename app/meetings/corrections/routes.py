@@ -13,15 +13,7 @@ from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
-from app.kernel.core.actor import (
-    Actor,
-    Role,
-    has_meeting_seat,
-    has_role,
-    is_auditor,
-    is_office,
-    permission,
-)
+from app.kernel.core.actor import Actor, Role, has_meeting_seat, has_role, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -34,11 +26,7 @@ from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import format_correction_title
-from app.meetings.corrections.forms import (
-    CorrectionForm,
-    SignCorrectionForm,
-    read_correction_request,
-)
+from app.meetings.corrections.forms import CorrectionForm, SignCorrectionForm, read_correction_request
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
@@ -54,9 +42,7 @@ pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
 # Correct an obvious clerical error: the chair of the body, or the director (FL 36 §).
 MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs_its_body)
 # Read the rättelser of attested minutes, which are public records (rule O5).
-READ_CORRECTIONS = permission(
-    "correction.read", is_office, (has_meeting_seat, in_its_body), is_auditor
-)
+READ_CORRECTIONS = permission("correction.read", is_office, (has_meeting_seat, in_its_body), is_auditor)
 
 
 F = TypeVar("F", bound=Form)
@@ -93,21 +79,14 @@ def index(day: date) -> ViewResponse:
     charter = organisation.get_charter(session)
     pattern = charter.get_paragraph_pattern(meeting.body_id, day.year)
     attested_numbers = _list_attested_numbers(session, meeting)
-    rows = [
-        row
-        for row in minutes.list_paragraphs(session, meeting.id)
-        if row.number in attested_numbers
-    ]
+    rows = [row for row in minutes.list_paragraphs(session, meeting.id) if row.number in attested_numbers]
     return render_template(
         "meetings/corrections/index.html",
         meeting=meeting,
         corrections=[
             {
                 "href": url_for("correction.correction", day=day, number=row.number),
-                "text": (
-                    f"{format_correction_title(row.number)} av "
-                    f"{services.paragraph_label(charter, row)}"
-                ),
+                "text": (f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}"),
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
                 "when": ui.full_date(row.made_at),
             }
@@ -129,9 +108,7 @@ def index(day: date) -> ViewResponse:
 def new(day: date, number: int) -> ViewResponse:
     """Show an attested § with the form for correcting it."""
     meeting = _get_correctable_meeting(day, number)
-    return _render_form_page(
-        meeting, number, _build_form(CorrectionForm, meeting, number, formdata=None)
-    )
+    return _render_form_page(meeting, number, _build_form(CorrectionForm, meeting, number, formdata=None))
 
 
 @pages.post(_NEW_CORRECTION_PATH)
@@ -144,11 +121,7 @@ def review(day: date, number: int) -> ViewResponse:
         with form.catch_domain_errors():
             correction_request = read_correction_request(form)
             prepared = services.prepare_correction(
-                db.session(),
-                actor=require_actor(),
-                meeting=meeting,
-                number=number,
-                request=correction_request,
+                db.session(), actor=require_actor(), meeting=meeting, number=number, request=correction_request
             )
             sign_form = SignCorrectionForm(
                 formdata=None,
@@ -183,19 +156,10 @@ def sign(day: date, number: int) -> ViewResponse:
             credentials=form.credentials,
         )
     ):
-        message = (
-            f"{format_correction_title(saved_correction.number)} är undertecknad och registrerad "
-            "i diariet."
-        )
-        return flash_and_redirect(
-            message, "correction.correction", day=day, number=saved_correction.number
-        )
+        message = f"{format_correction_title(saved_correction.number)} är undertecknad och registrerad i diariet."
+        return flash_and_redirect(message, "correction.correction", day=day, number=saved_correction.number)
     prepared = services.prepare_correction(
-        db.session(),
-        actor=require_actor(),
-        meeting=meeting,
-        number=number,
-        request=read_correction_request(form),
+        db.session(), actor=require_actor(), meeting=meeting, number=number, request=read_correction_request(form)
     )
     form.sha256.data = prepared.sha256
     return _render_review_page(meeting, number, prepared, form)
@@ -222,9 +186,7 @@ def _get_correctable_meeting(day: date, number: int) -> Meeting:
 
 def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
     paragraph, version, row = services.get_attested_paragraph(db.session(), meeting, number)
-    form.was.flags.optional = form.should_be.flags.optional = (
-        False  # unless the ruling is corrected
-    )
+    form.was.flags.optional = form.should_be.flags.optional = False  # unless the ruling is corrected
     return form.render(
         "meetings/corrections/new.html",
         meeting=meeting,
@@ -279,9 +241,7 @@ def _build_paragraph_url(signed_correction: Correction) -> str:
     if signed_correction.meeting.state not in ATTESTED:
         return url_for("minutes.immediate", day=day, number=number)
     return url_for(
-        "minutes.read",
-        day=day,
-        _anchor=label_to_anchor((signed_correction.file_version.data or {})["paragraf"]),
+        "minutes.read", day=day, _anchor=label_to_anchor((signed_correction.file_version.data or {})["paragraf"])
     )
 
 

@@ -121,13 +121,8 @@ def prepare_correction(
     """
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
     facts = minutes.load_minutes(session, meeting.id)
-    own_attendance = (
-        attendee for attendee in facts.attendees if attendee.person_id == actor.person_id
-    )
-    if any(
-        is_recused_in_any_part(attendee, facts.by_id(paragraph.id).place)
-        for attendee in own_attendance
-    ):
+    own_attendance = (attendee for attendee in facts.attendees if attendee.person_id == actor.person_id)
+    if any(is_recused_in_any_part(attendee, facts.by_id(paragraph.id).place) for attendee in own_attendance):
         raise DomainError("correction.recused")
     request = _validate_correction(session, request, paragraph, row)
     today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
@@ -142,12 +137,8 @@ def prepare_correction(
         name=actor.name,
         role=ROLE_WORDS[Role.CHAIR if is_chair else Role.DIRECTOR],
     )
-    rendered = files.render_document(
-        session, kinds.RATTELSE, context, build_correction_properties(context, today)
-    )
-    return PreparedCorrection(
-        next_number, context, rendered.content, rendered.sha256, paragraph, version, request
-    )
+    rendered = files.render_document(session, kinds.RATTELSE, context, build_correction_properties(context, today))
+    return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
 
 
 def sign_correction(
@@ -172,15 +163,11 @@ def sign_correction(
     """
     # so that two corrections cannot get the same number
     agenda_queries.lock_meeting(session, meeting.id)
-    prepared = prepare_correction(
-        session, actor=actor, meeting=meeting, number=number, request=request
-    )
+    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
     statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
-    assurance = confirm_strongly(
-        session, actor=actor, bound_to=sha256, statement=statement, **credentials
-    )
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
     file_version = files.store(
         session,
         actor=actor,
@@ -211,20 +198,14 @@ def sign_correction(
     session.flush()
     _register_correction(session, actor, meeting, saved_correction, prepared)
     if request.ruling is not None:
-        cause = (
-            f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
-        )
+        cause = f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
         ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, cause)
     sealing.request_pdf(session, source=file_version, sealed=True)
     return saved_correction
 
 
 def _register_correction(
-    session: Session,
-    actor: Actor,
-    meeting: Meeting,
-    correction: Correction,
-    prepared: PreparedCorrection,
+    session: Session, actor: Actor, meeting: Meeting, correction: Correction, prepared: PreparedCorrection
 ) -> None:
     """Register a rättelse in the cases of the minutes and of the §, and log it (rule O4)."""
     label_text = prepared.context["paragraf"]
@@ -233,10 +214,7 @@ def _register_correction(
             session,
             actor=actor,
             case_id=case_id,
-            content=(
-                f"{format_correction_title(correction.number)} av {label_text} den "
-                f"{meeting.day.text}"
-            ),
+            content=(f"{format_correction_title(correction.number)} av {label_text} den {meeting.day.text}"),
             is_public=True,
             file_version_ids=[correction.file_version_id],
         )
@@ -264,31 +242,21 @@ def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list
 
 
 def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
-    correction, made_on = (
-        CorrectionRequest(row.was, row.should_be, row.reason),
-        clock.local_date(row.made_at),
-    )
-    return describe_correction(
-        label_text, row.held_on, correction, made_by=row.made_by, made_on=made_on
-    )
+    correction, made_on = (CorrectionRequest(row.was, row.should_be, row.reason), clock.local_date(row.made_at))
+    return describe_correction(label_text, row.held_on, correction, made_by=row.made_by, made_on=made_on)
 
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
     """Return the label of the § that a rättelse corrects."""
     year = row.held_on.year
-    return format_label(
-        charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year
-    )
+    return format_label(charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year)
 
 
 def verify_corrections(session: Session) -> list[Verification]:
     """Verify that every rättelse's file still has the bytes that were signed (rules UNL, O4)."""
     rows = queries.list_all_corrections(session)
     findings = tuple(
-        Finding(
-            f"correction {row.id}",
-            f"{format_correction_title(row.number)} har inte den fil som undertecknades.",
-        )
+        Finding(f"correction {row.id}", f"{format_correction_title(row.number)} har inte den fil som undertecknades.")
         for row in rows
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )

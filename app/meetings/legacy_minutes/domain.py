@@ -119,10 +119,7 @@ class EarlierFacts:
 
 def join_text(blocks: Iterable[TextBlock]) -> str:
     """Return a line for each paragraph and row, with tabs between cells."""
-    return "\n".join(
-        block["text"] if "text" in block else "\n".join(map("\t".join, block["rows"]))
-        for block in blocks
-    )
+    return "\n".join(block["text"] if "text" in block else "\n".join(map("\t".join, block["rows"])) for block in blocks)
 
 
 def skip_heading(blocks: Sequence[TextBlock], heading: str) -> Sequence[TextBlock]:

@@ -30,9 +30,7 @@ class EarlierMinutes(Base):
     opened_at: Mapped[time | None]
     closed_at: Mapped[time | None]
     place: Mapped[str]
-    attendance: Mapped[
-        list[Any]
-    ]  # each ``domain.EarlierAttendee``; only releases 1 and 2 saved any
+    attendance: Mapped[list[Any]]  # each ``domain.EarlierAttendee``; only releases 1 and 2 saved any
     attested_on: Mapped[date | None]  # as the file says; nobody has attested anything here
     posted_on: Mapped[date | None]
     outside: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # as EarlierFacts
@@ -77,6 +75,4 @@ class EarlierParagraph(Base):
     @property
     def version(self) -> int:
         """A checksum of the editable fields, for detecting edit conflicts."""
-        return content_version(
-            (self.heading, self.case_number, self.decision_lines, self.confirmed)
-        )
+        return content_version((self.heading, self.case_number, self.decision_lines, self.confirmed))

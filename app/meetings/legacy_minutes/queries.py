@@ -13,13 +13,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
-from app.meetings.legacy_minutes.domain import (
-    MARKED_AS_READ,
-    NO_HEADING,
-    SEE_FILE,
-    WITHHELD,
-    format_decision_lines,
-)
+from app.meetings.legacy_minutes.domain import MARKED_AS_READ, NO_HEADING, SEE_FILE, WITHHELD, format_decision_lines
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
 
@@ -56,9 +50,7 @@ def get_minutes(session: Session, minutes_id: int) -> EarlierMinutes:
 
 def get_open_paragraph(session: Session, minutes_id: int, number: int) -> EarlierParagraph:
     """Return a § that is not withheld; raises NotFound."""
-    statement = select(EarlierParagraph).filter_by(
-        minutes_id=minutes_id, number=number, withheld=False
-    )
+    statement = select(EarlierParagraph).filter_by(minutes_id=minutes_id, number=number, withheld=False)
     return db.or_404(session.scalar(statement))
 
 
@@ -70,9 +62,7 @@ def list_paragraphs(session: Session, ids: Collection[int]) -> Sequence[EarlierP
 def list_minutes_on_day(session: Session, body_id: int, day: date) -> Sequence[EarlierMinutes]:
     """Return a body's minutes of one day."""
     conditions = EarlierMinutes.body_id == body_id, EarlierMinutes.held_on == day
-    return session.scalars(
-        select(EarlierMinutes).where(*conditions).order_by(EarlierMinutes.id)
-    ).all()
+    return session.scalars(select(EarlierMinutes).where(*conditions).order_by(EarlierMinutes.id)).all()
 
 
 def find_minutes_by_case(session: Session, case_id: int) -> EarlierMinutes | None:
@@ -87,9 +77,7 @@ def find_minutes_by_file_content(session: Session, content: bytes) -> EarlierMin
         .join(Record, Record.case_id == EarlierMinutes.case_id)
         .join(Record.files)
         .join(RecordFile.file_version)
-        .where(
-            Record.struck_at.is_(None), FileVersion.sha256 == hashlib.sha256(content).hexdigest()
-        )
+        .where(Record.struck_at.is_(None), FileVersion.sha256 == hashlib.sha256(content).hexdigest())
     )
     return session.scalar(statement.order_by(EarlierMinutes.id).limit(1))
 
@@ -115,9 +103,7 @@ def select_secret_minutes_ids() -> Select[int]:
     return select(EarlierMinutes.id).join(EarlierMinutes.case).where(is_marked).correlate(None)
 
 
-def find_last_headings(
-    session: Session, body_id: int, day: date
-) -> tuple[date, dict[int, str]] | None:
+def find_last_headings(session: Session, body_id: int, day: date) -> tuple[date, dict[int, str]] | None:
     """Return the day and public headings by § of the last non-secret minutes before a day."""
     last_minutes = session.scalar(
         select(EarlierMinutes)
@@ -165,17 +151,13 @@ def _held_in_year(year: int) -> ColumnElement[bool]:
 
 def list_minutes_of_year(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return the minutes of a year."""
-    return session.scalars(
-        select(EarlierMinutes).where(_held_in_year(year)).order_by(EarlierMinutes.id)
-    ).all()
+    return session.scalars(select(EarlierMinutes).where(_held_in_year(year)).order_by(EarlierMinutes.id)).all()
 
 
 def list_paragraph_numbers(session: Session, body_id: int, year: int) -> set[int]:
     """Return the § numbers used in a body's imported minutes of a year."""
     statement = select(EarlierParagraph.number).join(EarlierParagraph.minutes)
-    return set(
-        session.scalars(statement.where(EarlierMinutes.body_id == body_id, _held_in_year(year)))
-    )
+    return set(session.scalars(statement.where(EarlierMinutes.body_id == body_id, _held_in_year(year))))
 
 
 def list_decisions(session: Session, year: int, *, whole: bool = True) -> list[EarlierDecisionRow]:
@@ -192,17 +174,13 @@ def list_decisions_about_case(session: Session, case_number: str) -> list[Earlie
     return _list_decisions_where(session, EarlierParagraph.case_number == case_number)
 
 
-def map_decisions_by_citation(
-    session: Session, days: Collection[date]
-) -> dict[tuple[date, int], EarlierDecisionRow]:
+def map_decisions_by_citation(session: Session, days: Collection[date]) -> dict[tuple[date, int], EarlierDecisionRow]:
     """Return the imported §§ of the given days, keyed by (day, § number)."""
     rows = _list_decisions_where(session, EarlierMinutes.held_on.in_(days)) if days else []
     return {(row.held_on, row.number): row for row in reversed(rows)}
 
 
-def _list_decisions_where(
-    session: Session, *conditions: ColumnElement[bool]
-) -> list[EarlierDecisionRow]:
+def _list_decisions_where(session: Session, *conditions: ColumnElement[bool]) -> list[EarlierDecisionRow]:
     paragraph = EarlierParagraph
     rows = session.execute(
         select(
@@ -224,8 +202,6 @@ def _list_decisions_where(
         .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, paragraph.number, paragraph.id)
     )
     return [
-        db.from_row(
-            EarlierDecisionRow, row, clauses=format_decision_lines(row.clauses, plain=row.plain)
-        )
+        db.from_row(EarlierDecisionRow, row, clauses=format_decision_lines(row.clauses, plain=row.plain))
         for row in rows
     ]

@@ -53,9 +53,7 @@ def read(minutes_id: int) -> ViewResponse:
         paragraphs=[
             paragraph
             if may_read_all
-            else EarlierParagraphFacts(
-                paragraph.number, "", paragraph.case_number, withheld=True
-            ).kept
+            else EarlierParagraphFacts(paragraph.number, "", paragraph.case_number, withheld=True).kept
             for paragraph in minutes.paragraphs
         ],
         has_text=_has_text(minutes),
@@ -77,14 +75,9 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
     paragraph = queries.get_open_paragraph(db.session(), minutes_id, number)
     form = ParagraphForm(obj=paragraph, decision="\n".join(paragraph.decision_lines))
     if form.run_on_submit(
-        services.correct_paragraph,
-        minutes_id=minutes_id,
-        number=number,
-        decision=form.list_decision_lines(),
+        services.correct_paragraph, minutes_id=minutes_id, number=number, decision=form.list_decision_lines()
     ):
-        return flash_and_redirect(
-            f"§ {number} är sparad.", ".read", minutes_id=minutes_id, _anchor=f"p{number}"
-        )
+        return flash_and_redirect(f"§ {number} är sparad.", ".read", minutes_id=minutes_id, _anchor=f"p{number}")
     return form.render("meetings/legacy_minutes/correct.html", paragraph=paragraph)
 
 
@@ -93,9 +86,7 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
 def file(minutes_id: int, file_version_id: int) -> ViewResponse:
     """Download an original file of imported minutes."""
     session, minutes = db.session(), _get_authorized_minutes(minutes_id)
-    for serial, row in _list_readable_files(
-        minutes, register.list_records(session, minutes.case_id)
-    ):
+    for serial, row in _list_readable_files(minutes, register.list_records(session, minutes.case_id)):
         if row.id == file_version_id:
             file_version = register.get_record_file(
                 session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
@@ -113,8 +104,7 @@ def _get_authorized_minutes(minutes_id: int) -> EarlierMinutes:
 def _has_text(minutes: EarlierMinutes) -> bool:
     """Return whether any text was extracted from the file; a scan has only what was typed."""
     return bool(minutes.outside.get("before")) or any(
-        p.blocks or p.background or p.tables or (p.clauses and not p.confirmed)
-        for p in minutes.paragraphs
+        p.blocks or p.background or p.tables or (p.clauses and not p.confirmed) for p in minutes.paragraphs
     )
 
 
@@ -151,17 +141,13 @@ def _build_meeting_link(row: queries.MinutesRow) -> PanelLink:
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel: the imported minutes it holds, or the §§ that name it."""
-    held_minutes = (
-        queries.find_minutes_by_case(session, case.id) if case.number.startswith(OWN_CASE) else None
-    )
+    held_minutes = queries.find_minutes_by_case(session, case.id) if case.number.startswith(OWN_CASE) else None
     if held_minutes is not None and actor.may(READ_EARLIER, held_minutes):
         link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=held_minutes.id))
         return CasePanel("Protokoll från tiden före Klubba", (link,))
     links = tuple(
         PanelLink(
-            f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}",
-            _build_paragraph_url(row),
-            note=row.heading,
+            f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}", _build_paragraph_url(row), note=row.heading
         )
         for row in queries.list_decisions_about_case(session, case.number)
         if actor.may(READ_EARLIER, row)
@@ -169,9 +155,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     return CasePanel("Behandlat före Klubba", links)
 
 
-def map_citation_urls(
-    session: Session, actor: Actor, cited: Collection[DecisionCited]
-) -> dict[DecisionCited, str]:
+def map_citation_urls(session: Session, actor: Actor, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Return the URL of each cited § from before Klubba that is imported and readable."""
     rows_by_citation = queries.map_decisions_by_citation(
         session, {citation.earlier_on for citation in cited if citation.earlier_on}
@@ -179,13 +163,10 @@ def map_citation_urls(
     rows = {
         citation: rows_by_citation.get((citation.earlier_on, int(number)))
         for citation in cited
-        if citation.earlier_on
-        and (number := citation.paragraph_label.removeprefix("§ ")).isdecimal()
+        if citation.earlier_on and (number := citation.paragraph_label.removeprefix("§ ")).isdecimal()
     }
     return {
-        citation: _build_paragraph_url(row)
-        for citation, row in rows.items()
-        if row and actor.may(READ_EARLIER, row)
+        citation: _build_paragraph_url(row) for citation, row in rows.items() if row and actor.may(READ_EARLIER, row)
     }
 
 

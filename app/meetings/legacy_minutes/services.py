@@ -32,9 +32,7 @@ from app.meetings.legacy_minutes.domain import (
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
 
-def _find_same_meeting(
-    session: Session, body_id: int, facts: EarlierFacts
-) -> EarlierMinutes | None:
+def _find_same_meeting(session: Session, body_id: int, facts: EarlierFacts) -> EarlierMinutes | None:
     """Find already imported minutes of the same meeting: same day, unless no § is shared."""
     numbers = {paragraph.number for paragraph in facts.paragraphs}
     for minutes in queries.list_minutes_on_day(session, body_id, facts.held_on):
@@ -54,13 +52,7 @@ def _validate_facts(facts: EarlierFacts) -> None:
 
 
 def import_minutes(
-    session: Session,
-    *,
-    actor: Actor | None,
-    body_id: int,
-    facts: EarlierFacts,
-    filename: str,
-    content: bytes,
+    session: Session, *, actor: Actor | None, body_id: int, facts: EarlierFacts, filename: str, content: bytes
 ) -> EarlierMinutes:
     """Register a minutes file unchanged, and store the text extracted from it.
 
@@ -71,37 +63,23 @@ def import_minutes(
         DomainError: for a day to come, a § that stands twice, an empty or too large file.
     """
     _validate_facts(facts)
-    minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(
-        session, actor, body_id, facts
-    )
+    minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(session, actor, body_id, facts)
     numbers = {paragraph.number for paragraph in minutes.paragraphs}
-    minutes.paragraphs += [
-        _create_paragraph(p.kept) for p in facts.paragraphs if p.number not in numbers
-    ]
-    _register_file(
-        session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content
-    )
+    minutes.paragraphs += [_create_paragraph(p.kept) for p in facts.paragraphs if p.number not in numbers]
+    _register_file(session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content)
     return minutes
 
 
-def _create_minutes(
-    session: Session, actor: Actor | None, body_id: int, facts: EarlierFacts
-) -> EarlierMinutes:
+def _create_minutes(session: Session, actor: Actor | None, body_id: int, facts: EarlierFacts) -> EarlierMinutes:
     """Create the imported minutes' row and a closed case for their files, and log it."""
     # The number is outside the series: the office's own register may come in later.
     base_number = f"{OWN_CASE}{facts.held_on}"
-    case_numbers = (
-        f"{base_number} ({number})" if number > 1 else base_number for number in count(1)
-    )
+    case_numbers = (f"{base_number} ({number})" if number > 1 else base_number for number in count(1))
     body = organisation.get_body(session, body_id)
     case = register_services.adopt_case(
         session,
         actor=actor,
-        number=next(
-            case_number
-            for case_number in case_numbers
-            if register.find_case(session, case_number) is None
-        ),
+        number=next(case_number for case_number in case_numbers if register.find_case(session, case_number) is None),
         heading=capfirst(f"{domain.format_genitive(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
@@ -125,12 +103,7 @@ def _create_minutes(
 
 
 def _register_file(
-    session: Session,
-    actor: Actor | None,
-    minutes: EarlierMinutes,
-    facts: EarlierFacts,
-    filename: str,
-    content: bytes,
+    session: Session, actor: Actor | None, minutes: EarlierMinutes, facts: EarlierFacts, filename: str, content: bytes
 ) -> None:
     """Store and register the file, and mark it as secret if anything in it is withheld."""
     numbers = format_paragraph_range(paragraph.number for paragraph in facts.paragraphs)
@@ -159,9 +132,7 @@ def _register_file(
         numbers = f", § {', '.join(map(str, sorted(secret_numbers)))}" if secret_numbers else ""
         provision = MARKED_AS_READ + numbers
         mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
-        register_services.mark_case(
-            session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
-        )
+        register_services.mark_case(session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark)
 
 
 def _create_paragraph(facts: EarlierParagraphFacts) -> EarlierParagraph:
@@ -206,10 +177,7 @@ def correct_paragraph(
     if paragraph.clauses and not was_confirmed:
         # Earlier releases cut these lines out of the text, so this is their only copy.
         paragraph.blocks = [{"text": line, "bold": False} for line in paragraph.decision_lines]
-    paragraph.heading, paragraph.case_number = (
-        mask_nested(heading) or NO_HEADING,
-        mask_nested(case_number),
-    )
+    paragraph.heading, paragraph.case_number = (mask_nested(heading) or NO_HEADING, mask_nested(case_number))
     _set_decision(paragraph, decision, confirmed=confirmed)
     if paragraph.version == version:
         return

@@ -15,9 +15,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.meetings.minutes import exchange
 
-commands = AppGroup(
-    "meeting", help="Export and import meetings as JSON (docs/reference/meeting.schema.json)."
-)
+commands = AppGroup("meeting", help="Export and import meetings as JSON (docs/reference/meeting.schema.json).")
 
 
 @commands.command("export")

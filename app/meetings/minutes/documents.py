@@ -4,23 +4,13 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any, cast
 
-from app.association.organisation.domain import (
-    Letterhead,
-    build_letterhead,
-    format_genitive,
-    format_mid_sentence,
-)
+from app.association.organisation.domain import Letterhead, build_letterhead, format_genitive, format_mid_sentence
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
-from app.meetings.minutes.domain.terms import (
-    ROSTER_KEYS,
-    build_extract_signatures,
-    format_runs_label,
-    group_into_runs,
-)
+from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
@@ -31,8 +21,7 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
     lists = roster.build_roster(facts)
     signers = freezing.list_signers(facts)
     meeting_name = (
-        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde den "
-        f"{facts.hours.dates_in_words}"
+        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
     )
     return {
         "forbund": build_letterhead(association),
@@ -42,9 +31,7 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
         "sammantradesdatum": facts.hours.dates,
         "dnr": facts.case_number,
         "rubrik": f"Protokoll från {meeting_name}",
-        **add_person_details(
-            {**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}
-        ),
+        **add_person_details({**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}),
         "plats_och_tid": f"{facts.place}, {outcomes.format_sitting_hours(facts)}",
         "justerare": join_words(person.name for person in facts.attesters),
         "justeringens_plats_och_tid": _describe_attestation_place(facts),
@@ -70,9 +57,7 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
             "forvaras": facts.kept_at,
             "underskrift": "",
         },
-        "paragrafer": [
-            _build_paragraph_context(facts, paragraph) for paragraph in facts.paragraphs
-        ],
+        "paragrafer": [_build_paragraph_context(facts, paragraph) for paragraph in facts.paragraphs],
         "deltagande": _build_participation(facts),
     }
 
@@ -86,8 +71,7 @@ def build_signed_context(version: MinutesVersion) -> Context:
     """Return the frozen context with each signature's date added, for display only."""
     rows = zip(version.data["underskrifter"], version.signatures, strict=True)
     signature_rows = [
-        {**row, "justerat": signature.attested_on.isoformat() if signature else ""}
-        for row, signature in rows
+        {**row, "justerat": signature.attested_on.isoformat() if signature else ""} for row, signature in rows
     ]
     return {**version.data, "underskrifter": signature_rows}
 
@@ -109,9 +93,7 @@ def build_extract_context(
     signature in the order of the signers, ``posted`` a sentence about the notice, and
     ``certified_by`` a name and a role.
     """
-    chosen_indexes = [
-        i for i, paragraph in enumerate(frozen["paragrafer"]) if paragraph["tal"] in set(numbers)
-    ]
+    chosen_indexes = [i for i, paragraph in enumerate(frozen["paragrafer"]) if paragraph["tal"] in set(numbers)]
     rows = [frozen["paragrafer"][i] for i in chosen_indexes]
     case_numbers = {row["dnr"] for row in rows if row["dnr"]}
     last_attested_on = max(attested)
@@ -141,12 +123,7 @@ def build_extract_context(
 def _describe_attestation_place(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", as far as it is agreed."""
     place, day, clock_time = facts.attestation_place, facts.attestation_on, facts.attestation_time
-    when = (
-        f"{format_day(day, 'EEEE')}en den "
-        f"{format_day(day)}{sentences.format_time_suffix(clock_time)}"
-        if day
-        else ""
-    )
+    when = f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.format_time_suffix(clock_time)}" if day else ""
     return capfirst(", ".join(filter(None, (place, when))))
 
 
@@ -178,11 +155,7 @@ def _build_roster_lists(lists: roster.Roster) -> Context:
 def _build_absent_list(entries: Sequence[roster.RosterLine]) -> list[Value]:
     """Build the cover's list of seat holders who never attended."""
     return [
-        {
-            name: value
-            for name, value in _build_person_context("franvarande", entry).items()
-            if name != "paragrafer"
-        }
+        {name: value for name, value in _build_person_context("franvarande", entry).items() if name != "paragrafer"}
         for entry in entries
     ]
 
@@ -208,9 +181,7 @@ def _build_participation(facts: MinutesFacts) -> Context:
     participations = []
     for paragraph in facts.paragraphs:
         lists = _build_roster_lists(roster.build_roster_at(facts, paragraph.place))
-        participation: Context = {
-            "beslutsforhet": roster.describe_quorum(facts.table, paragraph.place)
-        }
+        participation: Context = {"beslutsforhet": roster.describe_quorum(facts.table, paragraph.place)}
         for name in ROSTER_KEYS:
             rows = cast("list[Context]", lists[name])
             people += [row for row in rows if row not in people]
@@ -229,10 +200,7 @@ def _build_extract_participants(
         entries: list[tuple[dict[str, Any], list[int], list[str]]] = []  # with whole §§ and parts
         for i in chosen_indexes:
             for person in (people[person_index] for person_index in places[i][name]):
-                entry = next(
-                    (candidate for candidate in entries if _is_same_person(candidate[0], person)),
-                    None,
-                )
+                entry = next((candidate for candidate in entries if _is_same_person(candidate[0], person)), None)
                 if entry is None:
                     entry = ({**person}, [], [])
                     entries.append(entry)
@@ -251,9 +219,7 @@ def _build_extract_participants(
         ]
     # Anyone who served is listed only as deciding, as on the minutes' front page.
     served = {(row["namn"], row["organisation"]) for row in lists[ROSTER_KEYS[0]]}
-    not_serving = [
-        row for row in lists[ROSTER_KEYS[1]] if (row["namn"], row["organisation"]) not in served
-    ]
+    not_serving = [row for row in lists[ROSTER_KEYS[1]] if (row["namn"], row["organisation"]) not in served]
     return {**lists, ROSTER_KEYS[1]: not_serving}
 
 
@@ -298,11 +264,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
             *parse_prose_lines(paragraph.notes),
         ],
         "bilagor": [
-            {
-                "nr": str(annex.number),
-                "titel": annex.title,
-                "text": f"Bilaga {annex.number}, {annex.title}",
-            }
+            {"nr": str(annex.number), "titel": annex.title, "text": f"Bilaga {annex.number}, {annex.title}"}
             for annex in paragraph.annexes
         ],
         "expedieras": split_nonblank_lines(paragraph.dispatch_to),

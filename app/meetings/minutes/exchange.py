@@ -24,29 +24,13 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, counters
-from app.kernel.database.exchange import (
-    FilePart,
-    Format,
-    Json,
-    Omitted,
-    Parts,
-    RowReference,
-    transfer,
-)
+from app.kernel.database.exchange import FilePart, Format, Json, Omitted, Parts, RowReference, transfer
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import json_notation
 from app.kernel.text.json_files import JsonProblem
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
-from app.meetings.agenda.models import (
-    AgendaItem,
-    Annex,
-    Invitee,
-    Meeting,
-    ProposalClause,
-    Summons,
-    SummonsRecipient,
-)
+from app.meetings.agenda.models import AgendaItem, Annex, Invitee, Meeting, ProposalClause, Summons, SummonsRecipient
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import terms
@@ -62,11 +46,7 @@ _DELIBERATION: Parts = {
         parent="paragraph_id",
         place="position",
         late=("target_id",),
-        parts={
-            "movers": FilePart(
-                model=models.MotionMover, parent="motion_id", order=("attendance_id",)
-            )
-        },
+        parts={"movers": FilePart(model=models.MotionMover, parent="motion_id", order=("attendance_id",))},
     ),
     "propositions": FilePart(model=models.Proposition, parent="paragraph_id", place="position"),
     "ballots": FilePart(
@@ -78,9 +58,7 @@ _DELIBERATION: Parts = {
             "candidates": FilePart(model=models.Candidate, parent="ballot_id", place="position"),
         },
     ),
-    "not_taking_part": FilePart(
-        model=models.NonParticipation, parent="paragraph_id", order=("attendance_id",)
-    ),
+    "not_taking_part": FilePart(model=models.NonParticipation, parent="paragraph_id", order=("attendance_id",)),
     "dissents": FilePart(model=models.Dissent, parent="paragraph_id"),
     "statements": FilePart(model=models.Statement, parent="paragraph_id", place="position"),
 }
@@ -111,9 +89,7 @@ def _derive_series(_file: object, paragraph: Json, meeting: Meeting) -> str | No
 
 def _derive_meeting_day(importer: transfer.Importer, meeting: Json, _: object) -> MeetingDate:
     body = importer.session.scalars(select(Body).where(Body.name == meeting["body"])).one()
-    return agenda_queries.allocate_meeting_date(
-        importer.session, body, date.fromisoformat(meeting["held_on"])
-    )
+    return agenda_queries.allocate_meeting_date(importer.session, body, date.fromisoformat(meeting["held_on"]))
 
 
 MEETING = Format(
@@ -133,25 +109,17 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        omitted={
-            "day": Omitted("named apart from the day's other meetings here", _derive_meeting_day)
-        },
+        omitted={"day": Omitted("named apart from the day's other meetings here", _derive_meeting_day)},
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
-        parts={
-            "invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id")),
-        },
+        parts={"invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id"))},
     ),
     parts={
         "agenda": FilePart(
             model=AgendaItem,
             parent="meeting_id",
             place="position",
-            parts={
-                "clauses": FilePart(
-                    model=ProposalClause, parent="agenda_item_id", place="position", only="text"
-                )
-            },
+            parts={"clauses": FilePart(model=ProposalClause, parent="agenda_item_id", place="position", only="text")},
         ),
         "annexes": FilePart(model=Annex, parent="meeting_id", order=("number",)),
         "summonses": FilePart(
@@ -172,10 +140,7 @@ MEETING = Format(
             single=True,
             parts={
                 "adjournments": FilePart(
-                    model=models.Adjournment,
-                    parent="meeting_id",
-                    through="meeting_id",
-                    order=("starts_at", "id"),
+                    model=models.Adjournment, parent="meeting_id", through="meeting_id", order=("starts_at", "id")
                 )
             },
         ),
@@ -188,12 +153,7 @@ MEETING = Format(
                 "record_id": Omitted("a case's records stay in its register"),
             },
             parts={
-                "clauses": FilePart(
-                    model=models.DecisionClause,
-                    parent="paragraph_id",
-                    place="position",
-                    only="text",
-                ),
+                "clauses": FilePart(model=models.DecisionClause, parent="paragraph_id", place="position", only="text"),
                 "deliberation": _DELIBERATION,
             },
         ),
@@ -268,23 +228,15 @@ def _check_times(document: Json) -> Iterator[JsonProblem]:
         expected = f"väntade en dag efter {meeting['held_on']}"
         yield JsonProblem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
     for index, adjournment in enumerate(minutes.get("adjournments", ())):
-        yield from _check_end_after_start(
-            f"$.minutes.adjournments[{index}]", adjournment, may_pass_midnight=True
-        )
+        yield from _check_end_after_start(f"$.minutes.adjournments[{index}]", adjournment, may_pass_midnight=True)
 
 
-def _check_end_after_start(
-    path: str, period: Json, *, may_pass_midnight: bool
-) -> Iterator[JsonProblem]:
+def _check_end_after_start(path: str, period: Json, *, may_pass_midnight: bool) -> Iterator[JsonProblem]:
     starts_at, ends_at = (
         json_notation.parse_iso_time(period["starts_at"]),
         json_notation.parse_iso_time(period["ends_at"]),
     )
-    if (
-        starts_at
-        and ends_at
-        and (ends_at == starts_at or (ends_at < starts_at and not may_pass_midnight))
-    ):
+    if starts_at and ends_at and (ends_at == starts_at or (ends_at < starts_at and not may_pass_midnight)):
         expected = f"väntade ett klockslag efter {period['starts_at']}"
         yield JsonProblem(f"{path}.ends_at", f"{expected}, fann {period['ends_at']}.")
 
@@ -305,9 +257,7 @@ def _check_attendance(document: Json) -> Iterator[JsonProblem]:
     for index, attendee in enumerate(document["attendance"]):
         path = f"$.attendance[{index}]"
         if attendee["chairs"] and attendee["attests"]:
-            yield JsonProblem(
-                f"{path}.attests", "den som leder sammanträdet kan inte också justera."
-            )
+            yield JsonProblem(f"{path}.attests", "den som leder sammanträdet kan inte också justera.")
         if attendee["replaces"] is not None and attendee["capacity"] != Capacity.SUBSTITUTE:
             yield JsonProblem(f"{path}.replaces", "bara en ersättare kan ersätta någon.")
         for number, change in enumerate(attendee["changes"]):
@@ -325,9 +275,7 @@ def _check_recusal(path: str, attendee: Json, change: Json) -> Iterator[JsonProb
     if is_recusal != (change["ruling"] is not None):
         yield JsonProblem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
     if not is_recusal and (change["ground_kind"] or change["raised_by"]):
-        yield JsonProblem(
-            f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt."
-        )
+        yield JsonProblem(f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt.")
     if change["raised_by"] == attendee["person"]:
         yield JsonProblem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
 
@@ -347,14 +295,8 @@ def _check_decisions(document: Json) -> Iterator[JsonProblem]:
         path = f"$.paragraphs[{index}]"
         motions = enumerate(paragraph["deliberation"]["motions"])
         rows_by_path += [(path, paragraph)]
-        rows_by_path += [
-            (f"{path}.deliberation.motions[{number}]", motion) for number, motion in motions
-        ]
-    readers = {
-        "draft": Draft.from_json,
-        "ruling": MatterRuling.from_json,
-        "ending": Ending.from_json,
-    }
+        rows_by_path += [(f"{path}.deliberation.motions[{number}]", motion) for number, motion in motions]
+    readers = {"draft": Draft.from_json, "ruling": MatterRuling.from_json, "ending": Ending.from_json}
     for (path, row), (name, read) in product(rows_by_path, readers.items()):
         try:
             if row.get(name) is not None:
@@ -383,12 +325,8 @@ def _check_ballots(document: Json) -> Iterator[JsonProblem]:
             if not ballot["secret"] and counts != [None, None, None]:
                 message = "bara en sluten omröstning har antal i stället för röster."
                 yield JsonProblem(f"{path}.secret", message)
-            if ballot["casting"] is not None and (
-                is_election or ballot["casting"] == Choice.ABSTAINS
-            ):
-                yield JsonProblem(
-                    f"{path}.casting", "väntade yes eller no, och bara i en sakfråga."
-                )
+            if ballot["casting"] is not None and (is_election or ballot["casting"] == Choice.ABSTAINS):
+                yield JsonProblem(f"{path}.casting", "väntade yes eller no, och bara i en sakfråga.")
             if ballot["lot_fell_on"] and not is_election:
                 yield JsonProblem(f"{path}.lot_fell_on", "lotten avgör bara val.")
 
@@ -414,9 +352,7 @@ def _check_versions(document: Json) -> Iterator[JsonProblem]:
             if (attestation["method"] == "on_paper") != (attestation["scan"] is not None):
                 expected = "väntade en inläst sida för den som skrivit på papper, och bara då."
                 yield JsonProblem(f"{attestation_path}.scan", expected)
-            if (attestation["method"] in _EXTERNAL_METHODS) != (
-                attestation["evidence"] is not None
-            ):
+            if (attestation["method"] in _EXTERNAL_METHODS) != (attestation["evidence"] is not None):
                 expected = "väntade en fil för den som undertecknat hos en tjänst, och bara då."
                 yield JsonProblem(f"{attestation_path}.evidence", expected)
 
@@ -437,23 +373,17 @@ def _check_state(document: Json) -> Iterator[JsonProblem]:
     current_versions = [version for version in full_versions if version["voided_at"] is None]
     if len(current_versions) != (0 if state in WRITING_STATES else 1):
         expected = "ingen" if state in WRITING_STATES else "en"
-        yield JsonProblem(
-            "$.versions", f"väntade {expected} gällande version med statusen {state}."
-        )
+        yield JsonProblem("$.versions", f"väntade {expected} gällande version med statusen {state}.")
     elif current_versions:
         yield from _check_current_version(document, current_versions[0], state)
 
 
-def _check_current_version(
-    document: Json, version: Json, state: MeetingState
-) -> Iterator[JsonProblem]:
+def _check_current_version(document: Json, version: Json, state: MeetingState) -> Iterator[JsonProblem]:
     """Report signatures that contradict the meeting's state, and §§ without a number."""
     unsigned = len(version["signers"]) - len(version["attestations"])
     if (unsigned == 0) == (state is MeetingState.FROZEN):
         expected = "någon" if state is MeetingState.FROZEN else "ingen"
-        yield JsonProblem(
-            "$.meeting.state", f"statusen {state} väntar att {expected} återstår att justera."
-        )
+        yield JsonProblem("$.meeting.state", f"statusen {state} väntar att {expected} återstår att justera.")
     for index, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] is None:
             path = f"$.paragraphs[{index}].number"
@@ -480,9 +410,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return transfer.export_file(
-        session, MEETING, agenda_queries.get_meeting_on(session, day, body_id)
-    )
+    return transfer.export_file(session, MEETING, agenda_queries.get_meeting_on(session, day, body_id))
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
@@ -494,19 +422,11 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
     document = transfer.parse_file(
-        session,
-        MEETING,
-        content,
-        rules=RULES,
-        here=lambda parsed: _check_conflicts(session, parsed),
+        session, MEETING, content, rules=RULES, here=lambda parsed: _check_conflicts(session, parsed)
     )
     importer = transfer.Importer(session, actor, MEETING, document)
     meeting: Meeting = importer.run()
-    numbers = [
-        paragraph["number"]
-        for paragraph in document["paragraphs"]
-        if paragraph["number"] is not None
-    ]
+    numbers = [paragraph["number"] for paragraph in document["paragraphs"] if paragraph["number"] is not None]
     # The series goes on after these, so that no number is given twice (rule NUM).
     counter = terms.counter_name(terms.series_of(meeting.body_id, meeting.held_on.year))
     counters.continue_from(session, counter, max(numbers, default=0))
@@ -521,10 +441,7 @@ def _check_conflicts(session: Session, document: Json) -> Iterator[JsonProblem]:
     for index, case in enumerate(document["cases"]):
         existing_case = register_queries.find_case(session, case["number"])
         if existing_case is not None and existing_case.heading != case["heading"]:
-            message = (
-                f"diarienumret {case['number']} är redan ett annat ärende här: "
-                f"{existing_case.heading}."
-            )
+            message = f"diarienumret {case['number']} är redan ett annat ärende här: {existing_case.heading}."
             yield JsonProblem(f"$.cases[{index}].number", message)
     meeting = document["meeting"]
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))
@@ -542,13 +459,9 @@ def _check_conflicts(session: Session, document: Json) -> Iterator[JsonProblem]:
         yield JsonProblem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
     same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])
     if (other_day := session.scalar(same_uid)) is not None and other_day != day:
-        yield JsonProblem(
-            "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other_day}."
-        )
+        yield JsonProblem("$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other_day}.")
     series = body.id, hours.held_on.year
-    used_numbers = queries.list_used_numbers(
-        session, *series
-    ) | legacy_minutes.list_paragraph_numbers(session, *series)
+    used_numbers = queries.list_used_numbers(session, *series) | legacy_minutes.list_paragraph_numbers(session, *series)
     for index, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] in used_numbers:
             message = f"§ {paragraph['number']} är redan använd i {body.name} det året."
@@ -573,10 +486,7 @@ def _record_import(importer: transfer.Importer, meeting: Meeting) -> None:
         sentence=f"läste in sammanträdet {day} från en fil",
         state=meeting.state,
         paragraphs=len(importer.document["paragraphs"]),
-        signatures=sum(
-            len(minutes_version["attestations"])
-            for minutes_version in importer.document["versions"]
-        ),
+        signatures=sum(len(minutes_version["attestations"]) for minutes_version in importer.document["versions"]),
         sha256=[version.sha256 for version in versions],
     )
     importer.session.flush()

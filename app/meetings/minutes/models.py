@@ -88,9 +88,7 @@ class Attendance(Base):
     member_organisation: Mapped[MemberOrganisation | None] = relationship()
     replaces: Mapped[Attendance | None] = relationship(remote_side="Attendance.id")
     changes: Mapped[list[AttendanceChange]] = relationship(
-        order_by="AttendanceChange.id",
-        cascade="all, delete-orphan",
-        foreign_keys="AttendanceChange.attendance_id",
+        order_by="AttendanceChange.id", cascade="all, delete-orphan", foreign_keys="AttendanceChange.attendance_id"
     )
 
 
@@ -108,8 +106,7 @@ class AttendanceChange(Base):
         CheckConstraint("kind = 'recused' OR ruling IS NULL", name="only_recusals_are_ruled"),
         CheckConstraint("kind <> 'recused' OR ruling IS NOT NULL", name="recusals_have_ruling"),
         CheckConstraint(
-            "kind = 'recused' OR (ground_kind IS NULL AND raised_by_id IS NULL)",
-            name="only_recusals_are_raised",
+            "kind = 'recused' OR (ground_kind IS NULL AND raised_by_id IS NULL)", name="only_recusals_are_raised"
         ),
         CheckConstraint("raised_by_id <> attendance_id", name="oneself_is_nobody_else"),
     )
@@ -201,9 +198,7 @@ class Paragraph(Base):
     draft: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
     ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
     summoned_proposal: Mapped[list[Any] | None] = mapped_column(_JSON)  # if it was changed since
-    record_id: Mapped[int | None] = mapped_column(
-        ForeignKey("record.id")
-    )  # in its case, once signed
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))  # in its case, once signed
     version_id: Mapped[int] = mapped_column()
 
     case: Mapped[Case | None] = relationship()
@@ -291,10 +286,7 @@ class Proposition(Base):
     """One question as the chair put it, and what the chair found (rule K3)."""
 
     __tablename__ = "proposition"
-    __table_args__ = (
-        enum_check("winner_kind", terms.OptionKind),
-        enum_check("loser_kind", terms.OptionKind),
-    )
+    __table_args__ = (enum_check("winner_kind", terms.OptionKind), enum_check("loser_kind", terms.OptionKind))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
@@ -325,8 +317,7 @@ class Ballot(Base):
             name="only_secret_is_counted",
         ),
         CheckConstraint(
-            "COALESCE(yes_count, 0) >= 0 AND COALESCE(no_count, 0) >= 0"
-            " AND COALESCE(abstain_count, 0) >= 0",
+            "COALESCE(yes_count, 0) >= 0 AND COALESCE(no_count, 0) >= 0 AND COALESCE(abstain_count, 0) >= 0",
             name="counts_not_negative",
         ),
     )
@@ -351,12 +342,8 @@ class Ballot(Base):
     lot_fell_on: Mapped[str] = mapped_column(default="")  # the candidate that lots were drawn for
     question: Mapped[str] = mapped_column(default="")  # of the §, where others take part
 
-    votes: Mapped[list[Vote]] = relationship(
-        cascade="all, delete-orphan", order_by="Vote.attendance_id"
-    )
-    candidates: Mapped[list[Candidate]] = relationship(
-        cascade="all, delete-orphan", order_by="Candidate.position"
-    )
+    votes: Mapped[list[Vote]] = relationship(cascade="all, delete-orphan", order_by="Vote.attendance_id")
+    candidates: Mapped[list[Candidate]] = relationship(cascade="all, delete-orphan", order_by="Candidate.position")
 
 
 class Vote(Base):
@@ -365,9 +352,7 @@ class Vote(Base):
     __tablename__ = "vote"
     __table_args__ = (enum_check("choice", terms.Choice),)
 
-    ballot_id: Mapped[int] = mapped_column(
-        ForeignKey("ballot.id", ondelete="CASCADE"), primary_key=True
-    )
+    ballot_id: Mapped[int] = mapped_column(ForeignKey("ballot.id", ondelete="CASCADE"), primary_key=True)
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), primary_key=True)
     choice: Mapped[terms.Choice]
 
@@ -416,10 +401,7 @@ class Statement(Base):
     """A särskilt yttrande or a note for the minutes."""
 
     __tablename__ = "statement"
-    __table_args__ = (
-        enum_check("kind", terms.StatementKind),
-        CheckConstraint("text <> ''", name="said"),
-    )
+    __table_args__ = (enum_check("kind", terms.StatementKind), CheckConstraint("text <> ''", name="said"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
@@ -433,11 +415,7 @@ def _partial_unique_index(name: str, *columns: str, where: str) -> Index:
     """Build a unique index over the rows that match a condition."""
     condition = text(where)
     return Index(
-        f"uq_minutes_version_{name}",
-        *columns,
-        unique=True,
-        sqlite_where=condition,
-        postgresql_where=condition,
+        f"uq_minutes_version_{name}", *columns, unique=True, sqlite_where=condition, postgresql_where=condition
     )
 
 
@@ -451,15 +429,9 @@ class MinutesVersion(Base):
     __tablename__ = "minutes_version"
     __table_args__ = (
         UniqueConstraint("id", "sha256"),
-        _partial_unique_index(
-            "version_of_minutes", "meeting_id", "number", where="paragraph_id IS NULL"
-        ),
-        _partial_unique_index(
-            "version_of_paragraph", "paragraph_id", "number", where="paragraph_id IS NOT NULL"
-        ),
-        _partial_unique_index(
-            "minutes_hold", "meeting_id", where="paragraph_id IS NULL AND voided_at IS NULL"
-        ),
+        _partial_unique_index("version_of_minutes", "meeting_id", "number", where="paragraph_id IS NULL"),
+        _partial_unique_index("version_of_paragraph", "paragraph_id", "number", where="paragraph_id IS NOT NULL"),
+        _partial_unique_index("minutes_hold", "meeting_id", where="paragraph_id IS NULL AND voided_at IS NULL"),
         _partial_unique_index("paragraph_holds", "paragraph_id", where="voided_at IS NULL"),
         CheckConstraint("(voided_at IS NULL) = (void_reason = '')", name="void_has_reason"),
     )
@@ -502,14 +474,7 @@ class MinutesVersion(Base):
 
     def signature_of(self, person_id: int) -> Attestation | None:
         """Return a person's attestation of this version, or None."""
-        return next(
-            (
-                attestation
-                for attestation in self.attestations
-                if attestation.person_id == person_id
-            ),
-            None,
-        )
+        return next((attestation for attestation in self.attestations if attestation.person_id == person_id), None)
 
     def is_signer(self, person_id: int) -> bool:
         """Return whether a person is one of this version's signers (rule ATT)."""
@@ -524,10 +489,7 @@ class Signer(Base):
     """A person who must sign this frozen version; nobody is listed twice (rule ATT)."""
 
     __tablename__ = "signer"
-    __table_args__ = (
-        enum_check("role", terms.SignerRole),
-        UniqueConstraint("minutes_version_id", "person_id"),
-    )
+    __table_args__ = (enum_check("role", terms.SignerRole), UniqueConstraint("minutes_version_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
@@ -556,10 +518,7 @@ class Attestation(Base):
             name="fk_attestation_same_bytes",
         ),
         CheckConstraint("(method = 'on_paper') = (scan_id IS NOT NULL)", name="paper_has_scan"),
-        CheckConstraint(
-            "(method IN ('remote', 'uploaded')) = (evidence_id IS NOT NULL)",
-            name="outside_has_evidence",
-        ),
+        CheckConstraint("(method IN ('remote', 'uploaded')) = (evidence_id IS NOT NULL)", name="outside_has_evidence"),
         CheckConstraint("method <> 'in_tool' OR assurance <> ''", name="in_tool_says_how"),
     )
 

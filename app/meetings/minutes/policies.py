@@ -35,9 +35,7 @@ def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
     session = object_session(obj) if obj is not None else None
     if actor is None or session is None:
         return actor is not None and obj is None
-    statement = select_meetings_minuted_by(actor.person_id).where(
-        Attendance.meeting_id == getattr(obj, "id", None)
-    )
+    statement = select_meetings_minuted_by(actor.person_id).where(Attendance.meeting_id == getattr(obj, "id", None))
     return session.scalar(statement) is not None
 
 
@@ -78,9 +76,7 @@ def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
 
 
 # Write the minutes and mark attendance while they are a draft.
-WRITE_MINUTES = permission(
-    "minutes.write", is_office, chairs_its_body, takes_its_minutes, is_acting_chair
-)
+WRITE_MINUTES = permission("minutes.write", is_office, chairs_its_body, takes_its_minutes, is_acting_chair)
 # Read them: a draft is the office's, the chair's and the secretary's, a frozen version the body's.
 READ_MINUTES = permission(
     "minutes.read",

@@ -34,9 +34,7 @@ _CONVERSIONS = {
 }
 
 
-OFFICE = frozenset(
-    media_type for media_type, way in _CONVERSIONS.items() if way is Conversion.OFFICE
-)
+OFFICE = frozenset(media_type for media_type, way in _CONVERSIONS.items() if way is Conversion.OFFICE)
 
 
 def get_conversion(media_type: str) -> Conversion:
@@ -119,11 +117,7 @@ class Bookmark:
 
 
 def build_bookmarks(
-    contents: Contents,
-    *,
-    summons_page: int,
-    item_pages: Sequence[int],
-    paper_pages: Sequence[int],
+    contents: Contents, *, summons_page: int, item_pages: Sequence[int], paper_pages: Sequence[int]
 ) -> tuple[Bookmark, ...]:
     """Return the bookmarks: contents, summons, every item with its annexes.
 
@@ -148,6 +142,4 @@ def format_progress(done: int, total: int) -> str:
     return f"{done} av {total} handlingar"
 
 
-SENTENCES = {
-    "packets.nothing_to_make": "Dagordningen är tom. Lägg till minst ett ärende först.",
-}
+SENTENCES = {"packets.nothing_to_make": "Dagordningen är tom. Lägg till minst ett ärende först."}

@@ -14,11 +14,7 @@ from app.meetings.packets.models import Packet, PdfCopy
 
 
 def find_newest_packet(
-    session: Session,
-    meeting_id: int,
-    *,
-    drafts: bool = True,
-    states: Collection[JobState] = tuple(JobState),
+    session: Session, meeting_id: int, *, drafts: bool = True, states: Collection[JobState] = tuple(JobState)
 ) -> Packet | None:
     """Return the most recently requested packet in any of the states, with its file."""
     statement = select(Packet).where(Packet.meeting_id == meeting_id, Packet.state.in_(states))

@@ -54,9 +54,7 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
     session = db.session()
     may_make = require_actor().may(MAKE_PACKETS, meeting)
     newest_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make)
-    finished_packet = queries.find_newest_packet(
-        session, meeting.id, drafts=may_make, states={JobState.DONE}
-    )
+    finished_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make, states={JobState.DONE})
     contents = services.build_contents(session, meeting)
     page = render_template(
         "meetings/packets/packet.html",
@@ -65,13 +63,9 @@ def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewRespon
         papers=1 + len(contents.papers),
         last=newest_packet,
         is_in_progress=newest_packet is not None and newest_packet.state in ACTIVE_JOB_STATES,
-        failed=newest_packet
-        if newest_packet is not None and newest_packet.state is JobState.FAILED
-        else None,
+        failed=newest_packet if newest_packet is not None and newest_packet.state is JobState.FAILED else None,
         done=finished_packet,
-        size=format_size(finished_packet.file_version.size)
-        if finished_packet and finished_packet.file_version
-        else "",
+        size=format_size(finished_packet.file_version.size) if finished_packet and finished_packet.file_version else "",
         old=finished_packet is not None and finished_packet.fingerprint != contents.fingerprint(),
         refusal=error_message,
     )
@@ -99,9 +93,7 @@ def packet_file(day: date) -> ViewResponse:
     """Download the newest finished packet, streamed since it may be large."""
     meeting = _get_readable_meeting(day)
     drafts = require_actor().may(MAKE_PACKETS, meeting)
-    finished_packet = queries.find_newest_packet(
-        db.session(), meeting.id, drafts=drafts, states={JobState.DONE}
-    )
+    finished_packet = queries.find_newest_packet(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
     return stream_stored(db.or_404(finished_packet.file_version if finished_packet else None))
 
 
@@ -114,12 +106,8 @@ def build_packet_panel(session: Session, meeting: Meeting, actor: Actor) -> Pape
     packet_url = url_for("packets.packet", day=meeting.day)
     if newest_packet is None:
         return PaperPanel("Handlingspaket", (), "Skapa hela handlingspaketet som PDF", packet_url)
-    is_outdated = (
-        newest_packet.fingerprint != services.build_contents(session, meeting).fingerprint()
-    )
-    return PaperPanel(
-        "Handlingspaket", (_build_packet_link(newest_packet, packet_url, is_outdated=is_outdated),)
-    )
+    is_outdated = newest_packet.fingerprint != services.build_contents(session, meeting).fingerprint()
+    return PaperPanel("Handlingspaket", (_build_packet_link(newest_packet, packet_url, is_outdated=is_outdated),))
 
 
 def _build_packet_link(newest_packet: Packet, href: str, *, is_outdated: bool) -> PanelLink:
@@ -131,8 +119,4 @@ def _build_packet_link(newest_packet: Packet, href: str, *, is_outdated: bool) -
     if newest_packet.state is JobState.FAILED:
         return PanelLink(text, href, "", "Kunde inte skapas", "late")
     note = f"{newest_packet.pages} sidor, {ui.date_and_time(newest_packet.finished_at)}"
-    return (
-        PanelLink(text, href, note, "Inaktuellt", "warning")
-        if is_outdated
-        else PanelLink(text, href, note)
-    )
+    return PanelLink(text, href, note, "Inaktuellt", "warning") if is_outdated else PanelLink(text, href, note)

@@ -31,11 +31,7 @@ class TextSize(StrEnum):
     LARGEST = "storst"
 
 
-SIZE_WORDS = {
-    TextSize.ORDINARY: "Vanlig",
-    TextSize.LARGER: "Större",
-    TextSize.LARGEST: "Störst",
-}
+SIZE_WORDS = {TextSize.ORDINARY: "Vanlig", TextSize.LARGER: "Större", TextSize.LARGEST: "Störst"}
 
 
 def compute_digests(**parts: object) -> dict[str, str]:
@@ -47,9 +43,7 @@ def _digest(value: object) -> str:
     return sha256(_to_json(value).encode()).hexdigest()[:_DIGEST_LENGTH]
 
 
-def describe_changes_since_read(
-    read_digests: Digests | None, current_digests: Digests
-) -> dict[str, str]:
+def describe_changes_since_read(read_digests: Digests | None, current_digests: Digests) -> dict[str, str]:
     """Describe by item id what is new or changed since last read; empty the first time.
 
     "Nytt sedan du läste", "Ändrat sedan du läste: bakgrunden och bilagorna".
@@ -63,17 +57,11 @@ def describe_changes_since_read(
     }
 
 
-def _describe_item_change(
-    read_parts: Mapping[str, str] | None, current_parts: Mapping[str, str]
-) -> str:
+def _describe_item_change(read_parts: Mapping[str, str] | None, current_parts: Mapping[str, str]) -> str:
     if read_parts is None:
         return "Nytt sedan du läste"
-    comparable = (
-        {**read_parts, "text": current_parts["text"]} if "background" in read_parts else read_parts
-    )
-    changed_names = [
-        word for part, word in _PARTS.items() if comparable.get(part) != current_parts.get(part)
-    ]
+    comparable = {**read_parts, "text": current_parts["text"]} if "background" in read_parts else read_parts
+    changed_names = [word for part, word in _PARTS.items() if comparable.get(part) != current_parts.get(part)]
     return f"Ändrat sedan du läste: {join_words(changed_names)}" if changed_names else ""
 
 

@@ -27,17 +27,12 @@ class PrivateNote(Base):
     """
 
     __tablename__ = "private_note"
-    __table_args__ = (
-        UniqueConstraint("person_id", "agenda_item_id"),
-        Index(None, "meeting_id", "person_id"),
-    )
+    __table_args__ = (UniqueConstraint("person_id", "agenda_item_id"), Index(None, "meeting_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    agenda_item_id: Mapped[int | None] = mapped_column(
-        ForeignKey("agenda_item.id", ondelete="SET NULL"), index=True
-    )
+    agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id", ondelete="SET NULL"), index=True)
     heading: Mapped[str]  # the item's, as it was when the note was written
     text: Mapped[str]
     written_at: Mapped[datetime]

@@ -31,14 +31,10 @@ class NoteRow(NamedTuple):
 
 def list_notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
     """Return a person's own notes on a meeting, in the order they were begun."""
-    return tuple(
-        db.fetch_all(session, NoteRow, _select_notes(meeting_id=meeting_id, person_id=person_id))
-    )
+    return tuple(db.fetch_all(session, NoteRow, _select_notes(meeting_id=meeting_id, person_id=person_id)))
 
 
-def list_note_texts(
-    session: Session, meeting_id: int, person_id: int
-) -> list[tuple[int | None, str]]:
+def list_note_texts(session: Session, meeting_id: int, person_id: int) -> list[tuple[int | None, str]]:
     """Return a person's own notes on a meeting, as (the agenda item's id, the text)."""
     note_rows = list_notes(session, meeting_id=meeting_id, person_id=person_id)
     return [(note.item_id, note.text) for note in note_rows]
@@ -54,10 +50,7 @@ def _select_notes(*, meeting_id: int, person_id: int) -> Statement:
             PrivateNote.written_at,
             PrivateNote.version_id.label("version"),
         )
-        .where(
-            PrivateNote.meeting_id == meeting_id,
-            PrivateNote.person_id == person_id,
-        )
+        .where(PrivateNote.meeting_id == meeting_id, PrivateNote.person_id == person_id)
         .order_by(PrivateNote.id)
     )
 
@@ -94,9 +87,7 @@ def get_reading_status(session: Session, meeting: Meeting, person_id: int) -> Re
         return ReadingStatus(None, (), 0)
     items = agenda_queries.load_papers(session, meeting, as_draft=False).items
     changes_by_id = describe_changes_since_read(mark.digests, compute_item_digests(items))
-    changed = tuple(
-        f"{item.label}. {item.heading}" for item in items if str(item.id) in changes_by_id
-    )
+    changed = tuple(f"{item.label}. {item.heading}" for item in items if str(item.id) in changes_by_id)
     agenda = tuple((item.id, item.label) for item in items)
     return ReadingStatus(mark.read_at, changed, len(list_notes(session, **owner_filter)), agenda)
 
@@ -110,9 +101,7 @@ class MarkRow(NamedTuple):
 
 def find_read_mark(session: Session, *, meeting_id: int, person_id: int) -> MarkRow | None:
     """Return what a person has read of a meeting, or None before the first time."""
-    return db.fetch_first(
-        session, MarkRow, _select_read_mark(meeting_id=meeting_id, person_id=person_id)
-    )
+    return db.fetch_first(session, MarkRow, _select_read_mark(meeting_id=meeting_id, person_id=person_id))
 
 
 @prepared
@@ -146,17 +135,13 @@ def map_pdf_copies(session: Session, meeting_id: int) -> dict[str, str]:
 
 def find_note(session: Session, **filters: object) -> PrivateNote | None:
     """Return the first PrivateNote that matches the filters, or None."""
-    return session.scalar(
-        select(PrivateNote).filter_by(**filters).order_by(PrivateNote.id).limit(1)
-    )
+    return session.scalar(select(PrivateNote).filter_by(**filters).order_by(PrivateNote.id).limit(1))
 
 
 def find_item_heading(session: Session, *, meeting_id: int, item_id: int) -> str | None:
     """Return the heading of an item of this very meeting, or None when it is not there."""
     return session.scalar(
-        select(AgendaItem.heading).where(
-            AgendaItem.id == item_id, AgendaItem.meeting_id == meeting_id
-        )
+        select(AgendaItem.heading).where(AgendaItem.id == item_id, AgendaItem.meeting_id == meeting_id)
     )
 
 

@@ -96,9 +96,7 @@ def _get_readable_meeting(day: date) -> Meeting:
 
 def _load_papers_for_user(session: Session, meeting: Meeting) -> agenda_queries.Papers:
     """Load the papers for the current user: the draft for the office, else as sent."""
-    return agenda_queries.load_papers(
-        session, meeting, as_draft=require_actor().may(PLAN_MEETINGS, meeting)
-    )
+    return agenda_queries.load_papers(session, meeting, as_draft=require_actor().may(PLAN_MEETINGS, meeting))
 
 
 def _get_annex_for_user(meeting: Meeting, number: int) -> agenda_queries.AnnexRow:
@@ -118,10 +116,7 @@ def papers(day: date) -> ViewResponse:
     meeting_papers = _load_papers_for_user(session, meeting)
     items = meeting_papers.items
     owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id}
-    mark, item_digests = (
-        queries.find_read_mark(session, **owner_filter),
-        queries.compute_item_digests(items),
-    )
+    mark, item_digests = (queries.find_read_mark(session, **owner_filter), queries.compute_item_digests(items))
     changed = domain.describe_changes_since_read(mark.digests if mark else None, item_digests)
     if mark is None and items:
         _mark_first_read(meeting, item_digests)
@@ -146,9 +141,7 @@ def papers(day: date) -> ViewResponse:
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_build_annex_rows(
-            (annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies
-        ),
+        loose=_build_annex_rows((annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies),
         size=_get_text_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
@@ -167,9 +160,7 @@ def _map_change_labels(
     """Return a change label by item id; the office also sees changes since the summons."""
     if meeting_papers.sent is not None:
         return changed
-    marks = agenda_services.compute_changes_since_summons(
-        db.session(), meeting, meeting_papers.items
-    ).marks
+    marks = agenda_services.compute_changes_since_summons(db.session(), meeting, meeting_papers.items).marks
     return {str(item_id): mark for item_id, mark in marks.items()} | dict(changed)
 
 
@@ -203,9 +194,7 @@ def _build_annex_rows(
     ]
 
 
-def _get_annex_page_sizes(
-    annex: agenda_queries.AnnexRow, copies: Mapping[str, str]
-) -> page_images.PageSizes:
+def _get_annex_page_sizes(annex: agenda_queries.AnnexRow, copies: Mapping[str, str]) -> page_images.PageSizes:
     """Return the page sizes of an annex's PDF or PDF copy; empty if none is readable."""
     pdf_sha256 = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
@@ -224,9 +213,7 @@ def _render_page_image(pdf_sha256: str, number: int) -> bytes | None:
     return page_images.render_page(get_storage().get(pdf_sha256), number)
 
 
-def _reattach_orphan_notes(
-    notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]
-) -> list[NoteRow]:
+def _reattach_orphan_notes(notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]) -> list[NoteRow]:
     """Match notes on removed items, by heading, to the items that the summons still has."""
     note_rows = list(notes)
     noted_item_ids = {note.item_id for note in note_rows}
@@ -243,9 +230,7 @@ def _mark_first_read(meeting: Meeting, item_digests: domain.Digests) -> None:
     """Mark the papers as read on the first visit, so that later visits show changes."""
     try:
         with db.new_transaction() as session:
-            services.mark_read(
-                session, actor=require_actor(), meeting=meeting, item_digests=item_digests
-            )
+            services.mark_read(session, actor=require_actor(), meeting=meeting, item_digests=item_digests)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera vad som har lästs.")
@@ -256,9 +241,7 @@ def _record_summons_opened(meeting: Meeting) -> None:
     session = db.session()
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     if summons is not None:
-        summoning.record_opening_separately(
-            session, summons_id=summons.id, person_id=require_actor().person_id
-        )
+        summoning.record_opening_separately(session, summons_id=summons.id, person_id=require_actor().person_id)
 
 
 def _get_text_size() -> domain.TextSize:
@@ -275,10 +258,7 @@ def mark_read(day: date) -> ViewResponse:
     with db.transaction() as session:
         items = _load_papers_for_user(session, meeting).items
         services.mark_read(
-            session,
-            actor=require_actor(),
-            meeting=meeting,
-            item_digests=queries.compute_item_digests(items),
+            session, actor=require_actor(), meeting=meeting, item_digests=queries.compute_item_digests(items)
         )
     return web.flash_and_redirect("Allt är markerat som läst.", "reading.papers", day=day)
 
@@ -291,12 +271,7 @@ def text_size(day: date) -> ViewResponse:
     response = make_response(web.redirect_to("reading.papers", day=day))
     if size in set(domain.TextSize):
         response.set_cookie(
-            _SIZE_COOKIE,
-            size,
-            max_age=_YEAR_SECONDS,
-            samesite="Lax",
-            secure=request.is_secure,
-            path="/",
+            _SIZE_COOKIE, size, max_age=_YEAR_SECONDS, samesite="Lax", secure=request.is_secure, path="/"
         )
     return response
 
@@ -322,9 +297,7 @@ def note(day: date, item_id: int) -> ViewResponse:
     if web.wants_json():
         return web.autosave_ok(form, version=version)
     anchor = f"anteckning-{item_id}"
-    return web.flash_and_redirect(
-        "Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor
-    )
+    return web.flash_and_redirect("Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor)
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>")
@@ -347,9 +320,7 @@ def paper_as_pdf(day: date, number: int) -> ViewResponse:
     annex = _get_annex_for_user(_get_readable_meeting(day), number)
     pdf_sha256 = db.or_404(packets.find_pdf_copy_sha256(db.session(), annex.sha256))
     filename = f"{annex.filename.rpartition('.')[0]}.pdf"
-    return web.show_inline(
-        web.download(get_storage().get(pdf_sha256), filename=filename, media_type=PDF)
-    )
+    return web.show_inline(web.download(get_storage().get(pdf_sha256), filename=filename, media_type=PDF))
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
@@ -357,16 +328,8 @@ def paper_as_pdf(day: date, number: int) -> ViewResponse:
 def paper_page(day: date, number: int, page: int) -> ViewResponse:
     """Serve one page of an annex as a WebP image."""
     annex = _get_annex_for_user(_get_readable_meeting(day), number)
-    pdf_sha256 = (
-        annex.sha256
-        if annex.media_type == PDF
-        else packets.find_pdf_copy_sha256(db.session(), annex.sha256)
-    )
-    image = db.or_404(
-        _render_page_image(pdf_sha256, page)
-        if pdf_sha256 and _load_page_sizes(pdf_sha256)
-        else None
-    )
+    pdf_sha256 = annex.sha256 if annex.media_type == PDF else packets.find_pdf_copy_sha256(db.session(), annex.sha256)
+    image = db.or_404(_render_page_image(pdf_sha256, page) if pdf_sha256 and _load_page_sizes(pdf_sha256) else None)
     response = Response(image, content_type="image/webp")
     response.headers["Cache-Control"] = f"private, max-age={_YEAR_SECONDS}, immutable"
     return response

@@ -80,25 +80,17 @@ def save_note(
 
 
 def _create_note(
-    session: Session,
-    owner_filter: Mapping[str, int],
-    item_id: int,
-    text: str,
-    sent_heading: str | None,
+    session: Session, owner_filter: Mapping[str, int], item_id: int, text: str, sent_heading: str | None
 ) -> int:
     """Create a note and return its version; 0 if it is empty or its item is unknown.
 
     A note on an unknown item is still stored, once, under a placeholder heading.
     """
-    current_heading = queries.find_item_heading(
-        session, meeting_id=owner_filter["meeting_id"], item_id=item_id
-    )
+    current_heading = queries.find_item_heading(session, meeting_id=owner_filter["meeting_id"], item_id=item_id)
     heading = current_heading if current_heading is not None else sent_heading
     if not text:
         return 0
-    if heading is None and queries.find_note(
-        session, **owner_filter, agenda_item_id=None, text=text
-    ):
+    if heading is None and queries.find_note(session, **owner_filter, agenda_item_id=None, text=text):
         return 0
     row = PrivateNote(
         **owner_filter,

@@ -87,10 +87,7 @@ class WaitingSigner:
 
 def map_parts_by_place(context: Data) -> dict[int, Data]:
     """Return the parts that can be commented on: the front page, and each § by its number."""
-    return {
-        FRONT: context,
-        **{paragraph["tal"]: paragraph for paragraph in context.get("paragrafer", ())},
-    }
+    return {FRONT: context, **{paragraph["tal"]: paragraph for paragraph in context.get("paragrafer", ())}}
 
 
 def map_labels_by_place(context: Data) -> dict[int, str]:
@@ -121,13 +118,9 @@ def _to_readable_text(node: Any) -> str:
 
 def _mapping_to_text(node: Mapping[str, Any]) -> str:
     if "text" in node:
-        return ", ".join(
-            filter(None, [node["text"], *(node.get(n, "") for n in _EXTRA_PERSON_KEYS)])
-        )
+        return ", ".join(filter(None, [node["text"], *(node.get(n, "") for n in _EXTRA_PERSON_KEYS)]))
     has_lists = any(isinstance(child, list) for child in node.values())
-    joined = ("\n" if has_lists else ", ").join(
-        filter(None, (_to_readable_text(child) for child in node.values()))
-    )
+    joined = ("\n" if has_lists else ", ").join(filter(None, (_to_readable_text(child) for child in node.values())))
     number = node.get("nummer")  # of a point in a list
     return f"{format_label(node)}{joined}" if isinstance(number, int) else joined
 
@@ -137,10 +130,7 @@ def compute_fingerprints(context: Data) -> dict[str, str]:
 
     Two parts with the same hash read the same.
     """
-    return {
-        str(place): _hash_texts(extract_texts(place, part))
-        for place, part in map_parts_by_place(context).items()
-    }
+    return {str(place): _hash_texts(extract_texts(place, part)) for place, part in map_parts_by_place(context).items()}
 
 
 def _hash_texts(texts_by_label: Mapping[str, str]) -> str:
@@ -150,9 +140,7 @@ def _hash_texts(texts_by_label: Mapping[str, str]) -> str:
 def list_changed_places(before: Fingerprints, context: Data) -> list[int]:
     """Return the places whose text differs from the fingerprints taken when it was read."""
     current = compute_fingerprints(context)
-    return [
-        int(place) for place, fingerprint in current.items() if before.get(place) != fingerprint
-    ]
+    return [int(place) for place, fingerprint in current.items() if before.get(place) != fingerprint]
 
 
 def describe_changed_places(before: Fingerprints, context: Data) -> str:
@@ -187,16 +175,12 @@ def list_reminder_offsets(dates: AttestationDates, today: date) -> list[int]:
 
 SENTENCES = {
     "review.not_open": (
-        "Den här lydelsen granskas inte längre. Den är justerad eller upplåst, och sidan visar nu "
-        "aktuell status."
+        "Den här lydelsen granskas inte längre. Den är justerad eller upplåst, och sidan visar nu aktuell status."
     ),
     "review.not_draft": "Protokollet är låst, så utkastet kan inte längre kommenteras.",
-    "review.no_chair": (
-        "Det finns ingen att skicka utkastet till. Ange i närvarolistan vem som var ordförande."
-    ),
+    "review.no_chair": ("Det finns ingen att skicka utkastet till. Ange i närvarolistan vem som var ordförande."),
     "review.chair_without_email": (
-        "{name} har ingen e-postadress. Lägg till den under Förbundet, eller hämta utkastet som "
-        "Word."
+        "{name} har ingen e-postadress. Lägg till den under Förbundet, eller hämta utkastet som Word."
     ),
     "review.not_awaited": "Protokollet väntar inte längre på den underskriften.",
     "review.no_address": "{name} har ingen e-postadress. Lägg till den under Förbundet.",

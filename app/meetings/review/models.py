@@ -3,14 +3,7 @@
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import (
-    JSON,
-    CheckConstraint,
-    ForeignKey,
-    ForeignKeyConstraint,
-    Index,
-    UniqueConstraint,
-)
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
@@ -22,9 +15,7 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 def _signer_foreign_key(name: str, person: str = "person_id") -> ForeignKeyConstraint:
     """Build a foreign key that admits only signers of that exact version (rule ATT)."""
     return ForeignKeyConstraint(
-        ["minutes_version_id", person],
-        ["signer.minutes_version_id", "signer.person_id"],
-        name=f"fk_{name}_signer",
+        ["minutes_version_id", person], ["signer.minutes_version_id", "signer.person_id"], name=f"fk_{name}_signer"
     )
 
 
@@ -36,8 +27,7 @@ class ReviewComment(Base):
         _signer_foreign_key("review_comment", "signer_id"),
         CheckConstraint("text <> ''", name="says_something"),
         CheckConstraint(
-            "(by_office AND signer_id IS NULL) OR "
-            "(NOT by_office AND signer_id IS NOT NULL AND signer_id = person_id)",
+            "(by_office AND signer_id IS NULL) OR (NOT by_office AND signer_id IS NOT NULL AND signer_id = person_id)",
             name="signer_or_office",
         ),
         CheckConstraint("(resolved_at IS NULL) = (resolved_by = '')", name="resolved_by_somebody"),
@@ -93,10 +83,7 @@ class ReviewMark(Base):
     """A signer has read the version and has no more comments; one each, can be removed."""
 
     __tablename__ = "review_mark"
-    __table_args__ = (
-        _signer_foreign_key("review_mark"),
-        UniqueConstraint("minutes_version_id", "person_id"),
-    )
+    __table_args__ = (_signer_foreign_key("review_mark"), UniqueConstraint("minutes_version_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int]
@@ -126,10 +113,7 @@ class ReviewReading(Base):
     """A signer's first opening of a version, with a fingerprint of each § as shown."""
 
     __tablename__ = "review_reading"
-    __table_args__ = (
-        _signer_foreign_key("review_reading"),
-        UniqueConstraint("minutes_version_id", "person_id"),
-    )
+    __table_args__ = (_signer_foreign_key("review_reading"), UniqueConstraint("minutes_version_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int]

@@ -46,10 +46,7 @@ def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVers
                 last_day=dates.last_day,
                 is_late=dates.late(first_day),
                 link=entry_links.issue_link(
-                    session,
-                    actor=actor,
-                    person_id=signer.person_id,
-                    target=build_signing_path(version),
+                    session, actor=actor, person_id=signer.person_id, target=build_signing_path(version)
                 ),
             )
             _queue(session, email, version, signer.name, address)
@@ -99,17 +96,12 @@ def queue_draft(session: Session, actor: Actor, meeting: Meeting, chair: PersonR
     target = f"/sammantraden/{meeting.day.slug}/granskning/utkast"
     link = entry_links.issue_link(session, actor=actor, person_id=chair.id, target=target)
     email = render_email(
-        "meetings/review/email/draft.txt",
-        meeting=_describe_meeting(meeting),
-        sender=actor.name,
-        link=link,
+        "meetings/review/email/draft.txt", meeting=_describe_meeting(meeting), sender=actor.name, link=link
     )
     _queue(session, email, meeting, chair.name, chair.email)
 
 
-def queue_draft_commented(
-    session: Session, chair: Actor, meeting: Meeting, sender: PersonRow
-) -> None:
+def queue_draft_commented(session: Session, chair: Actor, meeting: Meeting, sender: PersonRow) -> None:
     """E-mail the draft's sender that the chair has commented on it."""
     email = render_email(
         "meetings/review/email/draft_commented.txt",
@@ -120,9 +112,7 @@ def queue_draft_commented(
     _queue(session, email, meeting, sender.name, sender.email)
 
 
-def queue_draft_read(
-    session: Session, chair: Actor, meeting: Meeting, sender: PersonRow, comments: int
-) -> None:
+def queue_draft_read(session: Session, chair: Actor, meeting: Meeting, sender: PersonRow, comments: int) -> None:
     """E-mail the draft's sender that the chair has read it, with the comment count."""
     email = render_email(
         "meetings/review/email/draft_read.txt",
@@ -134,9 +124,7 @@ def queue_draft_read(
     _queue(session, email, meeting, sender.name, sender.email)
 
 
-def _queue(
-    session: Session, email: Email, about: MinutesVersion | Meeting, name: str, address: str
-) -> None:
+def _queue(session: Session, email: Email, about: MinutesVersion | Meeting, name: str, address: str) -> None:
     """Queue an e-mail about a version or meeting; does nothing without an address."""
     if address:
         queue_rendered(
@@ -162,10 +150,7 @@ def _describe_minutes(version: MinutesVersion) -> str:
 
 
 def _describe_meeting(meeting: Meeting) -> str:
-    return (
-        f"sammanträdet den {ui.long_date(meeting.day)} "
-        f"({domain.strip_abbreviation(meeting.body.name)})"
-    )
+    return f"sammanträdet den {ui.long_date(meeting.day)} ({domain.strip_abbreviation(meeting.body.name)})"
 
 
 def _build_editor_url(meeting: Meeting) -> str:

@@ -57,29 +57,19 @@ def list_meeting_comments(session: Session, meeting_id: int) -> Sequence[models.
     return _list_comments_where(session, of_meeting & MinutesVersion.paragraph_id.is_(None))
 
 
-def open_comments_by_paragraph(
-    session: Session, meeting_id: int
-) -> dict[int | None, list[models.ReviewComment]]:
+def open_comments_by_paragraph(session: Session, meeting_id: int) -> dict[int | None, list[models.ReviewComment]]:
     """Return a meeting's open comments by § id, in one statement; None is the front page."""
     by_paragraph: dict[int | None, list[models.ReviewComment]] = {}
     is_open = models.ReviewComment.resolved_at.is_(None)
-    for row in _list_comments_where(
-        session, (models.ReviewComment.meeting_id == meeting_id) & is_open
-    ):
+    for row in _list_comments_where(session, (models.ReviewComment.meeting_id == meeting_id) & is_open):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
     return by_paragraph
 
 
-def _list_comments_where(
-    session: Session, condition: ColumnElement[bool]
-) -> Sequence[models.ReviewComment]:
-    statement = (
-        select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(condition)
-    )
+def _list_comments_where(session: Session, condition: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
+    statement = select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(condition)
     return session.scalars(
-        statement.options(contains_eager(models.ReviewComment.version)).order_by(
-            models.ReviewComment.id
-        )
+        statement.options(contains_eager(models.ReviewComment.version)).order_by(models.ReviewComment.id)
     ).all()
 
 
@@ -88,12 +78,8 @@ def list_draft_requests(session: Session, meeting_id: int) -> Sequence[models.Dr
     return session.scalars(statement.order_by(models.DraftRequest.id)).all()
 
 
-def find_draft_request(
-    session: Session, meeting_id: int, person_id: int
-) -> models.DraftRequest | None:
-    return session.scalar(
-        select(models.DraftRequest).filter_by(meeting_id=meeting_id, person_id=person_id)
-    )
+def find_draft_request(session: Session, meeting_id: int, person_id: int) -> models.DraftRequest | None:
+    return session.scalar(select(models.DraftRequest).filter_by(meeting_id=meeting_id, person_id=person_id))
 
 
 def get_comment(session: Session, comment_id: int) -> models.ReviewComment:
@@ -122,13 +108,9 @@ def map_paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
     return {number: paragraph_id for number, paragraph_id in rows if number is not None}
 
 
-def find_ready_mark(
-    session: Session, *, version_id: int, person_id: int
-) -> models.ReviewMark | None:
+def find_ready_mark(session: Session, *, version_id: int, person_id: int) -> models.ReviewMark | None:
     """Return somebody's ready mark on a version."""
-    return session.scalar(
-        select(models.ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
-    )
+    return session.scalar(select(models.ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id))
 
 
 def list_ready_person_ids(session: Session, version_id: int) -> set[int]:
@@ -156,19 +138,14 @@ def list_readings(session: Session, version: MinutesVersion) -> list[ReadingRow]
             models.ReviewReading.fingerprints,
         )
         .join(MinutesVersion, MinutesVersion.id == models.ReviewReading.minutes_version_id)
-        .where(
-            is_version_of(version.meeting_id, version.paragraph_id),
-            MinutesVersion.number <= version.number,
-        )
+        .where(is_version_of(version.meeting_id, version.paragraph_id), MinutesVersion.number <= version.number)
         .order_by(MinutesVersion.number, models.ReviewReading.id),
     )
 
 
 def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
     """Return whether a person has opened a version."""
-    statement = select(models.ReviewReading.id).filter_by(
-        minutes_version_id=version_id, person_id=person_id
-    )
+    statement = select(models.ReviewReading.id).filter_by(minutes_version_id=version_id, person_id=person_id)
     return session.scalar(statement) is not None
 
 
@@ -219,9 +196,7 @@ def _select_unresolved() -> db.Statement:
         )
         .select_from(models.ReviewComment)
         .join(Meeting, Meeting.id == models.ReviewComment.meeting_id)
-        .where(
-            models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False)
-        )
+        .where(models.ReviewComment.resolved_at.is_(None), models.ReviewComment.by_office.is_(False))
         .group_by(Meeting.id, Meeting.held_on)
         .order_by(Meeting.held_on)
     )
@@ -244,30 +219,19 @@ def _select_sent_back() -> db.Statement:
         select(Meeting.day.label("held_on"), models.ReviewRefusal.name, models.ReviewRefusal.reason)
         .join(MinutesVersion, MinutesVersion.id == models.ReviewRefusal.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(
-            Meeting.state == MeetingState.MINUTES_DRAFTING,
-            MinutesVersion.paragraph_id.is_(None),
-            ~newer,
-        )
+        .where(Meeting.state == MeetingState.MINUTES_DRAFTING, MinutesVersion.paragraph_id.is_(None), ~newer)
         .order_by(Meeting.held_on)
     )
 
 
-def find_review_status(
-    session: Session, meeting_id: int, person_id: int = 0
-) -> ReviewStatus | None:
+def find_review_status(session: Session, meeting_id: int, person_id: int = 0) -> ReviewStatus | None:
     """Return the review status of the latest frozen minutes; None before the first freezing."""
     open_comment_count = (
         select(func.count(models.ReviewComment.id))
-        .where(
-            models.ReviewComment.meeting_id == meeting_id,
-            models.ReviewComment.resolved_at.is_(None),
-        )
+        .where(models.ReviewComment.meeting_id == meeting_id, models.ReviewComment.resolved_at.is_(None))
         .scalar_subquery()
     )
-    is_own_signer = exists().where(
-        Signer.minutes_version_id == MinutesVersion.id, Signer.person_id == person_id
-    )
+    is_own_signer = exists().where(Signer.minutes_version_id == MinutesVersion.id, Signer.person_id == person_id)
     statement = select(
         MinutesVersion.id.label("version_id"),
         MinutesVersion.voided_at.is_(None).label("open"),

@@ -23,25 +23,15 @@ def build_attested_context(version: MinutesVersion) -> Context:
     footer = zip(context["signatarer"], attestations, strict=True)
     return {
         **context,
-        **(
-            add_person_details(context) if version.paragraph_id is None else {}
-        ),  # older locks lack them
+        **(add_person_details(context) if version.paragraph_id is None else {}),  # older locks lack them
         "kontrollsumma": f"Alla har justerat samma fil: {_format_checksum(version.sha256)}",
-        "underskrifter": [
-            {**row, **_build_signature_fields(attestation)} for row, attestation in pairs
-        ],
-        "signatarer": [
-            {**row, "initialer": _initials_for(row["namn"], attestation)}
-            for row, attestation in footer
-        ],
+        "underskrifter": [{**row, **_build_signature_fields(attestation)} for row, attestation in pairs],
+        "signatarer": [{**row, "initialer": _initials_for(row["namn"], attestation)} for row, attestation in footer],
     }
 
 
 def _build_signature_fields(attestation: Attestation) -> dict[str, str]:
-    return {
-        "justerat": describe_signature(attestation),
-        "kontrollsumma": _format_checksum(attestation.sha256),
-    }
+    return {"justerat": describe_signature(attestation), "kontrollsumma": _format_checksum(attestation.sha256)}
 
 
 def _format_checksum(sha256: str) -> str:
@@ -53,9 +43,7 @@ def _initials_for(name: str, attestation: Attestation) -> str:
     return "" if attestation.method is AttestationMethod.ON_PAPER else initials(name)
 
 
-def build_attested_properties(
-    context: Mapping[str, Any], *, title: str, created: datetime
-) -> Properties:
+def build_attested_properties(context: Mapping[str, Any], *, title: str, created: datetime) -> Properties:
     """Build the Word document properties (title, author, ...) of the attested minutes."""
     return Properties(
         title=f"{title}, justerat",

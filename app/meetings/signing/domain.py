@@ -68,9 +68,7 @@ def describe_signature(attestation: Attestation) -> str:
     if attestation.method is not AttestationMethod.IN_TOOL:
         return description
     clock_time = attestation.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")
-    return ", ".join(
-        filter(None, (f"{description} {clock_time}", describe_assurance(attestation.assurance)))
-    )
+    return ", ".join(filter(None, (f"{description} {clock_time}", describe_assurance(attestation.assurance))))
 
 
 def initials(name: str) -> str:
@@ -80,10 +78,7 @@ def initials(name: str) -> str:
 
 def sha256_groups(sha256: str) -> list[str]:
     """Return the SHA-256 in groups that can be read aloud and compared."""
-    return [
-        sha256[start : start + _SHA256_GROUP_LENGTH]
-        for start in range(0, len(sha256), _SHA256_GROUP_LENGTH)
-    ]
+    return [sha256[start : start + _SHA256_GROUP_LENGTH] for start in range(0, len(sha256), _SHA256_GROUP_LENGTH)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,10 +204,7 @@ def parse_signing_options(table: Mapping[str, Any]) -> SigningOptions:
         *(method for method, service_settings in settings_by_method.items() if service_settings),
     ]
     # A signed PDF can be uploaded by hand, so that method needs no settings.
-    need_settings = {
-        AttestationMethod.REMOTE,
-        *(method for method in settings_by_method if method in table),
-    }
+    need_settings = {AttestationMethod.REMOTE, *(method for method in settings_by_method if method in table)}
     method_names = table.get("methods", default_methods)
     chosen_methods = [method for method in AttestationMethod if method in method_names]
     faults = (
@@ -317,24 +309,16 @@ class ReturnedFileReport:
 
 
 def assess_returned_file(
-    pages: Sequence[Page],
-    added: Sequence[str],
-    seals: Sequence[SignatureCheck],
-    people: dict[int, str],
+    pages: Sequence[Page], added: Sequence[str], seals: Sequence[SignatureCheck], people: dict[int, str]
 ) -> ReturnedFileReport:
     """Assess a PDF from a signing service, given that every sent page is intact in it."""
     added_text = " ".join([*added, *(" ".join(page.come) for page in pages)]).casefold()
-    named_ids = tuple(
-        person_id for person_id, name in people.items() if _contains_name(name, added_text)
-    )
+    named_ids = tuple(person_id for person_id, name in people.items() if _contains_name(name, added_text))
     intact_seals = [seal for seal in seals if seal.whole and seal.valid]
     sent_pages = format_page_numbers([page.number for page in pages]).capitalize()
     confirmed = [
         f"{sent_pages} har samma text och utseende som i den fil som låstes.",
-        *(
-            f"Filen är förseglad av {seal.name} och har inte ändrats sedan dess."
-            for seal in intact_seals
-        ),
+        *(f"Filen är förseglad av {seal.name} och har inte ändrats sedan dess." for seal in intact_seals),
         *(f"{people[person_id]} är namngiven i det som är tillagt." for person_id in named_ids),
     ]
     to_check = [
@@ -377,19 +361,12 @@ def _describe_page_additions(pages: Iterable[Page]) -> Iterator[str]:
 
 
 def _shorten(text: str) -> str:
-    return (
-        text
-        if len(text) <= _MAX_EXCERPT_CHARS
-        else f"{text[:_MAX_EXCERPT_CHARS].rsplit(' ', 1)[0]} …"
-    )
+    return text if len(text) <= _MAX_EXCERPT_CHARS else f"{text[:_MAX_EXCERPT_CHARS].rsplit(' ', 1)[0]} …"
 
 
 def format_page_numbers(numbers: Sequence[int]) -> str:
     """Return pages in words: "sidan 4", "sidorna 1–3 och 5"."""
-    ranges = [
-        f"{first}–{last}" if last > first else str(first)
-        for first, last in group_into_runs(numbers)
-    ]
+    ranges = [f"{first}–{last}" if last > first else str(first) for first, last in group_into_runs(numbers)]
     return f"sid{'an' if len(numbers) == 1 else 'orna'} {join_words(ranges)}"
 
 
@@ -409,18 +386,15 @@ SENTENCES = {
     "signing.not_open": "Begäran om underskrift är redan avslutad.",
     "signing.not_offered": "Det här sättet att underteckna är inte aktiverat.",
     "signing.unreadable": "Svaret från {service} går inte att läsa. Försök igen.",
-    "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte "
-    "emot.",
-    "signing.other_request": "Svaret från {service} gäller en annan begäran. Börja om från "
-    "protokollets sida.",
+    "signing.not_from_service": "Svaret är inte undertecknat av {service} och tas därför inte emot.",
+    "signing.other_request": "Svaret från {service} gäller en annan begäran. Börja om från protokollets sida.",
     "signing.too_old": "Svaret från {service} är för gammalt. Underteckna på nytt.",
     "signing.refused_there": "Underskriften avbröts hos {service}: {message}",
     "signing.other_bytes": "Underskriften från {service} gäller en annan fil än protokollet.",
     "signing.changed": "Filen från {service} är inte det protokoll som skickades dit.",
     "signing.changed_after": "Filen från {service} har ändrats efter det att den undertecknades.",
     "signing.invalid": "Underskriften av {name} från {service} är inte giltig.",
-    "signing.untrusted": "Underskriften av {name} bygger på ett certifikat som förbundet inte "
-    "litar på.",
+    "signing.untrusted": "Underskriften av {name} bygger på ett certifikat som förbundet inte litar på.",
     "signing.expired": "Certifikatet för {name} gällde inte när underskriften gjordes.",
     "signing.other_person": "Underskriften är gjord av {found}, men ska vara gjord av {wanted}.",
     "signing.wrong_number": "Filen från {service} har {found} underskrifter men ska ha {wanted}.",

@@ -19,11 +19,7 @@ _OPEN = "state IN ('started', 'waiting')"
 def _unique_open_request_index(name: str, *columns: str, where: str) -> Index:
     condition = text(f"{_OPEN} AND {where}")
     return Index(
-        f"uq_signing_request_{name}",
-        *columns,
-        unique=True,
-        sqlite_where=condition,
-        postgresql_where=condition,
+        f"uq_signing_request_{name}", *columns, unique=True, sqlite_where=condition, postgresql_where=condition
     )
 
 
@@ -42,9 +38,7 @@ class SigningRequest(Base):
             ["signer.minutes_version_id", "signer.person_id"],
             name="fk_signing_request_signer",
         ),
-        _unique_open_request_index(
-            "of_person", "minutes_version_id", "person_id", where="person_id IS NOT NULL"
-        ),
+        _unique_open_request_index("of_person", "minutes_version_id", "person_id", where="person_id IS NOT NULL"),
         _unique_open_request_index("of_all", "minutes_version_id", where="person_id IS NULL"),
         CheckConstraint("method IN ('remote', 'uploaded')", name="asks_outside"),
         CheckConstraint("(method = 'remote') = (person_id IS NOT NULL)", name="one_or_all"),

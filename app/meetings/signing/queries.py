@@ -38,9 +38,7 @@ def find_attested_document(session: Session, version_id: int) -> FileVersion | N
     )
 
 
-def find_last_attested_before(
-    session: Session, meeting: Meeting
-) -> tuple[Meeting, int, int] | None:
+def find_last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeting, int, int] | None:
     """Return the body's last earlier meeting with attested minutes.
 
     With it come the ids of their files: with the signatures filled in, and as frozen.
@@ -57,9 +55,7 @@ def find_last_attested_before(
         )
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .join(AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id)
-        .where(
-            Meeting.body_id == meeting.body_id, is_earlier, MinutesVersion.paragraph_id.is_(None)
-        )
+        .where(Meeting.body_id == meeting.body_id, is_earlier, MinutesVersion.paragraph_id.is_(None))
         .order_by(Meeting.held_on.desc(), Meeting.starts_at.desc())
         .limit(1)
     ).first()
@@ -84,35 +80,21 @@ def list_provisions(session: Session, meeting: Meeting, *file_ids: int) -> list[
 def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str]:
     """Return the SHA-256s among these that are attested minutes now marked as secret."""
     rows = session.execute(
-        select(
-            FileVersion.sha256,
-            FileVersion.id,
-            MinutesVersion.file_version_id.label("frozen_id"),
-            Meeting,
-        )
+        select(FileVersion.sha256, FileVersion.id, MinutesVersion.file_version_id.label("frozen_id"), Meeting)
         .join(AttestedDocument, AttestedDocument.file_version_id == FileVersion.id)
         .join(MinutesVersion, MinutesVersion.id == AttestedDocument.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .where(FileVersion.sha256.in_(checksums))
     ).all()
-    return {
-        row.sha256 for row in rows if list_provisions(session, row.Meeting, row.id, row.frozen_id)
-    }
+    return {row.sha256 for row in rows if list_provisions(session, row.Meeting, row.id, row.frozen_id)}
 
 
 def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersion | None:
     """Return the frozen version that a Word file belongs to, with or without signatures."""
-    filled_in = select(AttestedDocument.minutes_version_id).where(
-        AttestedDocument.file_version_id == file_version_id
-    )
+    filled_in = select(AttestedDocument.minutes_version_id).where(AttestedDocument.file_version_id == file_version_id)
     return session.scalar(
         select(MinutesVersion)
-        .where(
-            or_(
-                MinutesVersion.file_version_id == file_version_id,
-                MinutesVersion.id.in_(filled_in),
-            )
-        )
+        .where(or_(MinutesVersion.file_version_id == file_version_id, MinutesVersion.id.in_(filled_in)))
         .options(selectinload(MinutesVersion.signers), selectinload(MinutesVersion.attestations))
     )
 
@@ -120,9 +102,7 @@ def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersi
 def list_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
     """Return all signing requests for a version, the newest first."""
     return session.scalars(
-        select(SigningRequest)
-        .where(SigningRequest.minutes_version_id == version_id)
-        .order_by(SigningRequest.id.desc())
+        select(SigningRequest).where(SigningRequest.minutes_version_id == version_id).order_by(SigningRequest.id.desc())
     ).all()
 
 
@@ -130,9 +110,7 @@ def lock_open_requests(session: Session, version_id: int) -> Sequence[SigningReq
     """Lock and return a version's unfinished signing requests, the oldest first."""
     return session.scalars(
         select(SigningRequest)
-        .where(
-            SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN_STATES)
-        )
+        .where(SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN_STATES))
         .order_by(SigningRequest.id)
         .with_for_update()
     ).all()
@@ -162,9 +140,7 @@ def get_request(session: Session, request_id: int) -> SigningRequest:
     return db.or_404(session.get(SigningRequest, request_id))
 
 
-def get_own_request(
-    session: Session, version_id: int, request_id: int, person_id: int
-) -> SigningRequest:
+def get_own_request(session: Session, version_id: int, request_id: int, person_id: int) -> SigningRequest:
     """Return a signing request if it is for this version and person; raises NotFound."""
     signing_request = get_request(session, request_id)
     if (signing_request.minutes_version_id, signing_request.person_id) != (version_id, person_id):
@@ -197,9 +173,7 @@ def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, Fi
         AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id
     )
     rows = session.execute(
-        statement.where(MinutesVersion.file_version_id.in_(file_ids)).options(
-            joinedload(AttestedDocument.file_version)
-        )
+        statement.where(MinutesVersion.file_version_id.in_(file_ids)).options(joinedload(AttestedDocument.file_version))
     )
     return {file_id: document.file_version for file_id, document in rows}
 
@@ -207,9 +181,7 @@ def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, Fi
 def list_attested_documents(session: Session) -> Sequence[AttestedDocument]:
     """Return every document with signatures filled in, with its file."""
     return session.scalars(
-        select(AttestedDocument)
-        .order_by(AttestedDocument.id)
-        .options(joinedload(AttestedDocument.file_version))
+        select(AttestedDocument).order_by(AttestedDocument.id).options(joinedload(AttestedDocument.file_version))
     ).all()
 
 
@@ -217,26 +189,18 @@ def list_evidence(session: Session) -> list[SignatureEvidence]:
     """Return every file that shows a signature: scans, signatures over digests, signed PDFs."""
     sent = aliased(FileVersion)
     uploaded = and_(
-        SigningRequest.evidence_id == Attestation.evidence_id,
-        SigningRequest.method == AttestationMethod.UPLOADED,
+        SigningRequest.evidence_id == Attestation.evidence_id, SigningRequest.method == AttestationMethod.UPLOADED
     )
     rows = session.execute(
         select(Attestation, FileVersion, sent)
-        .join(
-            FileVersion,
-            FileVersion.id == func.coalesce(Attestation.scan_id, Attestation.evidence_id),
-        )
+        .join(FileVersion, FileVersion.id == func.coalesce(Attestation.scan_id, Attestation.evidence_id))
         .outerjoin(SigningRequest, uploaded)
         .outerjoin(sent, sent.id == SigningRequest.sent_id)
         .order_by(Attestation.id)
     )
     return [
         SignatureEvidence(
-            attestation.id,
-            attestation.sha256,
-            attestation.method is AttestationMethod.REMOTE,
-            file,
-            original,
+            attestation.id, attestation.sha256, attestation.method is AttestationMethod.REMOTE, file, original
         )
         for attestation, file, original in rows
     ]

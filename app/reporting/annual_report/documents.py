@@ -52,9 +52,7 @@ def build_paper(
 
 def _format_state(state: str, document: YearDocument) -> str:
     """Join the state text with a note on which adopted version the document replaces."""
-    replaces_text = (
-        document.replaces and f"Ersätter den version som fastställdes i {document.replaces}"
-    )
+    replaces_text = document.replaces and f"Ersätter den version som fastställdes i {document.replaces}"
     return ". ".join(filter(None, (state, replaces_text)))
 
 
@@ -67,9 +65,7 @@ def _format_subtitle(document: YearDocument, draft: Draft) -> str:
     return f"Räkenskapsåret 1 januari–31 december {document.year}"
 
 
-def build_final_paper(
-    document: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
-) -> WholeDocument:
+def build_final_paper(document: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str) -> WholeDocument:
     """Add the adoption decision and each signature's details to the frozen document."""
     decision_text = domain.format_decision_reference(document.paragraph_label, adopted_on)
     state = _format_state(f"Fastställd av styrelsen, {decision_text}", document)
@@ -77,9 +73,7 @@ def build_final_paper(
         "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
         f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
     )
-    signer_order = {
-        signer.name: position for position, signer in enumerate(frozen.signers)
-    }  # the chair first
+    signer_order = {signer.name: position for position, signer in enumerate(frozen.signers)}  # the chair first
     signatures = sorted(
         document.signatures,
         key=lambda signature: (
@@ -93,9 +87,7 @@ def build_final_paper(
     )
     answered_names = {signer.name for signer in signers}
     signers += tuple(
-        replace(signer, signed=_TERM_ENDED_TEXT)
-        for signer in frozen.signers
-        if signer.name not in answered_names
+        replace(signer, signed=_TERM_ENDED_TEXT) for signer in frozen.signers if signer.name not in answered_names
     )
     return replace(frozen, state=state, signers=signers, signing=signing_note if signers else "")
 
@@ -112,9 +104,5 @@ def describe_signature(signature: YearSignature) -> str:
     """
     if signature.way is SignatureAnswer.EXCUSED:
         return f"Skriver inte under: {signature.how}"
-    method = (
-        "på papper"
-        if signature.way is SignatureAnswer.PAPER
-        else f"digitalt {describe_assurance(signature.how)}"
-    )
+    method = "på papper" if signature.way is SignatureAnswer.PAPER else f"digitalt {describe_assurance(signature.how)}"
     return f"Skrev under {signature.signed_on.isoformat()} {method}"

@@ -27,9 +27,7 @@ from app.reporting.annual_report.services.sending import DischargeAnswer, Recipi
 
 def _checkbox_list_field(label: str, *validators: Any, **kwargs: Any) -> SelectMultipleField:
     boxes = ListWidget(prefix_label=False)
-    return SelectMultipleField(
-        label, validators, widget=boxes, option_widget=CheckboxInput(), **kwargs
-    )
+    return SelectMultipleField(label, validators, widget=boxes, option_widget=CheckboxInput(), **kwargs)
 
 
 class _FileForm(Form):
@@ -39,9 +37,7 @@ class _FileForm(Form):
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, with the file converted to an ``Upload``."""
         uploaded = self["file"].data
-        return super().service_kwargs | {
-            "file": Upload(uploaded.filename, uploaded.read()) if uploaded else None
-        }
+        return super().service_kwargs | {"file": Upload(uploaded.filename, uploaded.read()) if uploaded else None}
 
 
 class SectionForm(forms.EditForm):
@@ -61,10 +57,7 @@ class NewSectionForm(Form):
     heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
     after_id = SelectField("Efter avsnittet", coerce=coerce_id)
     level = RadioField(
-        "Nivå",
-        choices={"1": "Eget kapitel", "2": "Del av kapitlet ovanför"},
-        coerce=coerce_id,
-        default=1,
+        "Nivå", choices={"1": "Eget kapitel", "2": "Del av kapitlet ovanför"}, coerce=coerce_id, default=1
     )
 
 
@@ -137,9 +130,7 @@ class FreezeForm(forms.ConfirmForm):
 class PlaceForm(Form):
     """The meeting that takes the document up."""
 
-    meeting_id = RadioField(
-        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=coerce_id
-    )
+    meeting_id = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=coerce_id)
 
 
 class SignForm(ReauthForm):
@@ -201,23 +192,15 @@ class SendForm(forms.ConfirmForm):
 
 def _require_address_when_ticked(form: SendForm, field: BooleanField) -> None:
     if field.data and not form[field.name.replace("to_", "address_")].data:
-        raise ValidationError(
-            f"Skriv en e-postadress till {field.label.text}, eller ta bort krysset."
-        )
+        raise ValidationError(f"Skriv en e-postadress till {field.label.text}, eller ta bort krysset.")
 
 
-def build_send_form(
-    offered: Mapping[str, Recipient], ticked_keys: Iterable[str], version: int
-) -> SendForm:
+def build_send_form(offered: Mapping[str, Recipient], ticked_keys: Iterable[str], version: int) -> SendForm:
     """Build the form with a checkbox and an e-mail field for each offered recipient."""
     fields: dict[str, Any] = {"offered": offered}
     for key, recipient in offered.items():
-        fields[f"to_{key}"] = BooleanField(
-            recipient.name, [_require_address_when_ticked], default=key in ticked_keys
-        )
-        fields[f"address_{key}"] = EmailField(
-            f"E-postadress till {recipient.name}", default=recipient.address
-        )
+        fields[f"to_{key}"] = BooleanField(recipient.name, [_require_address_when_ticked], default=key in ticked_keys)
+        fields[f"address_{key}"] = EmailField(f"E-postadress till {recipient.name}", default=recipient.address)
     return SendForm.with_fields(fields, version=version)
 
 
@@ -261,9 +244,7 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
         choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
     )
     day = DateField("Beslutsdatum", "Ange den dag då medlemmen beslutade.")
-    remark = LongTextField(
-        "Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
-    )
+    remark = LongTextField("Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas.")
     file = FileField(
         "Protokollsutdrag",
         [Optional()],
@@ -275,7 +256,5 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, combined into one ``DischargeAnswer``."""
         entered = super().service_kwargs
-        answer = DischargeAnswer(
-            entered["day"], entered["granted"] == "yes", entered["remark"], entered["file"]
-        )
+        answer = DischargeAnswer(entered["day"], entered["granted"] == "yes", entered["remark"], entered["file"])
         return {"answer": answer, "version": self.expected_version}

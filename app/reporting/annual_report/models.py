@@ -30,17 +30,10 @@ class YearDocument(Base):
         enum_check("kind", PaperKind),
         enum_check("state", DocumentState),
         Index(
-            "uq_year_document_current",
-            "kind",
-            "year",
-            unique=True,
-            sqlite_where=_CURRENT,
-            postgresql_where=_CURRENT,
+            "uq_year_document_current", "kind", "year", unique=True, sqlite_where=_CURRENT, postgresql_where=_CURRENT
         ),
         CheckConstraint("state = 'drafting' OR frozen_id IS NOT NULL", name="frozen_has_file"),
-        CheckConstraint(
-            "(state IN ('drafting', 'proposed')) = (adopted_on IS NULL)", name="adopted_some_day"
-        ),
+        CheckConstraint("(state IN ('drafting', 'proposed')) = (adopted_on IS NULL)", name="adopted_some_day"),
         CheckConstraint("adopted_on IS NULL OR record_id IS NOT NULL", name="adopted_by_paragraph"),
         CheckConstraint("published_on IS NULL OR final_id IS NOT NULL", name="published_is_final"),
     )
@@ -81,20 +74,12 @@ class YearDocument(Base):
     case: Mapped[Case | None] = relationship()
     frozen: Mapped[FileVersion | None] = relationship(foreign_keys=[frozen_id])
     final: Mapped[FileVersion | None] = relationship(foreign_keys=[final_id])
-    audits: Mapped[list[AuditReport]] = relationship(
-        order_by="AuditReport.id", cascade="all, delete-orphan"
-    )
-    pictures: Mapped[list[YearPicture]] = relationship(
-        order_by="YearPicture.position", cascade="all, delete-orphan"
-    )
-    sections: Mapped[list[YearSection]] = relationship(
-        order_by="YearSection.position", cascade="all, delete-orphan"
-    )
+    audits: Mapped[list[AuditReport]] = relationship(order_by="AuditReport.id", cascade="all, delete-orphan")
+    pictures: Mapped[list[YearPicture]] = relationship(order_by="YearPicture.position", cascade="all, delete-orphan")
+    sections: Mapped[list[YearSection]] = relationship(order_by="YearSection.position", cascade="all, delete-orphan")
     signatures: Mapped[list[YearSignature]] = relationship(order_by="YearSignature.id")
     sendings: Mapped[list[YearSending]] = relationship(order_by="YearSending.id")
-    discharges: Mapped[list[Discharge]] = relationship(
-        order_by="Discharge.id", cascade="all, delete-orphan"
-    )
+    discharges: Mapped[list[Discharge]] = relationship(order_by="Discharge.id", cascade="all, delete-orphan")
 
     @property
     def body_sections(self) -> list[YearSection]:

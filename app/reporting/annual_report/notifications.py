@@ -22,9 +22,7 @@ _DAYS_TO_SIGN = timedelta(days=7)
 _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in the summer
 
 
-def build_signature_request(
-    session: Session, document: YearDocument, signers: Iterable[Signatory]
-) -> ReminderEmail:
+def build_signature_request(session: Session, document: YearDocument, signers: Iterable[Signatory]) -> ReminderEmail:
     """Build the e-mail asking for signatures, issuing links to those without accounts."""
     people = [accounts.get_person(session, signer.person_id) for signer in signers]
     target = f"{document.path}/skriv-under"
@@ -32,9 +30,7 @@ def build_signature_request(
         [(person.name, person.email) for person in people],
         render_email("reporting/annual_report/email/signature_request.txt", document=document),
         personal={
-            person.email.lower(): issue_link(
-                session, actor=None, person_id=person.id, target=target
-            )
+            person.email.lower(): issue_link(session, actor=None, person_id=person.id, target=target)
             for person in people
         },
     )
@@ -45,24 +41,17 @@ def build_paper_signature_notice(
 ) -> ReminderEmail:
     people = [accounts.get_person(session, signer.person_id) for signer in signers]
     email = render_email(
-        "reporting/annual_report/email/signed_on_paper.txt",
-        document=document,
-        signed_on=day,
-        registrar=by,
+        "reporting/annual_report/email/signed_on_paper.txt", document=document, signed_on=day, registrar=by
     )
     return ReminderEmail([(person.name, person.email) for person in people], email)
 
 
-def build_new_version_notice(
-    session: Session, document: YearDocument, body_id: int, held_on: date
-) -> ReminderEmail:
+def build_new_version_notice(session: Session, document: YearDocument, body_id: int, held_on: date) -> ReminderEmail:
     """Build the e-mail telling a summoned board that the document has a new version."""
     seats = list_seats_on(session, body_id=body_id, day=held_on)
     return ReminderEmail(
         [(seat.name, accounts.get_person(session, seat.person_id).email) for seat in seats],
-        render_email(
-            "reporting/annual_report/email/new_version.txt", document=document, held_on=held_on
-        ),
+        render_email("reporting/annual_report/email/new_version.txt", document=document, held_on=held_on),
         page=document.path,
     )
 
@@ -137,9 +126,7 @@ def list_awaited(session: Session, _today: date) -> list[Awaited]:
     awaited = []
     for document in queries.list_documents_in_progress(session):
         if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
-            awaited.append(
-                _build_awaited_signatures(session, document, signers, document.adopted_on)
-            )
+            awaited.append(_build_awaited_signatures(session, document, signers, document.adopted_on))
         if document.state is DocumentState.AUDITED:
             answered = {None, *(discharge.member_id for discharge in document.discharges)}
             latest = {row.member_id: row for row in document.sendings if row.audit_id}
@@ -167,9 +154,7 @@ def _build_awaited_signatures(
     )
 
 
-def _build_awaited_discharge(
-    session: Session, document: YearDocument, sending: YearSending
-) -> Awaited:
+def _build_awaited_discharge(session: Session, document: YearDocument, sending: YearSending) -> Awaited:
     return Awaited(
         subject=sending,
         title=document.title,

@@ -16,12 +16,7 @@ from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, SENTENCES
-from app.reporting.annual_report.routes import (  # their views join the blueprint
-    audits,
-    contents,
-    deciding,
-    writing,
-)
+from app.reporting.annual_report.routes import audits, contents, deciding, writing  # their views join the blueprint
 from app.reporting.annual_report.services import adopting, matter, sending, signing
 
 

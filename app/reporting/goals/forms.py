@@ -44,9 +44,7 @@ class OrderedForm(EditForm):
         if row not in rows or len(rows) == 1:
             del form.place
         else:
-            form.place.choices = {
-                str(position): str(position) for position in range(1, len(rows) + 1)
-            }
+            form.place.choices = {str(position): str(position) for position in range(1, len(rows) + 1)}
         return form
 
 
@@ -76,9 +74,7 @@ class AreaForm(OrderedForm):
 class GoalForm(OrderedForm):
     """A goal, what it is measured by, and its target."""
 
-    text = TextField(
-        "Mål", "Skriv målet.", description="Till exempel: Deltagarna går vidare till arbete."
-    )
+    text = TextField("Mål", "Skriv målet.", description="Till exempel: Deltagarna går vidare till arbete.")
     area_id = SelectField("Målområde", coerce=coerce_id)
     measure = SelectField(
         "Mäts med",
@@ -91,8 +87,7 @@ class GoalForm(OrderedForm):
         default=goals.Bound.AT_LEAST.value,
     )
     target = WholeNumberField(
-        "Målvärde",
-        description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej.",
+        "Målvärde", description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej."
     )
 
     def offer(self, yardsticks: Mapping[str, goals.Yardstick]) -> None:
@@ -104,9 +99,7 @@ class GoalForm(OrderedForm):
     def aim(self) -> goals.Aim:
         """Build the entered goal; raises DomainError if the target does not suit the measure."""
         yardstick = self._yardsticks[self.measure.data]
-        return goals.build_aim(
-            self.text.data or "", yardstick, goals.Bound(self.bound.data), self.target.data
-        )
+        return goals.build_aim(self.text.data or "", yardstick, goals.Bound(self.bound.data), self.target.data)
 
 
 class ResultForm(EditForm):
@@ -114,26 +107,20 @@ class ResultForm(EditForm):
 
     result: Any = TextField("Resultat", limit=120)
     comment = PrintedTextField(
-        "Kommentar",
-        limit=1000,
-        description="Behövs när målet inte är uppnått eller inte går att bedöma.",
+        "Kommentar", limit=1000, description="Behövs när målet inte är uppnått eller inte går att bedöma."
     )
 
 
 class YesForm(ResultForm):
     """How a goal came out that is answered by yes or no."""
 
-    result = RadioField(
-        "Är målet uppnått?", [Optional()], choices={"Ja": "Ja", "Nej": "Nej", "": "Vet inte ännu"}
-    )
+    result = RadioField("Är målet uppnått?", [Optional()], choices={"Ja": "Ja", "Nej": "Nej", "": "Vet inte ännu"})
 
 
 class MeasureForm(EditForm):
     """A measure of the gender index."""
 
-    name = TextField(
-        "Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen."
-    )
+    name = TextField("Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen.")
     source = SelectField(
         "Typ av jämförelse",
         [InputRequired("Välj vad som jämförs.")],
@@ -175,9 +162,7 @@ class ExampleForm(EditForm):
 
     heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
     situation = PrintedTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
-    together = PrintedTextField(
-        PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000
-    )
+    together = PrintedTextField(PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000)
     changed = PrintedTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
 
     @property
@@ -198,14 +183,11 @@ class AnswerForm(VersionForm):
     remark = LongTextField(
         "Kommentar",
         limit=1000,
-        description="Behövs när du svarar ja, och när du svarar nej trots att Klubba har markerat "
-        "ord.",
+        description="Behövs när du svarar ja, och när du svarar nej trots att Klubba har markerat ord.",
     )
 
 
 class FileForm(Form):
     """A file from Statistikdatabasen."""
 
-    file = FileField(
-        "Fil från SCB", [FileRequired("Välj en fil.")], description="Excel eller csv, högst 5 MB."
-    )
+    file = FileField("Fil från SCB", [FileRequired("Välj en fil.")], description="Excel eller csv, högst 5 MB.")

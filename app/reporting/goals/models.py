@@ -22,9 +22,7 @@ class GoalYear(Base):
     """A year of goals; once it is final, ``frozen`` holds all that its documents say."""
 
     __tablename__ = "goal_year"
-    __table_args__ = (
-        CheckConstraint("(final_at IS NULL) = (frozen = '')", name="final_is_frozen"),
-    )
+    __table_args__ = (CheckConstraint("(final_at IS NULL) = (frozen = '')", name="final_is_frozen"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
@@ -36,12 +34,8 @@ class GoalYear(Base):
     frozen: Mapped[str] = mapped_column(default="", deferred=True)  # JSON
     version_id: Mapped[int] = mapped_column()
 
-    areas: Mapped[list[GoalArea]] = relationship(
-        order_by="GoalArea.position", cascade="all, delete-orphan"
-    )
-    measures: Mapped[list[GenderMeasure]] = relationship(
-        order_by="GenderMeasure.id", cascade="all, delete-orphan"
-    )
+    areas: Mapped[list[GoalArea]] = relationship(order_by="GoalArea.position", cascade="all, delete-orphan")
+    measures: Mapped[list[GenderMeasure]] = relationship(order_by="GenderMeasure.id", cascade="all, delete-orphan")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
@@ -71,9 +65,7 @@ class GoalArea(Base):
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     version_id: Mapped[int] = mapped_column()
 
-    goals: Mapped[list[YearGoal]] = relationship(
-        order_by="YearGoal.position", lazy="selectin", cascade="all"
-    )
+    goals: Mapped[list[YearGoal]] = relationship(order_by="YearGoal.position", lazy="selectin", cascade="all")
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 

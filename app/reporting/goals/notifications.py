@@ -21,13 +21,9 @@ def queue_review_request(
     session: Session, actor: Actor, example: GoodExample, readers: Sequence[organisation.SeatRow]
 ) -> None:
     """Issue each reader a link, and queue the e-mail asking for a review."""
-    email = render_email(
-        "reporting/goals/email/review_request.txt", sender=actor.name, year=example.year
-    )
+    email = render_email("reporting/goals/email/review_request.txt", sender=actor.name, year=example.year)
     links = {
-        seat.email.lower(): issue_link(
-            session, actor=actor, person_id=seat.person_id, target=_build_path(example)
-        )
+        seat.email.lower(): issue_link(session, actor=actor, person_id=seat.person_id, target=_build_path(example))
         for seat in readers
     }
     people = [(seat.name, seat.email) for seat in readers]
@@ -37,13 +33,8 @@ def queue_review_request(
 def queue_example_returned(session: Session, actor: Actor, example: GoodExample) -> None:
     """Tell the writers that the reader thinks someone can be recognised."""
     email = render_email(
-        "reporting/goals/email/example_returned.txt",
-        reader=actor.name,
-        year=example.year,
-        path=_build_path(example),
+        "reporting/goals/email/example_returned.txt", reader=actor.name, year=example.year, path=_build_path(example)
     )
     seats = organisation.list_office_seats(session, clock.today())
-    writers = [
-        (seat.name, seat.email) for seat in seats if seat.person_id in example.access.writers
-    ]
+    writers = [(seat.name, seat.email) for seat in seats if seat.person_id in example.access.writers]
     queue_reminder_email(session, ReminderEmail(writers, email), example)

@@ -75,15 +75,9 @@ def list_saved_files(session: Session) -> list[EquivalentsFile]:
     return list(session.scalars(statement.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
 
 
-def map_survey_yardsticks(
-    session: Session, year: int, *, by_gender: bool = False
-) -> dict[str, Yardstick]:
+def map_survey_yardsticks(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
     """Map measure keys to the national questions and the association's recent ones."""
-    recent_surveys = [
-        survey
-        for survey in reversed(surveys.list_surveys(session))
-        if year - 2 <= survey.year <= year
-    ]
+    recent_surveys = [survey for survey in reversed(surveys.list_surveys(session)) if year - 2 <= survey.year <= year]
     offered = [({group.key: group for group in catalogue.GROUPS}, catalogue.QUESTIONS)]
     names = {
         SURVEY_PREFIX + survey.key: f"{groups[survey.group].name}: {survey.text}"
@@ -149,9 +143,7 @@ class Sources:
     def measures(self) -> list[gender.GenderComparison]:
         """The computed gender measures."""
         return [
-            gender.compare_genders(
-                measure.name, measure.source, self._find_gender_counts(measure), self.least
-            )
+            gender.compare_genders(measure.name, measure.source, self._find_gender_counts(measure), self.least)
             for measure in self.plan.measures
         ]
 
@@ -160,9 +152,7 @@ class Sources:
         if measure.women is not None:
             return db.from_row(gender.Pair, measure)
         if figure := self.key_figures.get(measure.source):
-            women, men = (
-                figure.genders.get(each_gender) for each_gender in (Gender.WOMEN, Gender.MEN)
-            )
+            women, men = (figure.genders.get(each_gender) for each_gender in (Gender.WOMEN, Gender.MEN))
             if women and men:
                 return gender.Pair(women.part, men.part, women.whole, men.whole)
             return gender.Pair(0, 0, hidden=None in figure.genders.values())
@@ -217,9 +207,7 @@ class Sources:
                 return goals.NO_READING
             return Reading(display.format_share(part, whole, f"kr i {whole_label}"), part, whole)
 
-        individual = sum(
-            row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL
-        )
+        individual = sum(row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL)
         contributed = sum(ore for key, ore in booked.lines.items() if is_contribution(key))
         readings = {
             "individual": share_reading(individual, costs, "kostnader"),
@@ -230,29 +218,17 @@ class Sources:
         }
         if plan:
             used, allowed = (
-                whole_kronor(outlook.ledger.total(measure, self.year))
-                for measure in (Measure.BOOKED, Measure.BUDGET)
+                whole_kronor(outlook.ledger.total(measure, self.year)) for measure in (Measure.BOOKED, Measure.BUDGET)
             )
-            words = (
-                f"{display.format_count(used)} kr mot budgetens {display.format_count(allowed)} kr"
-            )
-            words += (
-                ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
-            )
+            words = f"{display.format_count(used)} kr mot budgetens {display.format_count(allowed)} kr"
+            words += ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
             readings["budget"] = Reading(words, int(used <= allowed))
-        return {
-            key: replace(reading, early=not booked.whole_year) for key, reading in readings.items()
-        }
+        return {key: replace(reading, early=not booked.whole_year) for key, reading in readings.items()}
 
     def _read_own_follow_up(self) -> dict[str, Reading]:
         """Return the readings for the gender index, examples and helårsekvivalenter."""
-        example_count, has_unjudged = (
-            len(self.examples),
-            any(measure.even is None for measure in self.measures),
-        )
-        trend = equivalents.compute_trend_reading(
-            self.equivalents[0], list_kommun_names(self.session), self.year
-        )
+        example_count, has_unjudged = (len(self.examples), any(measure.even is None for measure in self.measures))
+        trend = equivalents.compute_trend_reading(self.equivalents[0], list_kommun_names(self.session), self.year)
         return {
             "index": replace(gender.compute_index(self.measures), early=self.runs and has_unjudged),
             "examples": Reading(str(example_count), example_count, early=self.runs),
@@ -275,28 +251,19 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
     """Return the years with goals or examples, and those around this one."""
     current_year = clock.today().year
     stored_years = session.scalars(union(select(GoalYear.year), select(GoodExample.year)))
-    return sorted(
-        {*stored_years, *extra_years, current_year - 1, current_year, current_year + 1},
-        reverse=True,
-    )
+    return sorted({*stored_years, *extra_years, current_year - 1, current_year, current_year + 1}, reverse=True)
 
 
 def find_final_year(session: Session, year: int) -> GoalYear | None:
     """Return a year whose styrkort and socialt bokslut are frozen."""
-    return session.scalar(
-        select(GoalYear).filter_by(year=year).where(GoalYear.final_at.is_not(None))
-    )
+    return session.scalar(select(GoalYear).filter_by(year=year).where(GoalYear.final_at.is_not(None)))
 
 
 def compute_areas(sources: Sources) -> list[Area]:
     """Compute the areas and their goal results from today's figures."""
     readings = sources.readings()
     return [
-        Area(
-            area.name,
-            area.text,
-            tuple(goals.judge_goal(goal.aim, readings, sources.least) for goal in area.goals),
-        )
+        Area(area.name, area.text, tuple(goals.judge_goal(goal.aim, readings, sources.least) for goal in area.goals))
         for area in sources.plan.areas
     ]
 
@@ -327,20 +294,14 @@ def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender.G
     """Return the gender index measures: frozen if final, otherwise computed."""
     if goal_year.final_at is None:
         return Sources(session, goal_year).measures
-    return [
-        gender.GenderComparison(**stored) for stored in json.loads(goal_year.frozen)["measures"]
-    ]
+    return [gender.GenderComparison(**stored) for stored in json.loads(goal_year.frozen)["measures"]]
 
 
-def build_goals_table(
-    session: Session, year: int, *, results: bool, as_of: date | None = None
-) -> Table | None:
+def build_goals_table(session: Session, year: int, *, results: bool, as_of: date | None = None) -> Table | None:
     """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
     goal_areas = load_areas(session, year, as_of)
     return (
-        chapter_rules.build_goals_table(goal_areas, year, results=results)
-        if goals.flatten_goals(goal_areas)
-        else None
+        chapter_rules.build_goals_table(goal_areas, year, results=results) if goals.flatten_goals(goal_areas) else None
     )
 
 
@@ -349,30 +310,19 @@ def _build_participant_parts(sources: Sources) -> list[str | Table]:
     if year_participants is None:
         return []
     names = {schedule.initiative.id: schedule.initiative.name for schedule in sources.schedules}
-    sentences = [
-        year_participants.results.summary(),
-        "Den som deltar i två insatser räknas i båda.",
-    ]
+    sentences = [year_participants.results.summary(), "Den som deltar i två insatser räknas i båda."]
     if sources.awaited:
-        sentences.append(
-            f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
-        )
+        sentences.append(f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}.")
     return [" ".join(sentences).strip(), *year_participants.tables(names)]
 
 
 def build_prose_fields(sources: Sources, goal_areas: Sequence[Area]) -> dict[str, prose.ProseField]:
     """Build the fields that the prose may use, from today's figures."""
-    goals_by_id = dict(
-        zip((goal.id for goal in sources.plan.goals), goals.flatten_goals(goal_areas), strict=True)
-    )
-    return chapter_rules.build_prose_fields(
-        sources.year, goals_by_id, sources.participants, sources.measures
-    )
+    goals_by_id = dict(zip((goal.id for goal in sources.plan.goals), goals.flatten_goals(goal_areas), strict=True))
+    return chapter_rules.build_prose_fields(sources.year, goals_by_id, sources.participants, sources.measures)
 
 
-def list_prose_remarks(
-    sources: Sources, goal_areas: Sequence[Area]
-) -> list[tuple[GoalArea | None, prose.Remark]]:
+def list_prose_remarks(sources: Sources, goal_areas: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:
     """List the remarks on the prose, each with its area; None means the introduction."""
     fields, plan = build_prose_fields(sources, goal_areas), sources.plan
     texts = [(None, plan.text), *((goal_area, goal_area.text) for goal_area in plan.areas)]
@@ -380,17 +330,11 @@ def list_prose_remarks(
     secrecy_remark = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
     return [
         *((area, remark) for area, text in texts for remark in prose.check_prose(text, fields)),
-        *(
-            (area, secrecy_remark)
-            for area, text in texts
-            if secrecy.find_names([text], secret_names)
-        ),
+        *((area, secrecy_remark) for area, text in texts if secrecy.find_names([text], secret_names)),
     ]
 
 
-def build_draft_paper(
-    sources: Sources, document: GoalDocument, goal_areas: Sequence[Area]
-) -> WholeDocument:
+def build_draft_paper(sources: Sources, document: GoalDocument, goal_areas: Sequence[Area]) -> WholeDocument:
     """Build a goal document from today's figures, with secret names masked (rule O3)."""
     session, year, kind = sources.session, sources.year, DOCUMENT_LABELS[document]
     if document is GoalDocument.SCORECARD:
@@ -401,9 +345,7 @@ def build_draft_paper(
             chapter_rules.build_social_accounts(
                 year,
                 intro=prose.fill_fields(sources.plan.text, fields),
-                areas=[
-                    replace(area, text=prose.fill_fields(area.text, fields)) for area in goal_areas
-                ],
+                areas=[replace(area, text=prose.fill_fields(area.text, fields)) for area in goal_areas],
                 previous_areas=load_areas(session, year - 1),
                 participants=_build_participant_parts(sources),
                 measures=sources.measures,
@@ -420,16 +362,12 @@ def build_draft_paper(
 def serialize_snapshot(sources: Sources, goal_areas: Sequence[Area]) -> str:
     """Serialize the goals, the gender measures and both documents to JSON for freezing."""
     papers = {
-        document: replace(build_draft_paper(sources, document, goal_areas), state="")
-        for document in GoalDocument
+        document: replace(build_draft_paper(sources, document, goal_areas), state="") for document in GoalDocument
     }
     snapshot = {
         "areas": [asdict(area) for area in goal_areas],
         "measures": [asdict(measure) for measure in sources.measures],
-        **{
-            document.value: snapshots.serialize_document(paper)
-            for document, paper in papers.items()
-        },
+        **{document.value: snapshots.serialize_document(paper) for document, paper in papers.items()},
     }
     return json.dumps(snapshot, ensure_ascii=False)
 
@@ -461,9 +399,7 @@ def is_outdated(session: Session, goal_year: GoalYear) -> bool:
     """Return whether a final year's socialt bokslut would differ if computed today."""
     sources = Sources(session, goal_year)
     current_paper = build_draft_paper(sources, GoalDocument.ACCOUNTS, compute_areas(sources))
-    return list(current_paper.chapters) != list_public_chapters(
-        session, goal_year.year, GoalDocument.ACCOUNTS
-    )
+    return list(current_paper.chapters) != list_public_chapters(session, goal_year.year, GoalDocument.ACCOUNTS)
 
 
 def list_examples(session: Session, year: int) -> Sequence[GoodExample]:
@@ -487,9 +423,7 @@ def _select_waiting_examples() -> db.Statement:
     return select(GoodExample).where(waiting).order_by(GoodExample.id)
 
 
-def list_eligible_readers(
-    session: Session, example: GoodExample, *, chair: bool
-) -> list[organisation.SeatRow]:
+def list_eligible_readers(session: Session, example: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
     """List the chairs, or else the office staff, who did not write the example."""
     if chair:
         board = organisation.get_board(session)

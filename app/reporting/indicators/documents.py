@@ -81,9 +81,7 @@ def list_result_offers(session: Session, year: int) -> list[Offer]:
         ),
     }
     if any(comment.text for comment in queries.map_comments(session, year).values()):
-        comments_note = (
-            "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
-        )
+        comments_note = "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
         texts_by_key[COMMENTS] = ("Kommentarer till resultaten", comments_note)
     return [
         Offer(
@@ -99,21 +97,13 @@ def list_result_offers(session: Session, year: int) -> list[Offer]:
 
 def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     """List the year's publishable initiatives, except those that may be secret (rule O2)."""
-    open_by_id = {
-        initiative.id: initiative
-        for initiative in initiatives.map_public_initiatives(session).values()
-    }
-    year_initiatives = [
-        row for row in open_by_id.values() if row.starts_on.year <= year <= row.ends_on.year
-    ]
+    open_by_id = {initiative.id: initiative for initiative in initiatives.map_public_initiatives(session).values()}
+    year_initiatives = [row for row in open_by_id.values() if row.starts_on.year <= year <= row.ends_on.year]
 
     @cache
     def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:
         ids = [key for row in year_initiatives for key in initiatives.list_application_ids(row)]
-        schedules = {
-            schedule.initiative.id: schedule
-            for schedule in reports.load_schedules(session, year_initiatives)
-        }
+        schedules = {schedule.initiative.id: schedule for schedule in reports.load_schedules(session, year_initiatives)}
         return schedules, open_data_queries.list_public_grants(session, among=ids)
 
     def describe(initiative_id: int) -> list[Chapter]:
@@ -138,9 +128,7 @@ def _build_initiative_chapters(
     initiative = schedule.initiative
     ids = initiatives.list_application_ids(initiative)
     grants = [grant for grant in all_grants if grant.application_id in ids]
-    purpose = next(
-        (candidate.summary for candidate in grants if candidate.open and candidate.summary), ""
-    )
+    purpose = next((candidate.summary for candidate in grants if candidate.open and candidate.summary), "")
     ledger = read_initiative(session, initiative)
     year_ore = ledger.total(Measure.GRANTED, year)
     summary = f"Insatsägare är {initiative.owner}."
@@ -148,10 +136,7 @@ def _build_initiative_chapters(
         candidate.application_id for candidate in grants
     ):
         total_text = format_kronor(ledger.total(Measure.GRANTED))
-        summary += (
-            f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} "
-            "sammanlagt."
-        )
+        summary += f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} sammanlagt."
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
     min_group_size = organisation.get_charter(session).smallest_group
     results = reports.compute_public_results(session, schedule, least=min_group_size)
@@ -164,17 +149,12 @@ def _build_initiative_chapters(
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
-def _build_reported_parts(
-    initiative_id: int, reported: reports.InitiativeResults
-) -> Iterator[str | Table]:
+def _build_reported_parts(initiative_id: int, reported: reports.InitiativeResults) -> Iterator[str | Table]:
     """Yield the public sentences and tables on participants and goal verdicts."""
     period = f"{format_day(reported.since)} till och med {format_day(reported.until)}"
     yield f"Insatsägaren har rapporterat från {period}. {reported.results.summary()}".strip()
     if reported.attended:
-        yield (
-            f"Utbildningar och andra aktiviteter har haft {format_count(reported.attended)} "
-            "deltagare."
-        )
+        yield (f"Utbildningar och andra aktiviteter har haft {format_count(reported.attended)} deltagare.")
     count_rows = tuple(
         Row(key, COLUMNS[key], (build_count_cell(count),))
         for key, count in reported.results.whole.items()

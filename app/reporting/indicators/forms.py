@@ -8,14 +8,7 @@ from wtforms.validators import DataRequired, Length
 from app.funding.figures.domain import Gender
 from app.kernel.database import editing
 from app.kernel.http import forms
-from app.kernel.http.forms import (
-    Form,
-    InlineConflictForm,
-    RichTextField,
-    TextField,
-    VersionField,
-    VersionForm,
-)
+from app.kernel.http.forms import Form, InlineConflictForm, RichTextField, TextField, VersionField, VersionForm
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries, values
 from app.reporting.indicators.domain.entries import LABELS, NATIONAL_QUESTIONS, FigureEntry, Source
@@ -32,10 +25,7 @@ class PasteForm(Form):
         [
             forms.no_control_characters,
             DataRequired("Klistra in tabellen."),
-            Length(
-                max=forms.MAX_TEXT_LENGTH,
-                message="Tabellen är för stor. Klistra in en del i taget.",
-            ),
+            Length(max=forms.MAX_TEXT_LENGTH, message="Tabellen är för stor. Klistra in en del i taget."),
         ],
     )
     read = HiddenField()
@@ -53,9 +43,7 @@ class TypedForm(InlineConflictForm):
     def entries(self, source: Source) -> dict[str, FigureEntry | None]:
         """Parse the entered figures by key, setting errors on rows that cannot be read."""
         entries_by_key = {}
-        fractions = values.are_fractions(
-            field.data or "" for field in self if isinstance(field, TextField)
-        )
+        fractions = values.are_fractions(field.data or "" for field in self if isinstance(field, TextField))
         for key, names in self.cells.items():
             parts = {gender: self[name].data or "" for gender, name in names.items()}
             row_figures = values.RowFigures(key, parts, fractions=fractions)
@@ -65,32 +53,21 @@ class TypedForm(InlineConflictForm):
                 errors = [str(error)]
             else:  # nothing is dropped in silence
                 errors = row_figures.dropped
-            row_label = (
-                f"Indikator {NATIONAL_QUESTIONS[key].indicator}"
-                if key in NATIONAL_QUESTIONS
-                else "Antal svar"
-            )
+            row_label = f"Indikator {NATIONAL_QUESTIONS[key].indicator}" if key in NATIONAL_QUESTIONS else "Antal svar"
             self[names[Gender.ALL]].errors = [f"{row_label}: {message}" for message in errors]
         return entries_by_key
 
 
-def build_typed_form(
-    keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]
-) -> TypedForm:
+def build_typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]) -> TypedForm:
     """Build the form for some figure keys, prefilled with the stored figures."""
     fields, cells = {}, {}
     for index, key in enumerate(keys):
         group = (
-            NATIONAL_QUESTIONS[key].group
-            if key in NATIONAL_QUESTIONS
-            else key.removeprefix(entries.RESPONSES_PREFIX)
+            NATIONAL_QUESTIONS[key].group if key in NATIONAL_QUESTIONS else key.removeprefix(entries.RESPONSES_PREFIX)
         )
-        by_gender = group in entries.GROUPS_WITH_GENDER and (
-            key in NATIONAL_QUESTIONS or source is Source.OWN
-        )
+        by_gender = group in entries.GROUPS_WITH_GENDER and (key in NATIONAL_QUESTIONS or source is Source.OWN)
         cells[key] = {
-            column_gender: f"{column_gender}-{index}"
-            for column_gender in (COLUMNS if by_gender else [Gender.ALL])
+            column_gender: f"{column_gender}-{index}" for column_gender in (COLUMNS if by_gender else [Gender.ALL])
         }
         for gender, name in cells[key].items():
             current = stored[key].words(source, gender) if key in stored else ""
@@ -134,11 +111,7 @@ class PublicForm(InlineConflictForm):
         """Return whether the page had listed these surveys, and record them for the next."""
         seen_ids, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
         is_submitted = self.closed.raw_data and self.keys.data
-        unseen_titles = [
-            title
-            for key, title in surveys.items()
-            if is_submitted and str(key) not in seen_ids.split()
-        ]
+        unseen_titles = [title for key, title in surveys.items() if is_submitted and str(key) not in seen_ids.split()]
         self.general_errors += [
             f"{title} har stängts eller avpublicerats sedan du öppnade sidan. Sparar du igen "
             "publiceras den med resultaten."

@@ -32,9 +32,7 @@ def list_years(session: Session) -> list[int]:
 
 def map_figure_rows(session: Session, year: int, source: Source) -> dict[str, IndicatorFigure]:
     """Return the stored rows of entered or pasted figures, by key."""
-    statement = (
-        select(IndicatorFigure).filter_by(year=year, source=source).order_by(IndicatorFigure.id)
-    )
+    statement = select(IndicatorFigure).filter_by(year=year, source=source).order_by(IndicatorFigure.id)
     return {row.key: row for row in session.scalars(statement)}
 
 
@@ -47,31 +45,20 @@ def load_entries(session: Session, year: int, source: Source) -> dict[str, Figur
 
 def map_comments(session: Session, year: int) -> dict[str, IndicatorComment]:
     """Return the office's comments, by chapter."""
-    return {
-        comment.key: comment
-        for comment in session.scalars(select(IndicatorComment).filter_by(year=year))
-    }
+    return {comment.key: comment for comment in session.scalars(select(IndicatorComment).filter_by(year=year))}
 
 
-def compute_results(
-    session: Session, year: int, *, exact: bool = False, public: bool = False
-) -> Results:
+def compute_results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
     """Compute one year's results, memoized; see :func:`build_report` for the options."""
-    counted = db.memoize(
-        session, f"counted {year}", lambda: surveys.load_counted_surveys(session, year)
-    )
+    counted = db.memoize(session, f"counted {year}", lambda: surveys.load_counted_surveys(session, year))
     included = [survey for survey in counted if not public or survey.state is SurveyState.PUBLISHED]
     key = f"results {year} {exact} {[survey.id for survey in included]}"
     return db.memoize(session, key, lambda: _aggregate_year(session, year, included, exact=exact))
 
 
-def _aggregate_year(
-    session: Session, year: int, counted: Sequence[Counted], *, exact: bool
-) -> Results:
+def _aggregate_year(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:
     charter = organisation.get_charter(session)
-    linked_ids = {
-        link.initiative_id for survey in counted for link in survey.links if link.initiative_id
-    }
+    linked_ids = {link.initiative_id for survey in counted for link in survey.links if link.initiative_id}
     non_secret = initiatives.map_public_initiatives(session).values() if linked_ids else ()
     return aggregate_results(
         year,
@@ -84,26 +71,20 @@ def _aggregate_year(
     )
 
 
-def build_report(
-    session: Session, year: int, *, exact: bool = False, public: bool = False
-) -> Report:
+def build_report(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Report:
     """Build a year's report beside the year before, hiding small groups (rule SMALL).
 
     ``exact`` is for the office's screen only. ``public`` leaves out the surveys of both years that
     are not published: they can still change, and the difference would show.
     """
-    comments = {
-        key: comment.text for key, comment in map_comments(session, year).items() if comment.text
-    }
+    comments = {key: comment.text for key, comment in map_comments(session, year).items() if comment.text}
     current = compute_results(session, year, exact=exact, public=public)
     return Report(current, compute_results(session, year - 1, exact=exact, public=public), comments)
 
 
 def list_key_figures(session: Session, year: int) -> list[KeyFigure]:
     """Return the year's key figures as they may be shown outside the office (rule SMALL)."""
-    return [
-        figure for figure in compute_results(session, year).figures.values() if figure.ask.positive
-    ]
+    return [figure for figure in compute_results(session, year).figures.values() if figure.ask.positive]
 
 
 def list_surveyed_keys(session: Session, year: int) -> set[str]:

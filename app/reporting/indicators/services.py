@@ -37,11 +37,7 @@ def map_offers(session: Session, year: int) -> dict[str, Offer]:
         return lambda: secrecy.mask_chapters(read(), initiatives.list_secret_names(session))
 
     return {
-        offer.key: replace(
-            offer,
-            chapters=mask(offer.chapters),
-            preview=mask(offer.preview) if offer.preview else None,
-        )
+        offer.key: replace(offer, chapters=mask(offer.chapters), preview=mask(offer.preview) if offer.preview else None)
         for subscriber_offers in public_offers(session, year)
         for offer in subscriber_offers
     }
@@ -86,8 +82,7 @@ def save_figures(
         session.delete(rows[key])
     session.flush()
     session.add_all(
-        IndicatorFigure(year=year, source=source, **asdict(new_entry))
-        for new_entry in filter(None, changed.values())
+        IndicatorFigure(year=year, source=source, **asdict(new_entry)) for new_entry in filter(None, changed.values())
     )
     replaced = [
         (LABELS[key], "; ".join(stored[key].words(source, gender) for gender in stored[key].pairs))
@@ -100,9 +95,7 @@ def save_figures(
     return len(changed)
 
 
-def save_comment(
-    session: Session, *, actor: Actor, year: int, key: str, text: str, version: int
-) -> None:
+def save_comment(session: Session, *, actor: Actor, year: int, key: str, text: str, version: int) -> None:
     """Create, edit or clear the comment on a chapter; a new one has version 0.
 
     Raises:
@@ -117,9 +110,7 @@ def save_comment(
         session.add(row)
         session.flush()
         version = row.version_id
-    changes = editing.save(
-        session, row, {"text": text}, version=version, labels={"text": "Kommentar"}
-    )
+    changes = editing.save(session, row, {"text": text}, version=version, labels={"text": "Kommentar"})
     if changes is not None:
         message = f"kommenterade {report.chapter_heading(key).lower()} i indikatorrapporten {year}"
         _record_audit(session, actor, indicator_year, "commented", message, **changes)
@@ -144,9 +135,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]
         titles = join_words(offered[key].title for key in row.public) if keys else "ingenting"
-        _record_audit(
-            session, actor, row, "published", f"valde vad som publiceras om {year}: {titles}"
-        )
+        _record_audit(session, actor, row, "published", f"valde vad som publiceras om {year}: {titles}")
 
 
 _SURVEY_TRANSITIONS = {

@@ -28,11 +28,7 @@ def _translate(text: str, voice: Translator) -> str:
     """Translate a text; a Swedish fallback in a right-to-left form keeps its full stop last."""
     is_swedish_in_rtl = text and voice.lacks(text) and voice.language.direction == "rtl"
     text = voice(text)
-    return (
-        "\n".join(f"{line}\u200e" for line in text.splitlines() if line)
-        if is_swedish_in_rtl
-        else text
-    )
+    return "\n".join(f"{line}\u200e" for line in text.splitlines() if line) if is_swedish_in_rtl else text
 
 
 def build_form_context(
@@ -47,17 +43,11 @@ def build_form_context(
 ) -> dict[str, Any]:
     """Build the ENKAT template context for a paper survey form."""
     form_questions = [
-        (
-            f"{number}. {_translate(question.text, voice)}",
-            _translate(question.help, voice),
-            question.answers,
-        )
+        (f"{number}. {_translate(question.text, voice)}", _translate(question.help, voice), question.answers)
         for number, question in enumerate(questions, 1)
     ]
     if group.asks_gender:  # first, since the forms are sorted by it
-        form_questions.insert(
-            0, (_translate(WORDS["gender"], voice), "", tuple(GENDER_ANSWERS.values()))
-        )
+        form_questions.insert(0, (_translate(WORDS["gender"], voice), "", tuple(GENDER_ANSWERS.values())))
     notices = [_translate(WORDS[name], voice) for name in ("nameless", "free", "paper")]
     return {
         "forbund": build_letterhead(association),

@@ -21,14 +21,7 @@ from app.kernel.http.forms import (
     coerce_id,
 )
 from app.kernel.text.cleaning import BULLET
-from app.reporting.surveys.domain import (
-    AskedQuestion,
-    Group,
-    catalogue,
-    counting,
-    pasting,
-    seems_best_first,
-)
+from app.reporting.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
 from app.reporting.surveys.domain.counting import SHEETS, Counts
 from app.reporting.surveys.domain.wording import translation_field_name
 
@@ -37,18 +30,13 @@ _YEAR_VALIDATORS = [
     InputRequired("Skriv vilket år enkäten gäller."),
     NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026."),
 ]
-_COUNT_VALIDATORS = [
-    Optional(),
-    NumberRange(0, _MAX_COUNT, "Skriv ett antal mellan 0 och 100 000."),
-]
+_COUNT_VALIDATORS = [Optional(), NumberRange(0, _MAX_COUNT, "Skriv ett antal mellan 0 och 100 000.")]
 _OWN = "own"
 
 
 class _TitleAndYearForm(Form):
     title = TextField("Namn", "Skriv vad enkäten ska heta.", limit=100)
-    year = WholeNumberField(
-        "År", _YEAR_VALIDATORS, description="Det år som svaren ska redovisas på."
-    )
+    year = WholeNumberField("År", _YEAR_VALIDATORS, description="Det år som svaren ska redovisas på.")
 
 
 class NewForm(_TitleAndYearForm):
@@ -60,9 +48,7 @@ class NewForm(_TitleAndYearForm):
 class DetailsForm(_TitleAndYearForm, EditForm):
     """A survey's title, year, introduction and last day."""
 
-    intro = LongTextField(
-        "Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt."
-    )
+    intro = LongTextField("Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt.")
     last_day = DateField("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
 
 
@@ -114,35 +100,23 @@ class KeyFigureForm(EditForm):
     def question(self, original: AskedQuestion) -> AskedQuestion:
         """Return the question with the entered values applied."""
         entered_positive = self.positive.data
-        positive = (
-            _default_positive_count(original.answers)
-            if entered_positive is None
-            else entered_positive
-        )
+        positive = _default_positive_count(original.answers) if entered_positive is None else entered_positive
         return replace(original, positive=positive, indicator=self.indicator.data or None)
 
 
 class QuestionForm(KeyFigureForm):
     """One question with its answers."""
 
-    text = TextField(
-        "Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord."
-    )
-    help = TextField(
-        "Förklaring", description="Står under frågan, till exempel på enklare svenska."
-    )
+    text = TextField("Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord.")
+    help = TextField("Förklaring", description="Står under frågan, till exempel på enklare svenska.")
     scale = RadioField(
         "Svarsalternativ",
         [InputRequired("Välj svarsalternativ.")],
-        choices={
-            key: ", ".join(scale_option.answers) for key, scale_option in catalogue.SCALES.items()
-        }
+        choices={key: ", ".join(scale_option.answers) for key, scale_option in catalogue.SCALES.items()}
         | {_OWN: "Egna, som jag skriver här nedanför"},
     )
     answers = LongTextField(
-        "Egna svarsalternativ",
-        limit=1000,
-        description="Ett på varje rad, från det sämsta till det bästa.",
+        "Egna svarsalternativ", limit=1000, description="Ett på varje rad, från det sämsta till det bästa."
     )
     in_order = BooleanField("Ordningen är rätt: det sista svaret är det bästa")
 
@@ -206,9 +180,7 @@ class LinkForm(AskedForm):
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
 
 
-def build_translation_form(
-    texts: Iterable[str], translations: Mapping[str, str], version: int
-) -> EditForm:
+def build_translation_form(texts: Iterable[str], translations: Mapping[str, str], version: int) -> EditForm:
     """Return a form with a field for each Swedish text."""
     fields = {
         translation_field_name(text): (LongTextField if "\n" in text else TextField)(
@@ -228,14 +200,10 @@ class BundleForm(InlineConflictForm):
     unread: Sequence[str] = ()  # Pasted content that was not used.
 
     @classmethod
-    def for_group(
-        cls, group: Group, questions: Sequence[AskedQuestion], stored_counts: Counts, version: int
-    ) -> Self:
+    def for_group(cls, group: Group, questions: Sequence[AskedQuestion], stored_counts: Counts, version: int) -> Self:
         """Build the form for a group's questions, prefilled from a bundle's counts."""
         empty = counting.build_zero_counts(group, questions)
-        labels = {SHEETS: (pasting.SHEETS_WORD,)} | {
-            question.key: question.answers for question in questions
-        }
+        labels = {SHEETS: (pasting.SHEETS_WORD,)} | {question.key: question.answers for question in questions}
         counts = counting.merge_counts(empty, stored_counts)
         fields: dict[str, Any] = {"genders": tuple(map(Gender, counts)), "questions": questions}
         for gender, rows in counts.items():
@@ -261,20 +229,14 @@ class BundleForm(InlineConflictForm):
         """The entered counts; an empty field counts as 0."""
         keys = [SHEETS, *(question.key for question in self.questions)]
         return {
-            gender.value: {
-                key: [cell.data or 0 for cell in self.cells(gender, key)] for key in keys
-            }
+            gender.value: {key: [cell.data or 0 for cell in self.cells(gender, key)] for key in keys}
             for gender in self.genders
         }
 
     def apply_pasted(self) -> bool:
         """Move pasted counts into the fields for review; return whether anything was pasted."""
         pasted = {each_gender: self[f"pasted-{each_gender}"] for each_gender in self.genders}
-        pasted = {
-            each_gender: field
-            for each_gender, field in pasted.items()
-            if (field.data or "").strip()
-        }
+        pasted = {each_gender: field for each_gender, field in pasted.items() if (field.data or "").strip()}
         for gender, field in pasted.items():
             try:
                 rows, unread = pasting.parse_pasted_counts(field.data, self.questions)
@@ -296,9 +258,7 @@ class BundleForm(InlineConflictForm):
             gender_prefix = f"{GENDERS[Gender(gender)]}: " if gender in GENDERS else ""
             if sheets := counts[gender][SHEETS][0]:
                 problem = f"Fråga {numbers[key]} har {sum(counts[gender][key])} svar"
-                self.cells(gender, key)[0].errors = [
-                    f"{gender_prefix}{problem} på {sheets} blanketter."
-                ]
+                self.cells(gender, key)[0].errors = [f"{gender_prefix}{problem} på {sheets} blanketter."]
             else:
                 self.cells(gender, SHEETS)[0].errors = [f"{gender_prefix}Skriv antalet blanketter."]
         return not self.summary_errors

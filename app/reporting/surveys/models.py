@@ -32,9 +32,7 @@ class Survey(Base):
     translations: Mapped[dict[str, Any]] = mapped_column(default=dict)
     version_id: Mapped[int] = mapped_column()
 
-    question_rows: Mapped[list[SurveyQuestion]] = relationship(
-        order_by="SurveyQuestion.place", cascade=_OWNED
-    )
+    question_rows: Mapped[list[SurveyQuestion]] = relationship(order_by="SurveyQuestion.place", cascade=_OWNED)
     invitations: Mapped[list[SurveyInvitation]] = relationship(
         order_by="SurveyInvitation.id", back_populates="survey", cascade=_OWNED
     )
@@ -73,9 +71,7 @@ class SurveyQuestion(Base):
     def question(self) -> AskedQuestion:
         """The question as a domain object."""
         answers = tuple(self.answers)
-        return AskedQuestion(
-            self.key, self.group, self.text, answers, self.positive, self.indicator, self.help
-        )
+        return AskedQuestion(self.key, self.group, self.text, answers, self.positive, self.indicator, self.help)
 
 
 class SurveyInvitation(Base):
@@ -94,9 +90,7 @@ class SurveyInvitation(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     survey_id: Mapped[int] = mapped_column(ForeignKey("survey.id"))
     group: Mapped[str] = mapped_column("group_key")
-    initiative_id: Mapped[int | None] = mapped_column(
-        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
-    )
+    initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id", ondelete="SET NULL"), index=True)
     name: Mapped[str]  # of the initiative; empty for the whole group
     code: Mapped[str] = mapped_column(unique=True)  # the last segment of its URL
     asked: Mapped[int | None]

@@ -12,19 +12,8 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.reporting.surveys.domain import (
-    COUNTED_STATES,
-    Questionnaire,
-    SurveyState,
-    filter_group_questions,
-)
-from app.reporting.surveys.domain.counting import (
-    Answered,
-    Counted,
-    count_forms,
-    max_web_answers,
-    merge_counts,
-)
+from app.reporting.surveys.domain import COUNTED_STATES, Questionnaire, SurveyState, filter_group_questions
+from app.reporting.surveys.domain.counting import Answered, Counted, count_forms, max_web_answers, merge_counts
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 
@@ -120,9 +109,7 @@ def is_full(session: Session, code: str) -> bool:
 def load_questionnaire(session: Session, survey_id: int, group: str) -> Questionnaire:
     """Return a group with its questions, in their order."""
     stored_survey = get_survey(session, survey_id)
-    return Questionnaire(
-        stored_survey.groups[group], tuple(filter_group_questions(group, stored_survey.questions))
-    )
+    return Questionnaire(stored_survey.groups[group], tuple(filter_group_questions(group, stored_survey.questions)))
 
 
 def list_open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:
@@ -182,21 +169,16 @@ def load_counted_surveys(session: Session, *years: int) -> list[Counted]:
     closed_surveys = session.scalars(
         select(Survey)
         .where(Survey.year.in_(years), Survey.state.in_(COUNTED_STATES))
-        .options(
-            selectinload(Survey.question_rows), load_links.selectinload(SurveyInvitation.bundles)
-        )
+        .options(selectinload(Survey.question_rows), load_links.selectinload(SurveyInvitation.bundles))
         .order_by(Survey.year, Survey.id)
     ).all()
-    statement = select(
-        SurveyInvitation.id, SurveyInvitation.counts, SurveyInvitation.counts_at_closing
-    ).where(SurveyInvitation.survey_id.in_([survey.id for survey in closed_surveys]))
+    statement = select(SurveyInvitation.id, SurveyInvitation.counts, SurveyInvitation.counts_at_closing).where(
+        SurveyInvitation.survey_id.in_([survey.id for survey in closed_surveys])
+    )
     counts_by_link = {row.id: row for row in session.execute(statement)} if closed_surveys else {}
 
     def to_answered(link: SurveyInvitation) -> Answered:
-        row, paper = (
-            counts_by_link[link.id],
-            merge_counts(*(bundle.counts for bundle in link.bundles)),
-        )
+        row, paper = (counts_by_link[link.id], merge_counts(*(bundle.counts for bundle in link.bundles)))
         return Answered(
             link.group,
             link.initiative_id,

@@ -17,11 +17,5 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(routes.list_survey_tasks)
     initiative_panels.subscribe(links.build_initiative_panel)
     menu.add_item(
-        app,
-        "Verksamhetsår",
-        "Enkäter",
-        "surveys.index",
-        order=52,
-        permission=domain.SEE_SURVEYS,
-        covers=("surveys.",),
+        app, "Verksamhetsår", "Enkäter", "surveys.index", order=52, permission=domain.SEE_SURVEYS, covers=("surveys.",)
     )

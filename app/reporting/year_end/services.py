@@ -31,9 +31,7 @@ def _get_or_create_value_row(session: Session, name: str, year: int, key: str) -
     return row
 
 
-def set_transferred(
-    session: Session, *, actor: Actor, name: str, year: int, key: str, carried: str | None
-) -> None:
+def set_transferred(session: Session, *, actor: Actor, name: str, year: int, key: str, carried: str | None) -> None:
     """Record that a value, as shown on the page, is in the tool; None removes the tick.
 
     Raises:
@@ -48,18 +46,14 @@ def set_transferred(
         _record_audit(session, actor, tool, "ticked", f"{verb} {value.called} {year}")
 
 
-def set_own_value(
-    session: Session, *, actor: Actor, name: str, year: int, key: str, own: str | None
-) -> None:
+def set_own_value(session: Session, *, actor: Actor, name: str, year: int, key: str, own: str | None) -> None:
     """Override Klubba's value with the office's own; None restores Klubba's."""
     tool, value = _lock_tool(session, name), queries.get_export_value(session, name, year, key)
     if own != value.office_input.override:
         _get_or_create_value_row(session, name, year, key).own = own
         verb = "tog bort det egna värdet" if own is None else "skrev ett eget värde"
         replaced = [(value.field.label, value.text)]
-        _record_audit(
-            session, actor, tool, "own", f"{verb} för {value.called} {year}", replaced=replaced
-        )
+        _record_audit(session, actor, tool, "own", f"{verb} för {value.called} {year}", replaced=replaced)
 
 
 def reorder_keys(session: Session, *, actor: Actor, name: str, keys: Sequence[str]) -> None:
@@ -69,16 +63,12 @@ def reorder_keys(session: Session, *, actor: Actor, name: str, keys: Sequence[st
         DomainError: ``export.order`` when the keys are not just those.
     """
     tool = _lock_tool(session, name)
-    current_order = list_sibling_keys(
-        TOOLS[name], queries.load_layout(session, name), next(iter(keys), "")
-    )
+    current_order = list_sibling_keys(TOOLS[name], queries.load_layout(session, name), next(iter(keys), ""))
     if not current_order or sorted(keys) != sorted(current_order):
         raise DomainError("export.order")
     if list(keys) != current_order:
         tool.key_order = [*(key for key in tool.key_order if key not in keys), *keys]
-        _record_audit(
-            session, actor, tool, "arranged", f"ändrade ordningen för {TOOLS[name].title}"
-        )
+        _record_audit(session, actor, tool, "arranged", f"ändrade ordningen för {TOOLS[name].title}")
 
 
 def set_unit(session: Session, *, actor: Actor, name: str, thousands: bool) -> None:

@@ -21,9 +21,7 @@ commands = AppGroup("archive", help="Export and verify archive packages.")
     default=lambda: get_home() / "arkiv", show_default="arkiv/ among the data",
     help="The output directory.",
 )  # fmt: skip
-@click.option(
-    "--incomplete", is_flag=True, help="Write it even if PDFs are missing, and note that in it."
-)
+@click.option("--incomplete", is_flag=True, help="Write it even if PDFs are missing, and note that in it.")
 def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Write the archive package for YEAR, creating missing PDFs first."""
     pdf_count = services.generate_missing_pdfs(year)
@@ -43,10 +41,7 @@ def _print_export_summary(exported: services.ExportedPackage) -> None:
     package = exported.package
     record_count = sum(len(aggregation.records) for aggregation in package.aggregations)
     file_count = sum(1 for _ in package.files)
-    contents = (
-        f"{pluralize(record_count, 'en handling', 'handlingar')} i "
-        f"{pluralize(file_count, 'en fil', 'filer')}"
-    )
+    contents = f"{pluralize(record_count, 'en handling', 'handlingar')} i {pluralize(file_count, 'en fil', 'filer')}"
     click.echo(f"{exported.path}: {contents}, kontrollerat.")
     click.echo(f"Kontrollsummor: {exported.checksums}")
     for missing in package.missing:
@@ -61,9 +56,7 @@ def verify(path: Path) -> None:
     PATH may also be the directory that packages were put in: each of them is verified.
     """
     packages = services.list_package_dirs(path)
-    faults = [
-        (package, fault) for package in packages for fault in services.verify_package(package)
-    ]
+    faults = [(package, fault) for package in packages for fault in services.verify_package(package)]
     for package, fault in faults:
         click.echo(f"FEL {fault}" if len(packages) == 1 else f"FEL {package.name}: {fault}")
     if faults:

@@ -72,32 +72,21 @@ def _build_erms_aggregation(aggregation: domain.AggregationFacts) -> Any:
         _E.title(aggregation.title),
         _E.status(value="closed"),
         *map(_build_erms_restriction, aggregation.marks),
-        _E.agents(
-            _build_erms_agent(
-                domain.AgentFacts("responsible_person", aggregation.body_name, "organ")
-            )
-        ),
+        _E.agents(_build_erms_agent(domain.AgentFacts("responsible_person", aggregation.body_name, "organ"))),
         _E.dates(_build_erms_date("date", "decision_date", aggregation.held_on)),
         *(_build_erms_record(aggregation, record) for record in aggregation.records),
     )
 
 
 def _build_erms_record(aggregation: domain.AggregationFacts, record: domain.RecordFacts) -> Any:
-    correction_attributes = {
-        "relationType": "own_relation_definition",
-        "otherRelationType": "rättar",
-    }
-    corrected_id = next(
-        (other.identifier for other in aggregation.records if other.key == record.corrects), ""
-    )
+    correction_attributes = {"relationType": "own_relation_definition", "otherRelationType": "rättar"}
+    corrected_id = next((other.identifier for other in aggregation.records if other.key == record.corrects), "")
     created = _E.date(domain.format_xml_datetime(record.created), dateType="created")
     return _E.record(
         {"systemIdentifier": record.identifier, "recordType": record.kind.value},
         {"recordPhysicalOrDigital": "digital"},
         _E.objectId(record.identifier),
-        *_build_optional_element(
-            "extraId", record.sha256, extraIdType="SHA-256 av de undertecknade byten"
-        ),
+        *_build_optional_element("extraId", record.sha256, extraIdType="SHA-256 av de undertecknade byten"),
         _E.parentAggregationId(aggregation.identifier),
         _E.title(record.title),
         *_build_optional_element("relation", corrected_id, **correction_attributes),
@@ -117,9 +106,7 @@ def _build_erms_restriction(mark: domain.MarkFacts) -> Any:
 
 
 def _build_erms_agent(agent: domain.AgentFacts) -> Any:
-    return _E.agent(
-        _E.name(agent.name), *_build_optional_element("role", agent.role), agentType=agent.kind
-    )
+    return _E.agent(_E.name(agent.name), *_build_optional_element("role", agent.role), agentType=agent.kind)
 
 
 def _build_erms_date(name: str, kind: str, day: date) -> Any:
@@ -175,12 +162,9 @@ def render_package_mets(
 ) -> bytes:
     """Return the METS file at the root of the package."""
     type_attributes = {"MDTYPE": "OTHER", "OTHERMDTYPE": "ERMS", "MIMETYPE": erms.media_type}
-    reference = _M.mdRef(
-        _build_link_attributes(erms), type_attributes, _build_fixity_attributes(erms)
-    )
+    reference = _M.mdRef(_build_link_attributes(erms), type_attributes, _build_fixity_attributes(erms))
     pointer = _M.mptr(
-        _build_link_attributes(representation),
-        {f"{{{XLINK}}}title": f"group-{_format_xml_id(FILE_GROUP)}"},
+        _build_link_attributes(representation), {f"{{{XLINK}}}title": f"group-{_format_xml_id(FILE_GROUP)}"}
     )
     files = _M.fileSec(
         _build_mets_file_group("Documentation", documentation),
@@ -199,14 +183,10 @@ def render_package_mets(
     return _render_mets(package, package.name, label, metadata_section, files, structure)
 
 
-def render_representation_mets(
-    package: domain.PackageFacts, data_files: Iterable[MetsFile]
-) -> bytes:
+def render_representation_mets(package: domain.PackageFacts, data_files: Iterable[MetsFile]) -> bytes:
     """Return the METS file of the representation, with every document."""
     files = _M.fileSec(_build_mets_file_group("Data", data_files, _CONTENT), ID="fileSec")
-    structure = _build_mets_struct_map(
-        "rep1", _M.div(ID="div-metadata", LABEL="Metadata"), _build_mets_div("Data")
-    )
+    structure = _build_mets_struct_map("rep1", _M.div(ID="div-metadata", LABEL="Metadata"), _build_mets_div("Data"))
     return _render_mets(package, "rep1", f"Handlingarna i {package.name}", files, structure)
 
 
@@ -227,9 +207,7 @@ def _build_mets_agent(name: str, note: str, note_type: str, **attributes: str) -
     return _M.agent(attributes, _M.name(name), _M.note(note, {f"{{{CSIP}}}NOTETYPE": note_type}))
 
 
-def _build_mets_file_group(
-    use: str, entries: Iterable[MetsFile], *extra_attributes: dict[str, str]
-) -> Any:
+def _build_mets_file_group(use: str, entries: Iterable[MetsFile], *extra_attributes: dict[str, str]) -> Any:
     files = (
         _M.file(
             _build_fixity_attributes(entry),
@@ -248,9 +226,7 @@ def _build_mets_struct_map(label: str, *divs: Any) -> Any:
 
 
 def _build_mets_div(use: str) -> Any:
-    return _M.div(
-        _M.fptr(FILEID=f"group-{_format_xml_id(use)}"), ID=f"div-{_format_xml_id(use)}", LABEL=use
-    )
+    return _M.div(_M.fptr(FILEID=f"group-{_format_xml_id(use)}"), ID=f"div-{_format_xml_id(use)}", LABEL=use)
 
 
 def _build_link_attributes(entry: MetsFile) -> dict[str, str]:
@@ -259,12 +235,7 @@ def _build_link_attributes(entry: MetsFile) -> dict[str, str]:
 
 def _build_fixity_attributes(entry: MetsFile) -> dict[str, str]:
     """Build the METS attributes for a file's size, creation time and SHA-256."""
-    return {
-        "SIZE": str(entry.size),
-        "CREATED": entry.created,
-        "CHECKSUM": entry.sha256,
-        "CHECKSUMTYPE": "SHA-256",
-    }
+    return {"SIZE": str(entry.size), "CREATED": entry.created, "CHECKSUM": entry.sha256, "CHECKSUMTYPE": "SHA-256"}
 
 
 def _format_xml_id(name: str) -> str:
@@ -285,9 +256,7 @@ def _get_jinja_environment() -> Environment:
         lstrip_blocks=True,
     )
     environment.filters.update(
-        long_date=ui.long_date,
-        iso=ui.iso_date,
-        month=lambda day: ui.long_date(day).partition(" ")[2],
+        long_date=ui.long_date, iso=ui.iso_date, month=lambda day: ui.long_date(day).partition(" ")[2]
     )
     return environment
 

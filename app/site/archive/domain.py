@@ -125,12 +125,8 @@ class PackageFacts:
     def months(self) -> dict[date, list[AggregationFacts]]:
         """Return the aggregations by the first day of their month, in order."""
         aggregations_by_month: dict[date, list[AggregationFacts]] = {}
-        for aggregation in sorted(
-            self.aggregations, key=lambda aggregation: (aggregation.held_on, aggregation.folder)
-        ):
-            aggregations_by_month.setdefault(aggregation.held_on.replace(day=1), []).append(
-                aggregation
-            )
+        for aggregation in sorted(self.aggregations, key=lambda aggregation: (aggregation.held_on, aggregation.folder)):
+            aggregations_by_month.setdefault(aggregation.held_on.replace(day=1), []).append(aggregation)
         return aggregations_by_month
 
 

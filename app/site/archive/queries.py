@@ -21,16 +21,9 @@ def list_attested_versions(session: Session, year: int) -> list[MinutesVersion]:
         select(MinutesVersion)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(
-            MinutesVersion.voided_at.is_(None),
-            Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31)),
-        )
+        .where(MinutesVersion.voided_at.is_(None), Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31)))
         .order_by(
-            Meeting.held_on,
-            Meeting.id,
-            MinutesVersion.paragraph_id.is_not(None),
-            Paragraph.position,
-            MinutesVersion.id,
+            Meeting.held_on, Meeting.id, MinutesVersion.paragraph_id.is_not(None), Paragraph.position, MinutesVersion.id
         )
         .options(
             joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
@@ -51,10 +44,7 @@ def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]
     meeting_case_id = select(Meeting.case_id).where(Meeting.id == meeting_id)
     return session.scalars(
         select(Case)
-        .where(
-            Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id),
-            Case.confidentiality_provision != "",
-        )
+        .where(Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id), Case.confidentiality_provision != "")
         .order_by(Case.id)
     ).all()
 
@@ -62,20 +52,13 @@ def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]
 def list_archivable_years(session: Session) -> list[int]:
     """List the years that have attested or imported minutes, newest first."""
     year = extract("year", Meeting.held_on)
-    attested_years = session.scalars(
-        select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct()
-    )
+    attested_years = session.scalars(select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct())
     legacy_years = session.scalars(select(extract("year", EarlierMinutes.held_on)).distinct())
-    return sorted(
-        {int(archive_year) for archive_year in (*attested_years, *legacy_years)}, reverse=True
-    )
+    return sorted({int(archive_year) for archive_year in (*attested_years, *legacy_years)}, reverse=True)
 
 
 def list_export_log_entries(session: Session) -> Sequence[AuditEntry]:
     """List the 50 newest audit log entries of exported packages, newest first."""
     return session.scalars(
-        select(AuditEntry)
-        .where(AuditEntry.action == "archive.exported")
-        .order_by(AuditEntry.id.desc())
-        .limit(50)
+        select(AuditEntry).where(AuditEntry.action == "archive.exported").order_by(AuditEntry.id.desc()).limit(50)
     ).all()

@@ -37,9 +37,7 @@ def deduplicate_activities(rows: Iterable[Activity], *, limit: int) -> list[Acti
         unique.setdefault((row.who, row.sentence, meeting), row)
     # An action may be logged on both a part and its parent; keep the parent's, which is named.
     named = {(row.who, row.sentence) for row in unique.values() if row.about}
-    return [row for row in unique.values() if row.about or (row.who, row.sentence) not in named][
-        :limit
-    ]
+    return [row for row in unique.values() if row.about or (row.who, row.sentence) not in named][:limit]
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,9 +60,7 @@ def collapse_similar_tasks(tasks: Sequence[Task]) -> tuple[list[Task], list[Omit
     omitted, omitted_ids = [], set[int]()
     for similar_tasks in tasks_by_kind.values():
         if len(similar_tasks) > _WHOLE:
-            omitted.append(
-                OmittedTasks(_compute_common_prefix(similar_tasks), len(similar_tasks) - _BEGINNING)
-            )
+            omitted.append(OmittedTasks(_compute_common_prefix(similar_tasks), len(similar_tasks) - _BEGINNING))
             omitted_ids.update(map(id, similar_tasks[_BEGINNING:]))
     return [task for task in tasks if id(task) not in omitted_ids], omitted
 
@@ -102,9 +98,7 @@ def classify_task(task: Task, today: date, next_meeting_on: date | None) -> Task
     """Return the task's to-do group; ``next_meeting_on`` is the next meeting after today."""
     if task.is_overdue(today):
         return TaskGroup.LATE
-    if next_meeting_on and (
-        task.due == next_meeting_on or parse_meeting_slug(task) == date_slug(next_meeting_on)
-    ):
+    if next_meeting_on and (task.due == next_meeting_on or parse_meeting_slug(task) == date_slug(next_meeting_on)):
         return TaskGroup.MEETING
     if task.due is None:  # Only a task without a deadline can wait indefinitely
         return TaskGroup.ANY_TIME
@@ -114,11 +108,7 @@ def classify_task(task: Task, today: date, next_meeting_on: date | None) -> Task
 
 def compute_sort_date(task: Task, today: date, next_meeting_on: date | None) -> date:
     """Return the due date of a "Längre fram" task, else ``date.min`` to keep the order."""
-    return (
-        task.due
-        if task.due and classify_task(task, today, next_meeting_on) is TaskGroup.LATER
-        else date.min
-    )
+    return task.due if task.due and classify_task(task, today, next_meeting_on) is TaskGroup.LATER else date.min
 
 
 def is_waiting_for_others(task: Task, today: date) -> bool:

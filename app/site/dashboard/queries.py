@@ -4,19 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import (
-    ColumnElement,
-    Select,
-    String,
-    and_,
-    case,
-    cast,
-    exists,
-    func,
-    or_,
-    select,
-    true,
-)
+from sqlalchemy import ColumnElement, Select, String, and_, case, cast, exists, func, or_, select, true
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import User
@@ -49,13 +37,7 @@ _MAX_LOG_ROWS = 200  # Rows fetched before duplicates are removed
 # Members see only these events of their body's meetings, never drafts or logins.
 _MEMBER_VISIBLE_ACTIONS = [
     f"meeting.{event}"
-    for event in (
-        MeetingEvent.SUMMON,
-        MeetingEvent.CANCEL,
-        MeetingEvent.FREEZE,
-        MeetingEvent.ATTEST,
-        MeetingEvent.POST,
-    )
+    for event in (MeetingEvent.SUMMON, MeetingEvent.CANCEL, MeetingEvent.FREEZE, MeetingEvent.ATTEST, MeetingEvent.POST)
 ]
 _HIDDEN_ACTIONS = (
     "accounts.login",
@@ -73,18 +55,13 @@ def is_office_or_auditor(actor: Actor) -> bool:
 
 def list_own_body_ids(actor: Actor) -> list[int]:
     """List the ids of the bodies in which the actor has a board role."""
-    return sorted(
-        {body_id for role, body_id in actor.seats if body_id is not None and role in BOARD_ROLES}
-    )
+    return sorted({body_id for role, body_id in actor.seats if body_id is not None and role in BOARD_ROLES})
 
 
 def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
     """List the actor's next three unfinished meetings; any body's for office or auditor."""
     statement = _select_coming_meetings(
-        is_office_or_auditor(actor),
-        actor.coming_seats,
-        today=today,
-        body_ids=list_own_body_ids(actor),
+        is_office_or_auditor(actor), actor.coming_seats, today=today, body_ids=list_own_body_ids(actor)
     )
     return db.execute(session, statement).scalars().all()
 
@@ -139,12 +116,7 @@ _MIN_BOARD_SIZE = 3  # in a board
 
 
 def load_setup_progress(session: Session, today: date) -> SetupProgress:
-    board = (
-        select(Seat.person_id)
-        .join(Body, Body.id == Seat.body_id)
-        .where(Body.kind == BodyKind.BOARD)
-        .distinct()
-    )
+    board = select(Seat.person_id).join(Body, Body.id == Seat.body_id).where(Body.kind == BodyKind.BOARD).distinct()
     logins = select(User.id).where(User.person_id.in_(board))
     groups = select(Body.id).where(
         Body.kind == BodyKind.PREPARATORY, or_(Body.ended_on.is_(None), Body.ended_on >= today)
@@ -178,9 +150,7 @@ def map_body_names_by_slug(session: Session, slugs: set[str]) -> dict[str, str]:
         return {}
     days = [MeetingDate.from_slug(slug) for slug in sorted(slugs)]
     rows = session.execute(
-        select(Meeting.day, Body.name)
-        .join(Body, Body.id == Meeting.body_id)
-        .where(Meeting.day.in_(days))
+        select(Meeting.day, Body.name).join(Body, Body.id == Meeting.body_id).where(Meeting.day.in_(days))
     )
     return {day.slug: name for day, name in rows}
 
@@ -203,12 +173,7 @@ def _build_annual_name_subqueries() -> list[Any]:
         )
         .correlate(AuditEntry)
     )
-    kind = case(
-        *(
-            (YearDocument.kind == document_kind, f"{words} ")
-            for document_kind, words in KIND_LABELS.items()
-        )
-    )
+    kind = case(*((YearDocument.kind == document_kind, f"{words} ") for document_kind, words in KIND_LABELS.items()))
     title = select(kind + cast(YearDocument.year, String))
     name_queries = {
         YearDocument: title,
@@ -219,8 +184,7 @@ def _build_annual_name_subqueries() -> list[Any]:
         Book: select(Book.filename),
     }
     return [
-        name.where(_is_log_entry_about(model), ~is_deleted).scalar_subquery()
-        for model, name in name_queries.items()
+        name.where(_is_log_entry_about(model), ~is_deleted).scalar_subquery() for model, name in name_queries.items()
     ]
 
 
@@ -233,9 +197,7 @@ def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
         AuditEntry.sentence,
         Meeting.day.label("meeting_on"),
         func.coalesce(
-            select(Application.name)
-            .where(_is_log_entry_about(Application), is_submitted)
-            .scalar_subquery(),
+            select(Application.name).where(_is_log_entry_about(Application), is_submitted).scalar_subquery(),
             select(Initiative.name).where(_is_log_entry_about(Initiative)).scalar_subquery(),
             select(Initiative.name)
             .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
@@ -255,10 +217,7 @@ def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
 def list_recent_activities(session: Session, actor: Actor, since: datetime) -> list[Activity]:
     """List other users' actions since a time that the actor may see, newest first."""
     statement = _select_recent_activities(
-        is_office_or_auditor(actor),
-        since=since,
-        user_id=actor.user_id,
-        body_ids=list_own_body_ids(actor),
+        is_office_or_auditor(actor), since=since, user_id=actor.user_id, body_ids=list_own_body_ids(actor)
     )
     return db.fetch_all(session, Activity, statement)
 
@@ -293,7 +252,5 @@ def _select_recent_activities(
 def list_year_activities(session: Session, year: int) -> list[Activity]:
     """List a year's logged actions except logins and drafts, oldest first (rule O4)."""
     is_visible = AuditEntry.action.not_in(_HIDDEN_ACTIONS)
-    statement = _select_activities(*_build_annual_name_subqueries()).where(
-        *audit_log.in_year(year), is_visible
-    )
+    statement = _select_activities(*_build_annual_name_subqueries()).where(*audit_log.in_year(year), is_visible)
     return db.fetch_all(session, Activity, statement.order_by(AuditEntry.at, AuditEntry.id))

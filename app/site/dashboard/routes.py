@@ -59,15 +59,11 @@ def index() -> ViewResponse:
     everything = queries.is_office_or_auditor(actor)
     featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
     own_tasks = [
-        task
-        for task in all_tasks
-        if task not in featured_tasks and not domain.is_waiting_for_others(task, day)
+        task for task in all_tasks if task not in featured_tasks and not domain.is_waiting_for_others(task, day)
     ]
     own_tasks.sort(key=lambda task: domain.compute_sort_date(task, day, next_meeting_on))
     visible_tasks, omitted = domain.collapse_similar_tasks(own_tasks)
-    counts_by_group = Counter(
-        domain.classify_task(task, day, next_meeting_on) for task in own_tasks
-    )
+    counts_by_group = Counter(domain.classify_task(task, day, next_meeting_on) for task in own_tasks)
     groups: dict[domain.TaskGroup, list[dict[str, Any]]] = {group: [] for group in domain.TaskGroup}
     task_rows = _build_task_rows(session, [*featured_tasks, *visible_tasks])
     for task, row in zip(visible_tasks, task_rows[len(featured_tasks) :], strict=True):
@@ -80,11 +76,7 @@ def index() -> ViewResponse:
         can_check_installation=_can_check_installation(),
         steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
-            (
-                _format_group_heading(group, next_meeting_on),
-                domain.format_thousands(counts_by_group[group]),
-                rows,
-            )
+            (_format_group_heading(group, next_meeting_on), domain.format_thousands(counts_by_group[group]), rows)
             for group, rows in groups.items()
             if rows
         ],
@@ -96,9 +88,7 @@ def index() -> ViewResponse:
         meetings=meetings,
         may_open_meetings=require_actor().may(PLAN_MEETINGS),
         uses_meetings=uses_meetings,
-        cards=[]
-        if everything
-        else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
+        cards=[] if everything else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
         words=STATE_WORDS,
         since=since,
         activities=activities,
@@ -126,11 +116,7 @@ def _list_first_steps(session: Session) -> list[dict[str, Any]]:
         steps.append(_build_preparatory_group_step(progress))
     steps += [
         ("Fyll i adressen som ska stå i breven", url_for("association.edit"), progress.letterhead),
-        (
-            "Ange nästa § och nästa diarienummer",
-            url_for("association.next_numbers"),
-            progress.numbers,
-        ),
+        ("Ange nästa § och nästa diarienummer", url_for("association.next_numbers"), progress.numbers),
         ("Ladda upp logotyp och brevmall", url_for("association.papers"), progress.look),
     ]
     if head.uses(Feature.MEETINGS):
@@ -143,12 +129,7 @@ def _list_first_steps(session: Session) -> list[dict[str, Any]]:
     if all(done for _, _, done in steps):
         return []
     return [
-        {
-            "text": text,
-            "href": href,
-            "kind": "done" if done else "coming",
-            "state": "Klart" if done else "",
-        }
+        {"text": text, "href": href, "kind": "done" if done else "coming", "state": "Klart" if done else ""}
         for text, href, done in steps
     ]
 
@@ -179,9 +160,7 @@ class MeetingCard(NamedTuple):
     leads: bool  # The meeting is on or about to start, and this person leads it
 
 
-def _build_meeting_cards(
-    session: Session, actor: Actor, meetings: Sequence[Meeting], day: date
-) -> list[MeetingCard]:
+def _build_meeting_cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[MeetingCard]:
     """Build a card per meeting with the actor's reply, reading status and right to lead."""
     answers_by_meeting_id = {
         row.meeting_id: replying.describe_answer(row.answer)
@@ -196,8 +175,7 @@ def _build_meeting_cards(
             reader.get_reading_status(session, meeting, actor.person_id)
             if actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
             else None,
-            journey.can_be_led(meeting.state, meeting.held_on, day)
-            and actor.may(WRITE_MINUTES, meeting),
+            journey.can_be_led(meeting.state, meeting.held_on, day) and actor.may(WRITE_MINUTES, meeting),
         )
         for meeting in meetings
     ]
@@ -208,9 +186,7 @@ def _build_meeting_cards(
 def todo() -> ViewResponse:
     """Show all tasks, paginated, or those starting with the query parameter "som"."""
     beginning = request.args.get("som", "")
-    return _render_task_page(
-        [task for task in _list_actor_tasks() if task.text.startswith(beginning)], beginning
-    )
+    return _render_task_page([task for task in _list_actor_tasks() if task.text.startswith(beginning)], beginning)
 
 
 @pages.get("/oversikt/vantar-pa-andra")
@@ -227,9 +203,7 @@ def news() -> ViewResponse:
     since, activities = _load_recent_activities(limit=_PAGE_SIZE)
     year = clock.today().year
     years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
-    return render_template(
-        "site/dashboard/news.html", since=since, activities=activities, years=years
-    )
+    return render_template("site/dashboard/news.html", since=since, activities=activities, years=years)
 
 
 @pages.get("/oversikt/logg-<int(min=1900, max=2999):year>.xlsx")
@@ -250,15 +224,11 @@ def log(year: int) -> ViewResponse:
     return download_xlsx(content, title)
 
 
-def _render_task_page(
-    all_tasks: list[Task], prefix: str = "", *, waiting: bool = False
-) -> ViewResponse:
+def _render_task_page(all_tasks: list[Task], prefix: str = "", *, waiting: bool = False) -> ViewResponse:
     page = max(1, request.args.get("sida", 1, type=int))
     return render_template(
         "site/dashboard/todo.html",
-        tasks=_build_task_rows(
-            db.session(), all_tasks[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
-        ),
+        tasks=_build_task_rows(db.session(), all_tasks[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]),
         number=domain.format_thousands(len(all_tasks)),
         beginning=prefix,
         waiting=waiting,
@@ -276,20 +246,14 @@ def _load_recent_activities(limit: int) -> tuple[datetime | None, list[domain.Ac
 
 
 def _format_group_heading(group: domain.TaskGroup, next_meeting_on: date | None) -> str:
-    return (
-        f"{group} {ui.day_and_month(next_meeting_on)}"
-        if group is domain.TaskGroup.MEETING
-        else group
-    )
+    return f"{group} {ui.day_and_month(next_meeting_on)}" if group is domain.TaskGroup.MEETING else group
 
 
 @pages.get("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
 def installation() -> ViewResponse:
     """Show the result of the last installation health check."""
-    return render_template(
-        "site/dashboard/installation.html", report=heartbeat.load_report(db.session())
-    )
+    return render_template("site/dashboard/installation.html", report=heartbeat.load_report(db.session()))
 
 
 @pages.post("/oversikt/kontroll")
@@ -322,13 +286,8 @@ def _build_more_link(omitted: domain.OmittedTasks) -> dict[str, str]:
 
 def _build_task_rows(session: Session, listed_tasks: list[Task]) -> list[dict[str, Any]]:
     """Build display rows for tasks, naming the body if they concern several bodies."""
-    body_names = queries.map_body_names_by_slug(
-        session, domain.list_slugs_needing_body_name(listed_tasks)
-    )
-    return [
-        _build_task_row(task, body_names.get(domain.parse_meeting_slug(task), ""))
-        for task in listed_tasks
-    ]
+    body_names = queries.map_body_names_by_slug(session, domain.list_slugs_needing_body_name(listed_tasks))
+    return [_build_task_row(task, body_names.get(domain.parse_meeting_slug(task), "")) for task in listed_tasks]
 
 
 def _build_task_row(task: Task, body_name: str) -> dict[str, Any]:

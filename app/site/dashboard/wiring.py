@@ -14,6 +14,4 @@ def init_app(app: Flask) -> None:
         (11, "Väntar på andra", "overview.waiting", REMIND_OTHERS, ()),
         (12, "Senaste händelser", "overview.news", FOLLOW_OTHERS, ()),
     ):
-        menu.add_item(
-            app, "Översikt", label, endpoint, order=order, permission=permission, covers=covers
-        )
+        menu.add_item(app, "Översikt", label, endpoint, order=order, permission=permission, covers=covers)

@@ -93,22 +93,14 @@ class FileIdentity:
 
 def is_quoted(sentence: str, titles: Collection[str]) -> bool:
     """Tell whether an old-style log sentence names a file by one of the titles."""
-    return any(
-        f"”{title}”" in sentence or sentence.endswith(f" handlingen {title}") for title in titles
-    )
+    return any(f"”{title}”" in sentence or sentence.endswith(f" handlingen {title}") for title in titles)
 
 
 def follow_renames(titles: Collection[str], sentences: Collection[str]) -> frozenset[str]:
     """Add the other titles that a file has had, from old log sentences about renaming."""
-    renames = [
-        set(sentence.partition("”")[2].removesuffix("”").split("” till ”"))
-        for sentence in sentences
-    ]
+    renames = [set(sentence.partition("”")[2].removesuffix("”").split("” till ”")) for sentence in sentences]
     known_titles = set(titles)
-    while (
-        new_titles := {title for pair in renames if pair & known_titles for title in pair}
-        - known_titles
-    ):
+    while new_titles := {title for pair in renames if pair & known_titles for title in pair} - known_titles:
         known_titles |= new_titles
     return frozenset(known_titles)
 
@@ -158,10 +150,7 @@ def replace_checksum(data: Any, old: str, new: str) -> Any:
 
 def redact_report(data: Mapping[str, Any], blank: str) -> dict[str, Any]:
     """Return a report's data with its free text, goal comments and correction blanked."""
-    goals = [
-        goal | {key: blank for key in ("resultat", "kommentar") if goal.get(key)}
-        for goal in data.get("mal", ())
-    ]
+    goals = [goal | {key: blank for key in ("resultat", "kommentar") if goal.get(key)} for goal in data.get("mal", ())]
     correction = {"rattelse": blank} if data.get("rattelse") else {}
     return {**data, "texter": [], "mal": goals, **correction}
 

@@ -14,9 +14,7 @@ from app.site.erasure.domain import Ground, GroundKind
 
 def list_recipients(session: Session) -> dict[str, str]:
     """Return {address: name} of the board's chair, or of the vice chairs if the chair has none."""
-    seats = organisation.list_seats_on(
-        session, body_id=organisation.get_board(session).id, day=clock.today()
-    )
+    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
     for role in (Role.CHAIR, Role.VICE_CHAIR):
         if names := {seat.email: seat.name for seat in seats if seat.role is role and seat.email}:
             return names
@@ -30,10 +28,7 @@ def notify_chair(session: Session, erasures: Sequence[Erasure]) -> None:
         "site/erasure/email/erasure.txt",
         association=association,
         first=erasures[0],
-        erased=[
-            (erasure.subject, Ground(GroundKind(erasure.ground), erasure.reference).words)
-            for erasure in erasures
-        ],
+        erased=[(erasure.subject, Ground(GroundKind(erasure.ground), erasure.reference).words) for erasure in erasures],
     )
     for address, name in list_recipients(session).items():
         queue_rendered(

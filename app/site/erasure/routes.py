@@ -59,20 +59,14 @@ def file(case_id: int, file_version_id: int) -> ViewResponse:
 @requires(ERASE_RECORDS)
 def wording(case_id: int) -> ViewResponse:
     """Erase a case's earlier headings and counterparts from the log."""
-    return _handle_erasure_form(
-        queries.plan_wording_erasure(register.get_case(db.session(), case_id))
-    )
+    return _handle_erasure_form(queries.plan_wording_erasure(register.get_case(db.session(), case_id)))
 
 
 def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
     """Show the erasure's preview and form, or confirm and erase on a valid POST."""
     session, actor, form = db.session(), require_actor(), ErasureForm()
     if form.validate_on_submit() and form.run_service(
-        services.confirm_and_erase,
-        actor=actor,
-        plan=plan,
-        ground=form.to_ground(),
-        credentials=form.credentials,
+        services.confirm_and_erase, actor=actor, plan=plan, ground=form.to_ground(), credentials=form.credentials
     ):
         return _redirect_to_case(plan.case.id, f"Du har gallrat {plan.subject}.")
     return form.render(

@@ -38,22 +38,16 @@ class _ImportGroup(AppGroup):
         return super().resolve_command(ctx, args)
 
 
-commands = _ImportGroup(
-    "import", help="Import an office's existing lists and documents; all or nothing."
-)
+commands = _ImportGroup("import", help="Import an office's existing lists and documents; all or nothing.")
 
 _MIN_ROWS_FOR_SUMMARY = 4  # rows with the same mark
-_NOTHING_SAVED_MESSAGE = (
-    "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Importera."
-)
+_NOTHING_SAVED_MESSAGE = "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Importera."
 
 
 def _add_command(kind: Kind) -> None:
     """Register the ``klubba import`` subcommand for one kind of import."""
 
-    @commands.command(
-        kind.name, help=f"Read the {kind.name} in each FILE or folder. - is standard input."
-    )
+    @commands.command(kind.name, help=f"Read the {kind.name} in each FILE or folder. - is standard input.")
     @click.argument(
         "files",
         metavar="FILE...",
@@ -78,28 +72,17 @@ def _add_command(kind: Kind) -> None:
         help="Map a status, a heading or a sheet's name to its meaning.",
     )
     def command(
-        files: Sequence[Path],
-        columns: Sequence[str],
-        values: Sequence[str],
-        *,
-        check: bool,
-        as_json: bool,
+        files: Sequence[Path], columns: Sequence[str], values: Sequence[str], *, check: bool, as_json: bool
     ) -> None:
         context = _load_context()
         pairs = [option.rpartition("=")[::2] for option in (*columns, *values)]
         answers = {comparison_key(text): meaning.strip() for text, meaning in pairs}
-        readings = [
-            read_file(name, content, context, kind, answers) for name, content in _read_files(files)
-        ]
+        readings = [read_file(name, content, context, kind, answers) for name, content in _read_files(files)]
         _require_valid_mappings(pairs, readings)
         if as_json and all(reading.rows for reading in readings):
             payloads = [_build_json(kind, reading) for reading in readings]
-            click.echo(
-                json.dumps(payloads if payloads[1:] else payloads[0], ensure_ascii=False, indent=2)
-            )
-        is_valid_by_file = [
-            _print_reading(kind, reading, whole=check and not as_json) for reading in readings
-        ]
+            click.echo(json.dumps(payloads if payloads[1:] else payloads[0], ensure_ascii=False, indent=2))
+        is_valid_by_file = [_print_reading(kind, reading, whole=check and not as_json) for reading in readings]
         if not all(is_valid_by_file):
             raise click.ClickException(_NOTHING_SAVED_MESSAGE)
         if not (check or as_json):
@@ -122,8 +105,7 @@ def _read_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
             children = [
                 child
                 for child in sorted(path.rglob("*"))
-                if child.is_file()
-                and not any(map(documents.is_system_file, child.relative_to(path).parts))
+                if child.is_file() and not any(map(documents.is_system_file, child.relative_to(path).parts))
             ]
             if not children:
                 raise click.ClickException(f"Det finns inga filer i {click.format_filename(path)}.")
@@ -138,17 +120,13 @@ def _require_valid_mappings(pairs: Sequence[tuple[str, str]], readings: Sequence
     choices = [choice for reading in readings for choice in reading.choices]
     for text, meaning in pairs if not all(reading.refusal for reading in readings) else ():
         matching_choices = [
-            choice
-            for choice in choices
-            if text and comparison_key(choice.text) == comparison_key(text)
+            choice for choice in choices if text and comparison_key(choice.text) == comparison_key(text)
         ]
         if not matching_choices:
             names = ", ".join(dict.fromkeys(choice.text for choice in choices))
             raise click.UsageError(f"Write NAME=MEANING, where NAME is one of: {names}.")
         if not any(choice.find_option(meaning) for choice in matching_choices):
-            options = ", ".join(
-                f"{code} ({label})" for code, label in matching_choices[0].options.items()
-            )
+            options = ", ".join(f"{code} ({label})" for code, label in matching_choices[0].options.items())
             raise click.UsageError(f"The meaning of '{text}' is one of: {options}.")
 
 
@@ -189,9 +167,7 @@ def _print_rows(kind: Kind, reading: Reading) -> None:
             group = kind.by_name[row.group]
             facts = (
                 f"{field.label}: {field.choices.get(text, text)}"
-                for field, text in zip(
-                    group.fields, format_row_fields(group, row).values(), strict=True
-                )
+                for field, text in zip(group.fields, format_row_fields(group, row).values(), strict=True)
                 if text
             )
             aside = "" if drafts.will_be_saved(kind.by_name, row) else " (tas inte med)"
@@ -235,16 +211,10 @@ def _save_readings(kind: Kind, readings: Sequence[Reading], context: Context) ->
     try:
         with db.new_transaction() as session:
             move = drafting.add_to_draft(session, actor=None, readings=readings)
-            readings_by_part_id = {
-                part.id: reading for part, reading in zip(move.parts, readings, strict=True)
-            }
+            readings_by_part_id = {part.id: reading for part, reading in zip(move.parts, readings, strict=True)}
             hidden = not sys.stderr.isatty()
-            with click.progressbar(
-                length=saving.count_rows(move), file=sys.stderr, hidden=hidden
-            ) as bar:
-                saving.save_import(
-                    session, actor=None, move=move, on_progress=lambda _done: bar.update(1)
-                )
+            with click.progressbar(length=saving.count_rows(move), file=sys.stderr, hidden=hidden) as bar:
+                saving.save_import(session, actor=None, move=move, on_progress=lambda _done: bar.update(1))
     except saving.RowsRefusedError as rows_error:
         for (part_id, row_index), errors in rows_error.refusals.items():
             where = _format_row_location(

@@ -25,13 +25,10 @@ _PREFIX = "r"
 class UploadForm(Form):
     """Files, a folder, or pasted text."""
 
-    files = UploadsField(
-        "Filer", description="Excel, Word, PDF, CSV, text eller kalender, högst 25 MB var."
-    )
+    files = UploadsField("Filer", description="Excel, Word, PDF, CSV, text eller kalender, högst 25 MB var.")
     folder = UploadsField("Eller en hel mapp")
     text = TextAreaField(
-        "Eller klistra in",
-        description="Rader från Excel, en tabell från Word eller adressraden från Outlook.",
+        "Eller klistra in", description="Rader från Excel, en tabell från Word eller adressraden från Outlook."
     )
     kind = RadioField(
         "Vad vill du importera?",
@@ -61,17 +58,11 @@ def _build_form_field(row_field: Field, text: str, doubt: str) -> Any:
         return BooleanField(default=bool(text), render_kw={"value": "ja"}, **common_options)
     if row_field.type is Type.CHOICE:
         unread = {} if text in {"", *row_field.choices} else {text: f"Står i filen: {text}"}
-        return SelectField(
-            choices={"": "Inte angivet", **row_field.choices, **unread},
-            default=text,
-            **common_options,
-        )
+        return SelectField(choices={"": "Inte angivet", **row_field.choices, **unread}, default=text, **common_options)
     if row_field.type in {Type.LONG, Type.LINES}:
         return TextAreaField(default=text, render_kw={"rows": 2}, **common_options)
     suggests = {"list": f"forslag-{row_field.suggests}"} if row_field.suggests else {}
-    return StringField(
-        default=text, render_kw={"autocomplete": "off", **suggests}, **common_options
-    )
+    return StringField(default=text, render_kw={"autocomplete": "off", **suggests}, **common_options)
 
 
 def format_field_id(place: str, name: str = "") -> str:
@@ -83,9 +74,7 @@ def build_row_form(group: Group, row: ImportRow, place: str, question: Question 
     """Build a draft row's form, with doubts as help text and faults as errors."""
     texts_by_field = format_row_fields(group, row)
     fields = {
-        row_field.name: _build_form_field(
-            row_field, texts_by_field[row_field.name], row.doubts.get(row_field.name, "")
-        )
+        row_field.name: _build_form_field(row_field, texts_by_field[row_field.name], row.doubts.get(row_field.name, ""))
         for row_field in group.fields
         if row_field.type is not Type.ANSWER
     }
@@ -151,12 +140,8 @@ def _hash_field(name: str, text: str) -> str:
 
 
 def _build_correction(values: Mapping[str, str]) -> RowCorrection:
-    hashes_by_field = {
-        field_hash.partition(":")[0]: field_hash for field_hash in values.get("shown", "").split()
-    }
+    hashes_by_field = {field_hash.partition(":")[0]: field_hash for field_hash in values.get("shown", "").split()}
     untouched = frozenset(
-        name
-        for name, field_hash in hashes_by_field.items()
-        if _hash_field(name, values.get(name, "")) == field_hash
+        name for name, field_hash in hashes_by_field.items() if _hash_field(name, values.get(name, "")) == field_hash
     )
     return RowCorrection(values, None if LEFT_OUT in untouched else LEFT_OUT in values, untouched)

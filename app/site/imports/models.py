@@ -27,9 +27,7 @@ class Move(Base):
     # The keys of the rows that it added, by table; those of the log too.
     made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
 
-    parts: Mapped[list[MovePart]] = relationship(
-        order_by="MovePart.id", cascade="all, delete-orphan"
-    )
+    parts: Mapped[list[MovePart]] = relationship(order_by="MovePart.id", cascade="all, delete-orphan")
 
 
 class MovePart(Base):

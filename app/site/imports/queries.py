@@ -34,9 +34,7 @@ def load_import_context(session: Session) -> Context:
         bodies=tuple(body.name for body in bodies),
         members=tuple(member.name for member in organisation.list_members(session)),
         today=clock.today(),
-        groups=tuple(
-            body.name for body in bodies if body.kind is BodyKind.PREPARATORY and not body.ended_on
-        ),
+        groups=tuple(body.name for body in bodies if body.kind is BodyKind.PREPARATORY and not body.ended_on),
         term_starts=charter.term_starts,
         term_years=charter.term_years,
     )
@@ -75,10 +73,7 @@ def _map_models_by_table() -> dict[str, Any]:
 
 
 def _batch_keys(keys: Sequence[Any]) -> Iterator[Sequence[Any]]:
-    return (
-        keys[start : start + _KEYS_PER_STATEMENT]
-        for start in range(0, len(keys), _KEYS_PER_STATEMENT)
-    )
+    return (keys[start : start + _KEYS_PER_STATEMENT] for start in range(0, len(keys), _KEYS_PER_STATEMENT))
 
 
 def list_existing_rows(session: Session, table: Table, keys: Sequence[Any]) -> list[Any]:
@@ -100,16 +95,12 @@ def get_primary_key(row: Any) -> Any:
     return values[0] if len(values) == 1 else list(values)
 
 
-def list_referring_rows(
-    session: Session, table: Table, keys: Sequence[Any]
-) -> Iterator[tuple[str, Any, Any]]:
+def list_referring_rows(session: Session, table: Table, keys: Sequence[Any]) -> Iterator[tuple[str, Any, Any]]:
     """Yield (table, key, referenced key) for each row that refers to one of these rows."""
     for column in _referring_columns(table):
         primary_key = list(column.table.primary_key)
         for batch in _batch_keys(keys):
-            for target, *key in session.execute(
-                select(column, *primary_key).where(column.in_(batch))
-            ):
+            for target, *key in session.execute(select(column, *primary_key).where(column.in_(batch))):
                 yield column.table.name, key[0] if len(key) == 1 else tuple(key), target
 
 
@@ -125,9 +116,7 @@ def _referring_columns(table: Table) -> list[Column[Any]]:
 def flatten_keys(keys_by_table: Mapping[str, Sequence[Any]]) -> set[tuple[str, Any]]:
     """Flatten keys grouped by table into a set of (table, key)."""
     return {
-        (table, tuple(key) if isinstance(key, list) else key)
-        for table, keys in keys_by_table.items()
-        for key in keys
+        (table, tuple(key) if isinstance(key, list) else key) for table, keys in keys_by_table.items() for key in keys
     }
 
 
@@ -142,15 +131,7 @@ def list_sealed_undone_keys(session: Session) -> set[tuple[str, Any]]:
     }
 
 
-def list_later_log_entries(
-    session: Session, table: str, ids: Collection[int], after_entry_id: int
-) -> list[AuditEntry]:
+def list_later_log_entries(session: Session, table: str, ids: Collection[int], after_entry_id: int) -> list[AuditEntry]:
     """List the audit log entries about the given rows after a given entry."""
-    statement = select(AuditEntry).where(
-        AuditEntry.subject_type == table, AuditEntry.id > after_entry_id
-    )
-    return [
-        entry
-        for entry in session.scalars(statement.order_by(AuditEntry.id))
-        if entry.subject_id in ids
-    ]
+    statement = select(AuditEntry).where(AuditEntry.subject_type == table, AuditEntry.id > after_entry_id)
+    return [entry for entry in session.scalars(statement.order_by(AuditEntry.id)) if entry.subject_id in ids]

@@ -41,11 +41,7 @@ def index() -> ViewResponse:
         {
             "href": url_for(".move", move_id=past_import.id),
             "text": _format_import_name(past_import),
-            "note": ", ".join(
-                dict.fromkeys(
-                    kind.label for _, kind in drafting.list_parts_in_save_order(past_import)
-                )
-            ),
+            "note": ", ".join(dict.fromkeys(kind.label for _, kind in drafting.list_parts_in_save_order(past_import))),
             "kind": STATE_WORDS[past_import.state][0],
             "state": STATE_WORDS[past_import.state][1],
             "when": f"{past_import.changed_at:%Y-%m-%d}",
@@ -75,26 +71,20 @@ def _upload_to_draft(form: forms.UploadForm, move_id: int | None = None) -> Move
     with db.transaction() as session:  # Ends before the parsing, so that it blocks nobody
         context = queries.load_import_context(session)
     kind = KINDS[form.kind.data]
-    readings = [
-        reading.read_file(name, content, context, kind) for name, content in form.list_uploads()
-    ]
+    readings = [reading.read_file(name, content, context, kind) for name, content in form.list_uploads()]
     readings += [reading.refuse_too_large(name, size) for name, size in form.list_oversized_files()]
     if not readings:
         form.add_domain_error(DomainError("moving_in.nothing", field="files"))
     elif not wants_json() and all(file_reading.refusal for file_reading in readings):
         form.general_errors += [file_reading.refusal for file_reading in readings]
     else:
-        return form.run_for_result(
-            drafting.add_to_draft, actor=require_actor(), readings=readings, move_id=move_id
-        )
+        return form.run_for_result(drafting.add_to_draft, actor=require_actor(), readings=readings, move_id=move_id)
     return None
 
 
 def _respond_to_upload(move: Move) -> ViewResponse:
     if wants_json():  # a script that sends one file at a time
-        return jsonify(
-            more=url_for(".more", move_id=move.id), done=url_for(".move", move_id=move.id)
-        )
+        return jsonify(more=url_for(".more", move_id=move.id), done=url_for(".move", move_id=move.id))
     return redirect_to(".move", move_id=move.id)
 
 
@@ -120,9 +110,7 @@ class _DraftRow:
     def doubts(self) -> Iterator[tuple[str, str]]:
         """Yield the id and name of the row and each child that has doubts but no errors."""
         groups = self.kind.by_name
-        for n, row in enumerate(
-            self.row.with_children() if drafts.will_be_saved(groups, self.row) else ()
-        ):
+        for n, row in enumerate(self.row.with_children() if drafts.will_be_saved(groups, self.row) else ()):
             if drafts.needs_review(row) and not row.faults:
                 place = f"{self.place}-{n - 1}" if n else self.place
                 yield forms.format_field_id(place), self._format_name(row)
@@ -170,9 +158,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
     draft_rows = [_add_faults(context, entry) for entry in _list_draft_rows(move)]
     last_page = draft_rows[-1].page if draft_rows else 1
     page = min(max(page, 1), last_page)
-    draft_rows = [
-        _add_question(session, entry) if entry.page == page else entry for entry in draft_rows
-    ]
+    draft_rows = [_add_question(session, entry) if entry.page == page else entry for entry in draft_rows]
 
     def build_anchor_url(draft_row: _DraftRow, target: str) -> str:
         return f"#{target}" if draft_row.page == page else f"?sida={draft_row.page}#{target}"
@@ -183,21 +169,13 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
         for field, message in draft_row.faults()
     ]
     unsure = [
-        (build_anchor_url(draft_row, row), row_name)
-        for draft_row in draft_rows
-        for row, row_name in draft_row.doubts()
+        (build_anchor_url(draft_row, row), row_name) for draft_row in draft_rows for row, row_name in draft_row.doubts()
     ]
-    flag_counts_by_page = Counter(
-        draft_row.page for draft_row in draft_rows for _ in draft_row.doubts()
-    )
-    flag_counts_by_page.update(
-        draft_row.page for draft_row in draft_rows if any(draft_row.faults())
-    )
+    flag_counts_by_page = Counter(draft_row.page for draft_row in draft_rows for _ in draft_row.doubts())
+    flag_counts_by_page.update(draft_row.page for draft_row in draft_rows if any(draft_row.faults()))
     first_pages = {entry.part: entry.page for entry in reversed(draft_rows)}
     parts_starting_here = [
-        part
-        for part, _ in drafting.list_parts_in_save_order(move)
-        if first_pages.get(part, 1) == page
+        part for part, _ in drafting.list_parts_in_save_order(move) if first_pages.get(part, 1) == page
     ]
     views_by_part: dict[MovePart, list[dict[str, Any]]] = {}
     for draft_row in draft_rows:
@@ -276,9 +254,7 @@ def _count_rows_by_file(draft_rows: list[_DraftRow]) -> dict[MovePart, Counter[s
     counts: dict[MovePart, Counter[str]] = defaultdict(Counter)
     for draft_row in draft_rows:
         groups = draft_row.kind.by_name
-        for row in (
-            draft_row.row.with_children() if drafts.will_be_saved(groups, draft_row.row) else ()
-        ):
+        for row in draft_row.row.with_children() if drafts.will_be_saved(groups, draft_row.row) else ():
             if drafts.will_be_saved(groups, row) and groups[row.group].counted:
                 counts[draft_row.part][groups[row.group].label] += 1
     return counts
@@ -290,8 +266,7 @@ def _describe_duplicate(session: Session, draft_row: _DraftRow) -> str:
         return ""
     try:
         return draft_row.kind.describe_duplicate(
-            SaveContext(session, require_actor(), draft_row.part.name, draft_row.part.content),
-            draft_row.row,
+            SaveContext(session, require_actor(), draft_row.part.name, draft_row.part.content), draft_row.row
         )
     except DomainError:  # Reported when the import is saved
         return ""
@@ -323,8 +298,7 @@ def _build_row_view(
         "form": forms.build_row_form(group, row, place, question),
         "marks": forms.compute_field_hashes(group, row),
         "children": [
-            _build_row_view(kind, child, f"{place}-{n}", duplicate_note)
-            for n, child in enumerate(row.children)
+            _build_row_view(kind, child, f"{place}-{n}", duplicate_note) for n, child in enumerate(row.children)
         ],
     }
 
@@ -412,13 +386,9 @@ def take_back(move_id: int) -> ViewResponse:
 def take_back_file(move_id: int, part_id: int) -> ViewResponse:
     """Confirm and undo the import of a single file."""
     saved_import, form = queries.get_import(db.session(), move_id), Form()
-    name = next(
-        (part.name for part in saved_import.parts if part.id == part_id and part.made), None
-    )
+    name = next((part.name for part in saved_import.parts if part.id == part_id and part.made), None)
     if name is None or saved_import.state is not MoveState.SAVED:
         return redirect_to(".move", move_id=move_id)
     if form.run_on_submit(undo.undo_file_import, move_id=move_id, part_id=part_id):
         return flash_and_redirect(f"Importen av {name} är ångrad.", ".move", move_id=move_id)
-    return form.render(
-        "site/imports/take_back.html", move=saved_import, import_name=name, reasons=[]
-    )
+    return form.render("site/imports/take_back.html", move=saved_import, import_name=name, reasons=[])

@@ -18,11 +18,5 @@ def init_app(app: Flask) -> None:
     outages.long_writers.subscribe(progress.describe_running)
     worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, 3600))
     menu.add_item(
-        app,
-        menu.USER_MENU,
-        "Importera",
-        "moving_in.index",
-        order=73,
-        permission=domain.MOVE_IN,
-        covers=("moving_in.",),
+        app, menu.USER_MENU, "Importera", "moving_in.index", order=73, permission=domain.MOVE_IN, covers=("moving_in.",)
     )

@@ -95,25 +95,15 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
     ),
     "Användarkonto": (
         PersonalDataSource(
-            "user_account",
-            "person_id",
-            {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"},
+            "user_account", "person_id", {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"}
         ),
-        PersonalDataSource(
-            "invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}
-        ),
+        PersonalDataSource("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
         PersonalDataSource("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
-        PersonalDataSource(
-            "approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}
-        ),
-        PersonalDataSource(
-            "approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}
-        ),
+        PersonalDataSource("approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}),
+        PersonalDataSource("approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}),
         PersonalDataSource("totp", "user_id", {"created_at": "Autentiseringsapp tillagd"}),
         PersonalDataSource(
-            "passkey",
-            "user_id",
-            {"name": "Passnyckel", "created_at": "Tillagd", "last_used_at": "Använd senast"},
+            "passkey", "user_id", {"name": "Passnyckel", "created_at": "Tillagd", "last_used_at": "Använd senast"}
         ),
         PersonalDataSource(
             "outside_identity",
@@ -131,9 +121,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             "user_id",
             {"created_at": "Legitimering påbörjad", "statement": "Gällde", "used_at": "Använd"},
         ),
-        PersonalDataSource(
-            "recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}
-        ),
+        PersonalDataSource("recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}),
         PersonalDataSource(
             "login_session",
             "user_id",
@@ -149,17 +137,10 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "seat",
             "person_id",
-            {
-                "role": "Roll",
-                "appointed_by": "Utsedd av",
-                "valid_from": "Från och med",
-                "valid_to": "Till och med",
-            },
+            {"role": "Roll", "appointed_by": "Utsedd av", "valid_from": "Från och med", "valid_to": "Till och med"},
             ("body", "member_organisation"),
         ),
-        PersonalDataSource(
-            "case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}
-        ),
+        PersonalDataSource("case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}),
         PersonalDataSource(
             "commission",
             "person_id",
@@ -170,15 +151,9 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
     "Kallelser": (
         PersonalDataSource("meeting", "convener_id", {"held_on": "Sammankallande till"}),
         PersonalDataSource("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
-        PersonalDataSource(
-            "item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"
-        ),
-        PersonalDataSource(
-            "summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING
-        ),
-        PersonalDataSource(
-            "summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING
-        ),
+        PersonalDataSource("item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"),
+        PersonalDataSource("summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING),
+        PersonalDataSource("summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING),
         PersonalDataSource(
             "reply",
             "person_id",
@@ -186,86 +161,42 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             _MEETING,
             alone="Inte svarat på kallelsen till",
         ),
-        PersonalDataSource(
-            "reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"
-        ),
+        PersonalDataSource("reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"),
         PersonalDataSource("calendar_feed", "person_id", {"made_at": "Egen kalenderadress"}),
     ),
     "Sammanträden och protokoll": (
         PersonalDataSource(
             "attendance",
             "person_id",
-            {
-                "capacity": "Deltog som",
-                "title": "Titel",
-                "organisation": "Organisation",
-                "present": "Närvarande",
-            },
+            {"capacity": "Deltog som", "title": "Titel", "organisation": "Organisation", "present": "Närvarande"},
             _MEETING,
         ),
-        PersonalDataSource(
-            "attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING
-        ),
+        PersonalDataSource("attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING),
         PersonalDataSource("attendance_change", "replaces_id", {"clock": "Ersattes"}, _MEETING),
-        PersonalDataSource(
-            "attendance_change", "raised_by_id", {"ground": "Tog upp jäv"}, _MEETING
-        ),
-        PersonalDataSource(
-            "non_participation", "attendance_id", {}, _AT_PARAGRAPH, alone="Deltog inte i beslut"
-        ),
-        PersonalDataSource(
-            "motion_mover", "attendance_id", {}, ("meeting", "motion"), alone="Yrkade"
-        ),
+        PersonalDataSource("attendance_change", "raised_by_id", {"ground": "Tog upp jäv"}, _MEETING),
+        PersonalDataSource("non_participation", "attendance_id", {}, _AT_PARAGRAPH, alone="Deltog inte i beslut"),
+        PersonalDataSource("motion_mover", "attendance_id", {}, ("meeting", "motion"), alone="Yrkade"),
         PersonalDataSource("vote", "attendance_id", {"choice": "Röst"}, _AT_PARAGRAPH),
-        PersonalDataSource(
-            "dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH
-        ),
+        PersonalDataSource("dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH),
         PersonalDataSource("statement", "attendance_id", {"text": "Anteckning"}, _AT_PARAGRAPH),
+        PersonalDataSource("signer", "person_id", {"role": "Undertecknar som", "name": "Namn"}, _MEETING),
+        PersonalDataSource("attestation", "person_id", {"method": "Underskrift", "attested_on": "Justerade"}, _MEETING),
+        PersonalDataSource("signing_request", "person_id", {"started_at": "Bad om underskrift"}, _MEETING),
+        PersonalDataSource("review_reading", "person_id", {"read_at": "Läste protokollet"}, _MEETING),
+        PersonalDataSource("review_mark", "person_id", {"marked_at": "Klar med granskningen"}, _MEETING),
         PersonalDataSource(
-            "signer", "person_id", {"role": "Undertecknar som", "name": "Namn"}, _MEETING
+            "review_comment", "person_id", {"text": "Kommentar", "written_at": "Skriven"}, _AT_PARAGRAPH
         ),
-        PersonalDataSource(
-            "attestation",
-            "person_id",
-            {"method": "Underskrift", "attested_on": "Justerade"},
-            _MEETING,
-        ),
-        PersonalDataSource(
-            "signing_request", "person_id", {"started_at": "Bad om underskrift"}, _MEETING
-        ),
-        PersonalDataSource(
-            "review_reading", "person_id", {"read_at": "Läste protokollet"}, _MEETING
-        ),
-        PersonalDataSource(
-            "review_mark", "person_id", {"marked_at": "Klar med granskningen"}, _MEETING
-        ),
-        PersonalDataSource(
-            "review_comment",
-            "person_id",
-            {"text": "Kommentar", "written_at": "Skriven"},
-            _AT_PARAGRAPH,
-        ),
-        PersonalDataSource(
-            "review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING
-        ),
-        PersonalDataSource(
-            "review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING
-        ),
+        PersonalDataSource("review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING),
+        PersonalDataSource("review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING),
         PersonalDataSource("review_refusal", "person_id", {"reason": "Justerar inte"}, _MEETING),
         PersonalDataSource("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         PersonalDataSource("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
         PersonalDataSource("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
+        PersonalDataSource("signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}),
+        PersonalDataSource("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),
         PersonalDataSource(
-            "signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}
-        ),
-        PersonalDataSource(
-            "delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}
-        ),
-        PersonalDataSource(
-            "per_capsulam_voter",
-            "person_id",
-            {"name": "Tillfrågad", "role": "Roll"},
-            ("per_capsulam_decision",),
+            "per_capsulam_voter", "person_id", {"name": "Tillfrågad", "role": "Roll"}, ("per_capsulam_decision",)
         ),
         PersonalDataSource(
             "per_capsulam_answer",
@@ -278,18 +209,12 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "year_signature",
             "person_id",
-            {
-                "function": "Undertecknade som",
-                "signed_on": "Datum",
-                "how": "Sätt, vittne eller skäl",
-            },
+            {"function": "Undertecknade som", "signed_on": "Datum", "how": "Sätt, vittne eller skäl"},
             ("year_document",),
         ),
     ),
     "Betalningar som du har velat makulera": (
-        PersonalDataSource(
-            "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
-        ),
+        PersonalDataSource("payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)),
     ),
     "Goda exempel": tuple(
         PersonalDataSource("good_example", by, {"year": word})
@@ -300,9 +225,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         )
     ),
     "Rekvisitioner": tuple(
-        PersonalDataSource(
-            "payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",)
-        )
+        PersonalDataSource("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
         for by, day, word in (
             ("written_by_id", "sent_on", "Inskickad"),
             ("checked_by_id", "checked_on", "Granskad"),
@@ -323,26 +246,15 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Inbjuden"},
             _APPLICATION,
         ),
+        PersonalDataSource("application_invitation", "invited_by_id", {"created_at": "Bjöd in"}, _APPLICATION),
         PersonalDataSource(
-            "application_invitation", "invited_by_id", {"created_at": "Bjöd in"}, _APPLICATION
+            "application_collaborator", "person_id", {"part": "Uppgift", "added_at": "Tillagd"}, _APPLICATION
         ),
         PersonalDataSource(
-            "application_collaborator",
-            "person_id",
-            {"part": "Uppgift", "added_at": "Tillagd"},
-            _APPLICATION,
+            "section_comment", "person_id", {"text": "Kommentar", "written_at": "Skriven"}, _APPLICATION
         ),
         PersonalDataSource(
-            "section_comment",
-            "person_id",
-            {"text": "Kommentar", "written_at": "Skriven"},
-            _APPLICATION,
-        ),
-        PersonalDataSource(
-            "application_question",
-            "asked_by_id",
-            {"text": "Fråga till kansliet", "asked_at": "Ställd"},
-            _APPLICATION,
+            "application_question", "asked_by_id", {"text": "Fråga till kansliet", "asked_at": "Ställd"}, _APPLICATION
         ),
         PersonalDataSource(
             "opinion",
@@ -358,52 +270,26 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         ),
     ),
     "E-post och handlingar": (
+        PersonalDataSource("opinion_link", "person_id", {"email": "Länk för yttrande till", "created_at": "Skickad"}),
+        PersonalDataSource("outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}),
+        PersonalDataSource("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
+        PersonalDataSource("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
         PersonalDataSource(
-            "opinion_link",
-            "person_id",
-            {"email": "Länk för yttrande till", "created_at": "Skickad"},
+            "record_request", "email", {"subject": "Begärde ut", "received_on": "Inkom", "reply_note": "Svar till"}
         ),
-        PersonalDataSource(
-            "outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}
-        ),
-        PersonalDataSource(
-            "dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}
-        ),
-        PersonalDataSource(
-            "year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)
-        ),
-        PersonalDataSource(
-            "record_request",
-            "email",
-            {"subject": "Begärde ut", "received_on": "Inkom", "reply_note": "Svar till"},
-        ),
-        PersonalDataSource(
-            "notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}
-        ),
+        PersonalDataSource("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
     ),
     "Egna anteckningar och val": (
         PersonalDataSource(
-            "private_note",
-            "person_id",
-            {"heading": "Anteckning om", "text": "Text"},
-            _MEETING,
-            private=True,
+            "private_note", "person_id", {"heading": "Anteckning om", "text": "Text"}, _MEETING, private=True
         ),
-        PersonalDataSource(
-            "read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True
-        ),
+        PersonalDataSource("read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True),
         PersonalDataSource("application_view", "person_id", {"name": "Sparat urval"}, private=True),
-        PersonalDataSource(
-            "unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True
-        ),
+        PersonalDataSource("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
     ),
-    "Händelser i loggen": (
-        PersonalDataSource("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),
-    ),
+    "Händelser i loggen": (PersonalDataSource("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),),
     "Ändringar av uppgifterna om dig": (
-        PersonalDataSource(
-            "audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}
-        ),
+        PersonalDataSource("audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}),
     ),
 }
 

@@ -6,18 +6,7 @@ from contextlib import suppress
 from functools import cache
 from typing import Any
 
-from sqlalchemy import (
-    Column,
-    ColumnElement,
-    FromClause,
-    Select,
-    String,
-    Table,
-    and_,
-    func,
-    or_,
-    select,
-)
+from sqlalchemy import Column, ColumnElement, FromClause, Select, String, Table, and_, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
@@ -43,9 +32,7 @@ _PERSON, _USER = get_table(Person), get_table(User)
 def list_person_data(session: Session, person: Person, *, is_own_request: bool) -> list[ExportRow]:
     """List all data that names a person; private data only on their own request."""
     # A name may match a namesake, so only the office searches by name.
-    contacts = _list_contact_facts(
-        session, _list_person_emails(session, person), "" if is_own_request else person.name
-    )
+    contacts = _list_contact_facts(session, _list_person_emails(session, person), "" if is_own_request else person.name)
     email = person.email.lower()
     statements: dict[PersonalDataSource, db.Statement | db.BoundStatement] = {
         source: _select_person_rows(source, person_id=person.id, email=email)
@@ -53,28 +40,18 @@ def list_person_data(session: Session, person: Person, *, is_own_request: bool) 
         if is_own_request or not source.private
     }
     if former_email_conditions := list(_build_former_email_conditions(session, person)):
-        outbox_source = next(
-            source for source in statements if source.table == OutboxMessage.__tablename__
-        )
+        outbox_source = next(source for source in statements if source.table == OutboxMessage.__tablename__)
         names_person = _build_person_condition(_get_person_column(outbox_source), person.id, email)
-        statements[outbox_source] = _select_rows(outbox_source).where(
-            or_(names_person, *former_email_conditions)
-        )
+        statements[outbox_source] = _select_rows(outbox_source).where(or_(names_person, *former_email_conditions))
     return list(_list_export_rows(session, statements, contacts))
 
 
 @db.prepared
-def _select_person_rows(
-    source: PersonalDataSource, /, *, person_id: int, email: str
-) -> db.Statement:
-    return _select_rows(source).where(
-        _build_person_condition(_get_person_column(source), person_id, email)
-    )
+def _select_person_rows(source: PersonalDataSource, /, *, person_id: int, email: str) -> db.Statement:
+    return _select_rows(source).where(_build_person_condition(_get_person_column(source), person_id, email))
 
 
-def _build_former_email_conditions(
-    session: Session, person: Person
-) -> Iterator[ColumnElement[bool]]:
+def _build_former_email_conditions(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
     """Yield a condition for e-mails to each former address while it was the person's."""
     changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
         _build_person_condition(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
@@ -92,19 +69,13 @@ def list_unregistered_person_data(session: Session, *, name: str, email: str) ->
     """List data about someone with no person record, by e-mail or name in applications."""
     lowered_email = email.lower()
     email_sources = [
-        source
-        for source in _ALL_SOURCES
-        if lowered_email and _is_email_column(_get_person_column(source))
+        source for source in _ALL_SOURCES if lowered_email and _is_email_column(_get_person_column(source))
     ]
     statements = {
         source: _select_rows(source).where(func.lower(_get_person_column(source)) == lowered_email)
         for source in email_sources
     }
-    return list(
-        _list_export_rows(
-            session, statements, _list_contact_facts(session, {lowered_email} - {""}, name)
-        )
-    )
+    return list(_list_export_rows(session, statements, _list_contact_facts(session, {lowered_email} - {""}, name)))
 
 
 def _list_export_rows(
@@ -115,10 +86,7 @@ def _list_export_rows(
     """Yield the export rows section by section; contacts go with the applications."""
     for heading, sources in domain.PARTS.items():
         for source in (source for source in sources if source in statements):
-            yield from (
-                ExportRow(heading, facts)
-                for facts in _fetch_facts(session, source, statements[source])
-            )
+            yield from (ExportRow(heading, facts) for facts in _fetch_facts(session, source, statements[source]))
         if heading == domain.APPLICATIONS:
             yield from (ExportRow(heading, facts) for facts in contacts)
 
@@ -131,9 +99,7 @@ def search_people(session: Session, *, name: str, email: str) -> Sequence[Person
         user_person_ids = select(User.person_id).where(func.lower(User.email) == email.lower())
         conditions += [func.lower(Person.email) == email.lower(), Person.id.in_(user_person_ids)]
     statement = select(Person).where(or_(*conditions))
-    return session.scalars(
-        statement.order_by(Person.family_name, Person.given_name, Person.id)
-    ).all()
+    return session.scalars(statement.order_by(Person.family_name, Person.given_name, Person.id)).all()
 
 
 def _get_person_column(source: PersonalDataSource) -> Column[Any]:
@@ -195,9 +161,7 @@ def _join_tables(table: Table, *targets: Table) -> FromClause:
     return joined
 
 
-def _map_subject_names(
-    session: Session, subjects: Collection[tuple[Any, ...]]
-) -> dict[tuple[Any, ...], Facts]:
+def _map_subject_names(session: Session, subjects: Collection[tuple[Any, ...]]) -> dict[tuple[Any, ...], Facts]:
     """Map each (table, id) subject to its labelled display name."""
     ids_by_table: defaultdict[str | None, list[int]] = defaultdict(list)
     for kind, number in subjects:
@@ -235,9 +199,7 @@ def find_naming_table(table: Table) -> Table | None:
 
 def _list_person_emails(session: Session, person: Person) -> set[str]:
     login_emails = select(_USER.c.email).where(_USER.c.person_id == person.id)
-    return {
-        address.lower() for address in (person.email, *session.scalars(login_emails)) if address
-    }
+    return {address.lower() for address in (person.email, *session.scalars(login_emails)) if address}
 
 
 def _list_contact_facts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
@@ -254,12 +216,8 @@ def _list_contact_facts(session: Session, emails: Collection[str], name: str) ->
 def _list_export_columns(source: PersonalDataSource) -> list[tuple[str, Column[Any]]]:
     """List the labelled columns to export: what a row belongs to, then its own."""
     tables = Base.metadata.tables
-    parent_columns = [
-        (domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about
-    ]
-    return parent_columns + [
-        (label, tables[source.table].c[name]) for name, label in source.fields.items()
-    ]
+    parent_columns = [(domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about]
+    return parent_columns + [(label, tables[source.table].c[name]) for name, label in source.fields.items()]
 
 
 def _build_person_condition(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:

@@ -79,16 +79,11 @@ def about(person_id: int) -> ViewResponse:
     export_rows: list[ExportRow] = []
     if form.validate_on_submit():
         with db.transaction() as session:
-            export_rows = services.export_person_data(
-                session, actor=require_actor(), person_id=person_id
-            )
+            export_rows = services.export_person_data(session, actor=require_actor(), person_id=person_id)
         if request.form.get("som") == _FILE:
             return _download_export(export_rows, person.name)
     return render_template(
-        "site/personal_data/about.html",
-        person=person,
-        form=form,
-        parts=_build_sections(export_rows),
+        "site/personal_data/about.html", person=person, form=form, parts=_build_sections(export_rows)
     )
 
 
@@ -101,30 +96,23 @@ def about_others() -> ViewResponse:
     search_terms = form.service_kwargs
     if form.validate_on_submit():
         with db.transaction() as session:
-            export_rows = services.export_unregistered_person_data(
-                session, actor=require_actor(), **search_terms
-            )
+            export_rows = services.export_unregistered_person_data(session, actor=require_actor(), **search_terms)
         if export_rows and request.form.get("som") == _FILE:
             return _download_export(export_rows, search_terms["name"])
     return form.render(
         "site/personal_data/others.html",
-        people=queries.search_people(db.session(), **search_terms)
-        if export_rows is not None
-        else (),
+        people=queries.search_people(db.session(), **search_terms) if export_rows is not None else (),
         parts=None if export_rows is None else _build_sections(export_rows),
     )
 
 
-def _build_sections(
-    export_rows: Iterable[ExportRow],
-) -> list[tuple[str, list[list[tuple[str, str]]], int]]:
+def _build_sections(export_rows: Iterable[ExportRow]) -> list[tuple[str, list[list[tuple[str, str]]], int]]:
     """Group export rows into sections, each with its first rows formatted and its count."""
     sections = []
     for heading, group in groupby(export_rows, key=lambda row: row.heading):
         rows = list(group)
         formatted_rows = [
-            [(label, _format_value(value)) for label, value in row.facts]
-            for row in rows[:_MAX_ROWS_SHOWN]
+            [(label, _format_value(value)) for label, value in row.facts] for row in rows[:_MAX_ROWS_SHOWN]
         ]
         sections.append((heading, formatted_rows, len(rows)))
     return sections

@@ -25,17 +25,11 @@ def export_person_data(session: Session, *, actor: Actor, person_id: int) -> lis
     return export_rows
 
 
-def export_unregistered_person_data(
-    session: Session, *, actor: Actor, name: str, email: str
-) -> list[ExportRow]:
+def export_unregistered_person_data(session: Session, *, actor: Actor, name: str, email: str) -> list[ExportRow]:
     """Export and log the data about someone who is only named or e-mailed."""
     export_rows = queries.list_unregistered_person_data(session, name=name, email=email)
     subject_label = ", ".join(filter(None, (name, email)))
     _record_audit(
-        session,
-        actor,
-        organisation.get_association(session),
-        "copied",
-        f"{_EXPORTED_PHRASE} {subject_label}",
+        session, actor, organisation.get_association(session), "copied", f"{_EXPORTED_PHRASE} {subject_label}"
     )
     return export_rows

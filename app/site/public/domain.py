@@ -17,17 +17,14 @@ CONFIRMATION_LINK_LIFETIME = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""
 REQUEST_WINDOW = timedelta(hours=1)
 MAX_REQUESTS_PER_NETWORK = 10
-FOLLOWS_PER_NETWORK = Limit(
-    "follow", 40, DAY, "För många adresser har anmälts från ditt nätverk i dag."
-)
+FOLLOWS_PER_NETWORK = Limit("follow", 40, DAY, "För många adresser har anmälts från ditt nätverk i dag.")
 FOLLOWS_IN_ALL = Limit("follows", 300, DAY, "Ovanligt många adresser har anmälts i dag.")
 FOLLOWS_PER_EMAIL = Limit("follow-email", 5, DAY, "")  # Never shown to the user
 
 SENTENCES: Mapping[str, str] = {
     "decisions.by_mail_off": "Förbundet skickar inte beslut med e-post.",
     "decisions.asked_too_often": (
-        "För många adresser har anmälts från ditt nätverk den senaste timmen. Försök igen om en "
-        "stund."
+        "För många adresser har anmälts från ditt nätverk den senaste timmen. Försök igen om en stund."
     ),
 }
 
@@ -53,11 +50,7 @@ class Award(NamedTuple):
         if self.granted_ore <= 0:
             partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
             return f"{self.name} får {partly}ja{change_suffix}" if change_suffix else ""
-        applied_suffix = (
-            f" av sökta {format_kronor(self.applied_ore)}"
-            if self.applied_ore > self.granted_ore
-            else ""
-        )
+        applied_suffix = f" av sökta {format_kronor(self.applied_ore)}" if self.applied_ore > self.granted_ore else ""
         return f"{self.name} får {format_kronor(self.granted_ore)}{applied_suffix}"
 
 
@@ -74,9 +67,7 @@ def filter_disclosed_awards(paragraph: Mapping[str, Any], awards: Iterable[Award
     return [
         award._replace(
             summary=award.summary if _collapse_whitespace(award.summary) in text else "",
-            reasons=award.reasons
-            if _collapse_whitespace(award.reasons).casefold() in text.casefold()
-            else "",
+            reasons=award.reasons if _collapse_whitespace(award.reasons).casefold() in text.casefold() else "",
             applied_ore=award.applied_ore if discloses_amount(award.applied_ore) else 0,
         )
         for award in awards

@@ -7,12 +7,8 @@ from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.site.public.models import Subscription
 
 
-def queue_confirmation_request(
-    session: Session, subscription: Subscription, *, link: str, association: str
-) -> None:
-    email = render_email(
-        "site/public/email/confirm_subscription.txt", association=association, link=link
-    )
+def queue_confirmation_request(session: Session, subscription: Subscription, *, link: str, association: str) -> None:
+    email = render_email("site/public/email/confirm_subscription.txt", association=association, link=link)
     _queue(session, subscription, email, association)
 
 
@@ -27,10 +23,7 @@ def queue_notice(
 ) -> None:
     """Queue an e-mail about a notice; ``address`` is its URL and ``link`` unsubscribes."""
     email = render_email(
-        "site/public/email/notice.txt",
-        notice=notice,
-        link=notice_url,
-        unsubscribe_link=unsubscribe_url,
+        "site/public/email/notice.txt", notice=notice, link=notice_url, unsubscribe_link=unsubscribe_url
     )
     _queue(session, subscription, email, association)
 

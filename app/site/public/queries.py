@@ -63,9 +63,7 @@ class AwardRow(NamedTuple):
             self.outcome,
             self.granted_ore,
             self.applied_ore,
-            sensitive.mask_personal_numbers(self.summary or "")
-            if self.outcome in domain.GRANTED
-            else "",
+            sensitive.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
             self.change,
             "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
         )
@@ -89,18 +87,12 @@ class AwardRow(NamedTuple):
 def _has_published_minutes(*conditions: ColumnElement[bool]) -> Label[bool]:
     """Build an EXISTS column that is true for a meeting with published minutes."""
     frozen = aliased(MinutesVersion)
-    statement = select(PublishedVersion.id).join(
-        frozen, frozen.id == PublishedVersion.minutes_version_id
-    )
+    statement = select(PublishedVersion.id).join(frozen, frozen.id == PublishedVersion.minutes_version_id)
     return statement.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
 
 
 def list_awards(
-    session: Session,
-    *,
-    since: date | None = None,
-    until: date | None = None,
-    record_ids: Collection[int] | None = None,
+    session: Session, *, since: date | None = None, until: date | None = None, record_ids: Collection[int] | None = None
 ) -> list[AwardRow]:
     """List non-confidential application outcomes at meetings in a range, latest first.
 
@@ -149,16 +141,9 @@ def list_awards(
         )
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .outerjoin(
-            Submission,
-            and_(
-                Submission.application_id == Application.id,
-                Submission.number == last_submission_number,
-            ),
+            Submission, and_(Submission.application_id == Application.id, Submission.number == last_submission_number)
         )
-        .where(
-            Application.outcome.is_not(None),
-            Case.confidentiality_provision == "",
-        )
+        .where(Application.outcome.is_not(None), Case.confidentiality_provision == "")
         .order_by(Meeting.held_on.desc(), Meeting.id.desc(), Application.id)
     )
     if since is not None:
@@ -170,10 +155,7 @@ def list_awards(
     return [
         row
         for row in db.fetch_all(session, AwardRow, statement)
-        if not (
-            row.change
-            and extends_confidential_case(session.get_one(Application, row.application_id))
-        )
+        if not (row.change and extends_confidential_case(session.get_one(Application, row.application_id)))
     ]
 
 
@@ -188,9 +170,7 @@ class NoticeSubjectRow(NamedTuple):
     published: bool
 
 
-def list_notice_subjects(
-    session: Session, posting_ids: Collection[int], today: date
-) -> list[NoticeSubjectRow]:
+def list_notice_subjects(session: Session, posting_ids: Collection[int], today: date) -> list[NoticeSubjectRow]:
     """List the meeting and §§ that each notice is about, and whether they are published."""
     statement = (
         select(
@@ -220,9 +200,7 @@ def find_subscription_by_email(session: Session, email: str) -> Subscription | N
 
 def count_subscription_requests(session: Session, since_time: datetime, *, network: str) -> int:
     """Count the subscription requests from one network since a given time."""
-    statement = select(func.count()).where(
-        Subscription.place == network, Subscription.asked_at >= since_time
-    )
+    statement = select(func.count()).where(Subscription.place == network, Subscription.asked_at >= since_time)
     return session.scalar(statement) or 0
 
 
@@ -249,8 +227,7 @@ def list_lapsed_subscriptions(session: Session, since: datetime | None) -> Seque
     statement = select(Subscription)
     if since is not None:
         bounced_ids = select(OutboxMessage.subject_id).where(
-            OutboxMessage.subject_type == Subscription.__tablename__,
-            OutboxMessage.failed_at.is_not(None),
+            OutboxMessage.subject_type == Subscription.__tablename__, OutboxMessage.failed_at.is_not(None)
         )
         is_unconfirmed = and_(Subscription.told_until.is_(None), Subscription.asked_at < since)
         statement = statement.where(or_(is_unconfirmed, Subscription.id.in_(bounced_ids)))

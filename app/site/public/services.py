@@ -37,10 +37,7 @@ def request_subscription(session: Session, *, email: str, network: str) -> None:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
     since = now - domain.REQUEST_WINDOW
-    if (
-        queries.count_subscription_requests(session, since, network=network)
-        >= domain.MAX_REQUESTS_PER_NETWORK
-    ):
+    if queries.count_subscription_requests(session, since, network=network) >= domain.MAX_REQUESTS_PER_NETWORK:
         raise LimitReached("decisions.asked_too_often")
     folded = normalize_email(email)
     subscription = queries.find_subscription_by_email(session, folded)
@@ -49,9 +46,7 @@ def request_subscription(session: Session, *, email: str, network: str) -> None:
     if subscription is None:
         subscription = Subscription(email=folded, key=secrets.token_urlsafe(32), told_until=None)
         session.add(subscription)
-    elif subscription.asked_at >= since or not quotas.try_spend(
-        session, domain.FOLLOWS_PER_EMAIL, subscription.key
-    ):
+    elif subscription.asked_at >= since or not quotas.try_spend(session, domain.FOLLOWS_PER_EMAIL, subscription.key):
         return  # Do not let anyone flood another person's mailbox
     subscription.asked_at = now
     subscription.place = network if subscription.told_until is None else ""
@@ -82,9 +77,7 @@ def unsubscribe(session: Session, *, key: str) -> None:
 def _delete_orphaned_emails(session: Session) -> None:
     session.flush()
     remaining_ids = select(Subscription.id)
-    outbox.delete_orphans(
-        session, subject_type=Subscription.__tablename__, existing_ids=remaining_ids
-    )
+    outbox.delete_orphans(session, subject_type=Subscription.__tablename__, existing_ids=remaining_ids)
 
 
 def delete_lapsed_subscriptions(session: Session) -> None:
@@ -106,8 +99,7 @@ def queue_notice_emails(session: Session) -> None:
     if not subscriptions:
         return
     notices = sorted(
-        notice_board.list_public_notices(session, clock.today()),
-        key=lambda posted_notice: posted_notice.posted_at,
+        notice_board.list_public_notices(session, clock.today()), key=lambda posted_notice: posted_notice.posted_at
     )
     name = organisation.get_association(session).name
     for subscription in subscriptions:

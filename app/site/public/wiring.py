@@ -23,10 +23,7 @@ def init_app(app: Flask) -> None:
     decisions_published.subscribe(routes.map_announced_grant_urls)
     worker.periodic_tasks.subscribe(services.queue_notice_emails)
     worker.periodic_tasks.subscribe(services.delete_lapsed_subscriptions)
-    for section, label, order in (
-        (menu.USER_MENU, menu.PUBLIC_PAGES, 74),
-        (menu.PUBLIC_PAGES, "Beslut", 75),
-    ):
+    for section, label, order in ((menu.USER_MENU, menu.PUBLIC_PAGES, 74), (menu.PUBLIC_PAGES, "Beslut", 75)):
         menu.add_item(
             app,
             section,

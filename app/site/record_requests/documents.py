@@ -28,9 +28,7 @@ def format_sender(session: Session) -> str:
     return "\n".join(filter(None, (association.name, association.email, association.telephone)))
 
 
-def _describe_withheld_records(
-    session: Session, request: RecordRequest, outcome: Outcome | None
-) -> str:
+def _describe_withheld_records(session: Session, request: RecordRequest, outcome: Outcome | None) -> str:
     numbers = [record.number for record in queries.list_withheld_records(session, request.id)]
     if not numbers:
         return ""
@@ -48,9 +46,7 @@ def _describe_earlier_answer(session: Session, request: RecordRequest) -> str:
     ).rstrip()
 
 
-def build_answer(
-    session: Session, request: RecordRequest, answer: Answer, numbers: Sequence[str]
-) -> Email:
+def build_answer(session: Session, request: RecordRequest, answer: Answer, numbers: Sequence[str]) -> Email:
     """Build the answer's text, naming records by number only so erasure leaves no trace."""
     return render_email(
         "site/record_requests/email/answer.txt",
@@ -71,9 +67,7 @@ def build_cover_note(request: RecordRequest) -> Email:
     return render_email("site/record_requests/email/decision.txt", request=request)
 
 
-def build_decision(
-    session: Session, request: RecordRequest, decision: Decision, reasons: str
-) -> dict[str, Any]:
+def build_decision(session: Session, request: RecordRequest, decision: Decision, reasons: str) -> dict[str, Any]:
     """Build the template context of the written decision (UTLAMNANDEBESLUT)."""
     association = organisation.get_association(session)
     appeal = domain.format_appeal_instructions(
@@ -93,10 +87,7 @@ def build_decision(
         "beslutsfattare": decision.decided_by,
         "stod": decision.ground,
         "inkom": format_day(request.received_on),
-        "begaran": [
-            *parse_prose(request.subject),
-            *parse_prose(_describe_earlier_answer(session, request)),
-        ],
+        "begaran": [*parse_prose(request.subject), *parse_prose(_describe_earlier_answer(session, request))],
         "att": list(decision.clauses),
         "bestammelse": request.provision,
         "skal": parse_prose(reasons),

@@ -58,25 +58,18 @@ ANSWER_LABELS = {
 }
 OUTCOME_LABELS = ANSWER_LABELS | {Outcome.WITHDRAWN: "Återtagen"}
 DELIVERY_LABELS = {Delivery.EMAIL: "Med e-post", Delivery.BY_HAND: "Med brev eller på plats"}
-STEP_LABELS = {
-    Step.ANSWER: "Ska besvaras",
-    Step.DECIDE: "Väntar på beslut",
-    Step.FORWARD: "Överklagad",
-}
+STEP_LABELS = {Step.ANSWER: "Ska besvaras", Step.DECIDE: "Väntar på beslut", Step.FORWARD: "Överklagad"}
 APPEAL_LABELS = {
     AppealResult.FORWARDED: "Överklagad till kammarrätten",
     AppealResult.DISMISSED: "Överklagandet avvisat",
 }
-COURTS = tuple(
-    f"Kammarrätten i {city}" for city in ("Göteborg", "Jönköping", "Stockholm", "Sundsvall")
-)
+COURTS = tuple(f"Kammarrätten i {city}" for city in ("Göteborg", "Jönköping", "Stockholm", "Sundsvall"))
 
 SENTENCES = {
     "record_request.in_future": "Datumet {day} ligger i framtiden.",
     "record_request.too_early": "Datumet kan inte vara före {day}.",
     "record_request.provision_missing": (
-        "Ange bestämmelsen som gör att allt inte lämnas ut, till exempel 28 kap. 1 § "
-        "offentlighets- och sekretesslagen."
+        "Ange bestämmelsen som gör att allt inte lämnas ut, till exempel 28 kap. 1 § offentlighets- och sekretesslagen."
     ),
     "record_request.not_all_given": (
         "Kryssa i alla handlingar, eller välj Lämnas ut delvis. En handling som inte hör till "
@@ -93,8 +86,7 @@ SENTENCES = {
     ),
     "record_request.email_missing": "Fyll i e-postadressen, eller välj Med brev eller på plats.",
     "record_request.no_file": (
-        "Handling {number} har ingen fil. Skanna den och bifoga filen, eller lämna ut den med "
-        "brev eller på plats."
+        "Handling {number} har ingen fil. Skanna den och bifoga filen, eller lämna ut den med brev eller på plats."
     ),
     "record_request.too_large": (
         f"Filerna är tillsammans större än {MAX_ATTACHED_MB} MB och kan inte skickas med e-post. "
@@ -156,9 +148,7 @@ def require_email_for_delivery(delivery: Delivery, email: str) -> None:
         raise DomainError("record_request.email_missing", field="email")
 
 
-def require_consistent_answer(
-    answer: Answer, *, listed_ids: frozenset[int], has_uploads: bool
-) -> None:
+def require_consistent_answer(answer: Answer, *, listed_ids: frozenset[int], has_uploads: bool) -> None:
     """Require files that match the outcome, a provision if withheld, and any address."""
     has_content = bool(answer.record_ids) or has_uploads
     if answer.outcome is Outcome.GIVEN and answer.record_ids != listed_ids:
@@ -194,19 +184,14 @@ def format_refusal_clause(outcome: Outcome) -> str:
     }.get(outcome, "avslå begäran")
 
 
-def format_appeal_instructions(
-    *, court: str, association: str, addresses: tuple[str, ...]
-) -> tuple[str, ...]:
+def format_appeal_instructions(*, court: str, association: str, addresses: tuple[str, ...]) -> tuple[str, ...]:
     """Return how to appeal: OSL 6 kap. 7–8 §§ and förvaltningslagen 43–44 §§.
 
     The association's usual text, about laglighetsprövning, does not apply to these decisions.
     """
     recipient = ", ".join(dict.fromkeys(filter(None, (association, *addresses))))
     return (
-        (
-            f"Du kan överklaga beslutet till {court} (6 kap. 7 och 8 §§ offentlighets- och "
-            "sekretesslagen)."
-        ),
+        (f"Du kan överklaga beslutet till {court} (6 kap. 7 och 8 §§ offentlighets- och sekretesslagen)."),
         (
             f"Ställ överklagandet till kammarrätten, men skicka eller lämna det till {recipient}. "
             "Det ska ha kommit in till förbundet inom tre veckor från den dag då du fick del av "

@@ -38,9 +38,7 @@ class RequestForm(Form):
     received_on = DateField("Inkom", "Fyll i när begäran kom in.", default=clock.today)
     name = TextField("Namn", description="Bara om personen själv har uppgett det.")
     email = EmailField("E-postadress")
-    reply_note = TextField(
-        "Annat sätt att svara", description="Till exempel en postadress, eller ”hämtar själv”."
-    )
+    reply_note = TextField("Annat sätt att svara", description="Till exempel en postadress, eller ”hämtar själv”.")
     file = UploadsField("Begäran som fil", [Optional()])
 
 
@@ -66,9 +64,7 @@ class AnswerForm(_DeliveryForm):
         [Optional()],
         description="Dina egna maskade kopior, eller handlingar som inte finns i diariet.",
     )
-    provision = TextField(
-        "Bestämmelse", description=f"Behövs när allt inte lämnas ut. {_PROVISION_HELP}"
-    )
+    provision = TextField("Bestämmelse", description=f"Behövs när allt inte lämnas ut. {_PROVISION_HELP}")
     message = LongTextField("Meddelande", limit=_TEXT_LIMIT)
     release_reason = ApprovalReasonField()
 

@@ -37,11 +37,7 @@ class RecordRequest(Base):
     @property
     def steps(self) -> tuple[Step, ...]:
         """The steps that the office still has to take; empty when finished."""
-        return list_steps(
-            outcome=self.outcome,
-            decision_asked_on=self.decision_asked_on,
-            appealed_on=self.appealed_on,
-        )
+        return list_steps(outcome=self.outcome, decision_asked_on=self.decision_asked_on, appealed_on=self.appealed_on)
 
     @property
     def withholds(self) -> bool:

@@ -45,15 +45,8 @@ def select_awaited_record_ids() -> Select[int]:
     is_recent = RecordRequest.decided_on > clock.today() - _APPEAL_MAY_LAST
     statement = select(RequestedRecord.record_id).join(RecordRequest)
     appealed_case_ids = select(RecordRequest.case_id).where(RecordRequest.appealed_on.is_not(None))
-    appeal_record_ids = select(Record.id).where(
-        Record.case_id.in_(appealed_case_ids)
-    )  # to be forwarded to the court
-    return select(
-        statement.where(_IS_WAITING | is_recent)
-        .union(appeal_record_ids.correlate(None))
-        .subquery()
-        .c[0]
-    )
+    appeal_record_ids = select(Record.id).where(Record.case_id.in_(appealed_case_ids))  # to be forwarded to the court
+    return select(statement.where(_IS_WAITING | is_recent).union(appeal_record_ids.correlate(None)).subquery().c[0])
 
 
 def list_requests(session: Session) -> Sequence[RecordRequest]:
@@ -71,9 +64,7 @@ def _select_pending_requests() -> db.Statement:
     return select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
 
 
-def list_approval_ids(
-    session: Session, record_id: int | None, file_version_id: int | None
-) -> list[int]:
+def list_approval_ids(session: Session, record_id: int | None, file_version_id: int | None) -> list[int]:
     """Return the approvals of findings for the answers that a record or a file was part of."""
     statement = select(AuditEntry.details).where(
         AuditEntry.subject_type == Case.__tablename__,
@@ -91,9 +82,7 @@ def list_approval_ids(
 def list_deciders(session: Session) -> dict[int, str]:
     """Map person id to label for the possible delegates: the office and board members."""
     today = clock.today()
-    board = organisation.list_seats_on(
-        session, body_id=organisation.get_board(session).id, day=today
-    )
+    board = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=today)
     deciders: dict[int, str] = {}
     for seat in (*organisation.list_office_seats(session, today), *board):
         deciders.setdefault(seat.person_id, f"{seat.name}, {seat.role_word}")
@@ -111,10 +100,7 @@ def _select_records(*conditions: ColumnElement[bool]) -> Select[Record]:
         select(Record)
         .join(Record.case)
         .where(Record.struck_at.is_(None), Record.erased_at.is_(None), *conditions)
-        .options(
-            contains_eager(Record.case),
-            selectinload(Record.files).joinedload(RecordFile.file_version),
-        )
+        .options(contains_eager(Record.case), selectinload(Record.files).joinedload(RecordFile.file_version))
         .order_by(Record.dated.desc(), Record.id.desc())
     )
 
@@ -141,9 +127,7 @@ def list_erased_records(session: Session, request_id: int) -> Sequence[Record]:
     return session.scalars(statement.order_by(Record.id)).all()
 
 
-def list_unlisted_records(
-    session: Session, request_id: int, ids: Collection[int]
-) -> Sequence[Record]:
+def list_unlisted_records(session: Session, request_id: int, ids: Collection[int]) -> Sequence[Record]:
     """List the given records that are not voided, erased or already on the request."""
     return session.scalars(_select_records(Record.id.in_(ids), ~_is_listed(request_id))).all()
 

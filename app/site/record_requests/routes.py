@@ -78,9 +78,7 @@ def show(record_request_id: int) -> ViewResponse:
     hits = queries.search_records(session, request, search.text.data or "")
     form = forms.RecordsForm()
     form.record_ids.choices = {str(record.id): _format_record_label(record) for record in hits}
-    messages = outbox.messages_about(
-        session, subject_type=request.__tablename__, subject_id=request.id
-    )
+    messages = outbox.messages_about(session, subject_type=request.__tablename__, subject_id=request.id)
     return form.render(
         "site/record_requests/show.html",
         record_request=request,
@@ -139,9 +137,7 @@ def answer(record_request_id: int) -> ViewResponse:
         uploads=uploads,
         release_reason=form.release_reason.data or "",
     ):
-        return _redirect_to_request(
-            request.id, _format_delivery_message("Svaret", form.delivery.data)
-        )
+        return _redirect_to_request(request.id, _format_delivery_message("Svaret", form.delivery.data))
     return form.render(
         "site/record_requests/answer.html",
         record_request=request,
@@ -166,16 +162,12 @@ def decide(record_request_id: int) -> ViewResponse:
         court=request.court or queries.find_last_court(session),
     )
     form.ground.flags.optional = False
-    form.decided_by_id.choices = {
-        str(key): name for key, name in queries.list_deciders(session).items()
-    }
+    form.decided_by_id.choices = {str(key): name for key, name in queries.list_deciders(session).items()}
     form.decision_key.choices = {decision.key: decision.label for decision in decisions} | {
         forms.NEW_DELEGATION: "Nytt delegationsbeslut"
     }
     if form.validate_on_submit() and form.run_service(_send_decision, request.id, form):
-        return _redirect_to_request(
-            request.id, _format_delivery_message("Beslutet", form.delivery.data)
-        )
+        return _redirect_to_request(request.id, _format_delivery_message("Beslutet", form.delivery.data))
     return form.render(
         "site/record_requests/decide.html",
         record_request=request,

@@ -110,8 +110,7 @@ def build_description(session: Session) -> WholeDocument:
             ),
         ),
         Chapter(
-            "Handlingar i Klubba",
-            (_build_table("Typer av handlingar", ("Handlingar", "Ändamål", "Bevarande"), rows),),
+            "Handlingar i Klubba", (_build_table("Typer av handlingar", ("Handlingar", "Ändamål", "Bevarande"), rows),)
         ),
         _build_external_records_chapter(session),
     )

@@ -44,9 +44,7 @@ def index() -> ViewResponse:
         "site/retention/index.html",
         rows=[(kind, domain.describe_term(kind, terms)) for kind in KINDS],
         terms=terms,
-        due_counts={
-            key: len(due.list_due_items(session, key, term)) for key, term in terms.items()
-        },
+        due_counts={key: len(due.list_due_items(session, key, term)) for key, term in terms.items()},
         max_items=due.MAX_ITEMS,
         review_year=year if queries.is_review_due(session, year) else None,
         may_keep=require_actor().may(KEEP_RETENTION),
@@ -101,11 +99,7 @@ def dispose(record_kind: str) -> ViewResponse:
     form = DisposalForm()
     form.item_ids.choices = {str(item.id): item.label for item in items}
     if form.validate_on_submit() and form.run_service(
-        disposing.dispose_items,
-        actor=actor,
-        key=key,
-        item_ids=form.item_ids.data or (),
-        credentials=form.credentials,
+        disposing.dispose_items, actor=actor, key=key, item_ids=form.item_ids.data or (), credentials=form.credentials
     ):
         return flash_and_redirect("Det som du valde är gallrat.", "retention.index")
     kind = DISPOSABLE_KINDS[key][0]

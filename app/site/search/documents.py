@@ -70,9 +70,7 @@ def _collect_pages(source: Iterator[Page], pages: list[Page]) -> str:
         if len(pages) == MAX_PAGES:
             return f"Filen är för lång. Texten från {page.label} läses inte."
         if len(page.text) > characters_left:
-            whole_lines = page.text[:characters_left].rpartition("\n")[
-                0
-            ]  # half a personnummer is not masked
+            whole_lines = page.text[:characters_left].rpartition("\n")[0]  # half a personnummer is not masked
             pages.append(page._replace(text=whole_lines))
             return f"Filen är för lång. Texten läses till mitten av {page.label or 'filen'}."
         pages.append(page)

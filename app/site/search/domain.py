@@ -136,22 +136,14 @@ def build_excerpt(text: str, hits: Sequence[Span]) -> list[TextPiece]:
     cut = text.rfind(" ", start, start + _LONGEST) if len(text) > start + _LONGEST else len(text)
     end = max(cut, hits[0][1] if hits else start + _LONGEST // 2)
     excerpt_hits = [
-        (hit_start - start, hit_end - start)
-        for hit_start, hit_end in hits
-        if start <= hit_start and hit_end <= end
+        (hit_start - start, hit_end - start) for hit_start, hit_end in hits if start <= hit_start and hit_end <= end
     ]
     pieces = highlight_hits(text[start:end], excerpt_hits)
-    return [
-        *([TextPiece("… ")] if start else []),
-        *pieces,
-        *([TextPiece(" …")] if end < len(text) else []),
-    ]
+    return [*([TextPiece("… ")] if start else []), *pieces, *([TextPiece(" …")] if end < len(text) else [])]
 
 
 _PASSAGE_LENGTH = 500  # characters
-_PASSAGE_ENDS = tuple(
-    map(re.compile, (r"(?s).*\n(?!\d{3}\b)", r"(?s).*[^\d§] (?!\d)", r"(?s).*\s"))
-)
+_PASSAGE_ENDS = tuple(map(re.compile, (r"(?s).*\n(?!\d{3}\b)", r"(?s).*[^\d§] (?!\d)", r"(?s).*\s")))
 
 
 def split_passages(text: str) -> Iterator[str]:

@@ -43,9 +43,7 @@ class SearchWord(Base):
     __table_args__ = (Index(None, "entry_id"), {"sqlite_with_rowid": False})
 
     word: Mapped[str] = mapped_column(_PLAIN, primary_key=True)
-    entry_id: Mapped[int] = mapped_column(
-        ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True
-    )
+    entry_id: Mapped[int] = mapped_column(ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True)
     weight: Mapped[int] = mapped_column(primary_key=True)
 
 
@@ -101,6 +99,4 @@ class SearchFileWord(Base):
 
     shared: Mapped[int] = mapped_column(primary_key=True)
     word: Mapped[str] = mapped_column(_PLAIN, primary_key=True)
-    entry_id: Mapped[int] = mapped_column(
-        ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True
-    )
+    entry_id: Mapped[int] = mapped_column(ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True)

@@ -60,9 +60,7 @@ def index() -> ViewResponse:
     session, actor = db.session(), current_actor()
     text = cleaning.clean_query(request.args.get("q"))
     page = min(max(1, request.args.get("sida", 1, type=int)), _MAX_PAGES)
-    group = next(
-        (candidate for candidate in GROUPS if candidate.key == request.args.get("visa")), None
-    )
+    group = next((candidate for candidate in GROUPS if candidate.key == request.args.get("visa")), None)
     if text:
         try:
             rate_limits.count_request(rate_limits.SEARCHES)
@@ -75,9 +73,7 @@ def index() -> ViewResponse:
         session = db.session()
     words = queries.parse_query(session, text)
     results = queries.search_index(session, actor, words, group.kinds if group else (), page=page)
-    counts_by_group = {
-        kind_group: sum(results.numbers[kind] for kind in kind_group.kinds) for kind_group in GROUPS
-    }
+    counts_by_group = {kind_group: sum(results.numbers[kind] for kind in kind_group.kinds) for kind_group in GROUPS}
     total = counts_by_group[group] if group else results.numbers.total()
     progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
     url_args: dict[str, Any] = {"q": text, "visa": group.key if group else None}
@@ -91,9 +87,7 @@ def index() -> ViewResponse:
         everywhere=results.numbers.total(),
         choices=list(_list_filter_choices(text, group, counts_by_group)),
         newer=url_for("search.index", sida=page - 1, **url_args) if page > 1 else None,
-        older=url_for("search.index", sida=page + 1, **url_args)
-        if total > page * queries.PAGE_SIZE
-        else None,
+        older=url_for("search.index", sida=page + 1, **url_args) if total > page * queries.PAGE_SIZE else None,
         page=page,
         whole=queries.is_backfill_complete(session),
         is_behind=is_behind,
@@ -120,10 +114,7 @@ def _search_announced_grants(words: list[WordToken]) -> list[DecisionLine]:
     return [
         line
         for line in list_announced_grants(db.session())
-        if all(
-            queries.find_match_spans(f"{line.when} {line.text} {line.note}", [word])
-            for word in words
-        )
+        if all(queries.find_match_spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
     ]
 
 
@@ -131,9 +122,7 @@ def _list_filter_choices(
     text: str, chosen: Group | None, counts_by_group: Mapping[Group, int]
 ) -> Iterator[dict[str, Any]]:
     """Yield the filter links: one for all hits, and one for each group with hits."""
-    nonempty_groups = [
-        (group, number) for group, number in counts_by_group.items() if number or group is chosen
-    ]
+    nonempty_groups = [(group, number) for group, number in counts_by_group.items() if number or group is chosen]
     if len(nonempty_groups) > 1 or chosen:
         for group, number in [(None, sum(counts_by_group.values())), *nonempty_groups]:
             yield {
@@ -149,9 +138,7 @@ def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> 
     body = " · ".join(" ".join(line.split()) for line in document.text.splitlines() if line.strip())
     if kind is Kind.FILE:  # its lines are those of the page, and often end within a sentence
         body = document.text.replace("\n", " ")
-        spans = queries.find_match_spans(document.text, words) or queries.find_match_spans(
-            body, words
-        )
+        spans = queries.find_match_spans(document.text, words) or queries.find_match_spans(body, words)
     else:
         spans = queries.find_match_spans(body, words)
     excerpt_text = body if spans or not document.note else document.note
@@ -160,10 +147,7 @@ def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> 
         _URL_BUILDERS[kind](document),
         document.name,
         highlight_hits(document.heading, queries.find_match_spans(document.heading, words)),
-        build_excerpt(
-            excerpt_text,
-            spans if excerpt_text is body else queries.find_match_spans(excerpt_text, words),
-        ),
+        build_excerpt(excerpt_text, spans if excerpt_text is body else queries.find_match_spans(excerpt_text, words)),
         document,
     )
 
@@ -176,9 +160,7 @@ def _build_minutes_url(document: SearchDocument) -> str:
 
 def _build_call_url(document: SearchDocument) -> str:
     can_manage = MANAGE_CALLS.allows(current_actor())
-    return url_for(
-        "applications.call" if can_manage else "funding.public_call", call_id=document.id
-    )
+    return url_for("applications.call" if can_manage else "funding.public_call", call_id=document.id)
 
 
 def _build_agenda_url(document: SearchDocument) -> str:
@@ -189,9 +171,7 @@ def _build_agenda_url(document: SearchDocument) -> str:
 def _build_file_url(document: SearchDocument) -> str:
     match document.place:
         case Holder.RECORD, case_id, serial:
-            return url_for(
-                "registry.file", case_id=case_id, serial=serial, file_version_id=document.id
-            )
+            return url_for("registry.file", case_id=case_id, serial=serial, file_version_id=document.id)
         case Holder.ANNEX, day, number:
             return url_for("meetings.annex", day=day, number=number)
     return url_for("earlier.file", minutes_id=document.place[1], file_version_id=document.id)
@@ -212,13 +192,9 @@ _URL_BUILDERS: Mapping[Kind, Callable[[SearchDocument], str]] = {
     Kind.RECORD: lambda document: url_for(
         "registry.case", case_id=document.place[0], _anchor=f"handling-{document.place[1]}"
     ),
-    Kind.APPLICATION: lambda document: url_for(
-        "applications.workspace", application_id=document.id
-    ),
+    Kind.APPLICATION: lambda document: url_for("applications.workspace", application_id=document.id),
     Kind.INITIATIVE: lambda document: url_for("followup.initiative", initiative_id=document.id),
-    Kind.REPORT: lambda document: url_for(
-        "reports.report", initiative_id=document.place[0], number=document.place[1]
-    ),
+    Kind.REPORT: lambda document: url_for("reports.report", initiative_id=document.place[0], number=document.place[1]),
     Kind.REQUISITION: lambda document: url_for(
         "requisitions.show", initiative_id=document.place[0], number=document.place[1]
     ),
@@ -226,9 +202,6 @@ _URL_BUILDERS: Mapping[Kind, Callable[[SearchDocument], str]] = {
     Kind.FILE: _build_file_url,
     Kind.PERSON: lambda document: url_for("accounts.person", person_id=document.id),
     Kind.PUBLISHED: lambda document: url_for(
-        "published.newest",
-        year=document.place[0].year,
-        day=document.place[0],
-        _anchor=document.place[1],
+        "published.newest", year=document.place[0].year, day=document.place[0], _anchor=document.place[1]
     ),
 }

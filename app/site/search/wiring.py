@@ -50,10 +50,7 @@ def fill() -> None:
     click.echo(f"Sökningen har gått igenom {services.backfill()} poster som inte var med.")
     with db.new_transaction() as session:
         files.retry_failed(session)
-    for label, step in (
-        ("Filer", reading.read_next_file),
-        ("Skannade sidor", reading.read_next_scan),
-    ):
+    for label, step in (("Filer", reading.read_next_file), ("Skannade sidor", reading.read_next_scan)):
         count = 0
         while step():
             count += 1

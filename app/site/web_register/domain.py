@@ -57,9 +57,7 @@ def preview_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:
     """Build the row as if public, hiding a counterpart that is no member or applicant."""
     is_organisation = row.counterpart in members or row.counterpart == row.applicant
     counterpart = row.counterpart if is_organisation else ""
-    return PublicRow(
-        row.number, row.dated, DIRECTION_WORDS[row.direction], counterpart, row.content
-    )
+    return PublicRow(row.number, row.dated, DIRECTION_WORDS[row.direction], counterpart, row.content)
 
 
 def to_public_row(row: RegisterRow, members: AbstractSet[str]) -> PublicRow:

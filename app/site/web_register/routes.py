@@ -19,9 +19,7 @@ _COLUMNS = ("Nummer", "Datum", "Riktning", "Avsändare eller mottagare", "Inneh�
 
 
 class ReviewForm(ConfirmForm):
-    record_ids = MultiCheckboxField(
-        "Handlingar vars innehåll visas", coerce=coerce_id, validate_choice=False
-    )
+    record_ids = MultiCheckboxField("Handlingar vars innehåll visas", coerce=coerce_id, validate_choice=False)
 
 
 def _choose_year(year: int | None) -> tuple[int, list[int]]:

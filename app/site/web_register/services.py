@@ -12,9 +12,7 @@ from app.site.web_register import queries
 _record_audit = audit_log.Recorder("web_register")
 
 
-def choose_public_records(
-    session: Session, *, actor: Actor, year: int, record_ids: Collection[int]
-) -> None:
+def choose_public_records(session: Session, *, actor: Actor, year: int, record_ids: Collection[int]) -> None:
     """Make these of a year's records public and hide the rest, logging each change.
 
     A record that is erased, marked or has a personnummer is left as it is.

@@ -22,9 +22,7 @@ def load_nothing(_session: object) -> None:
 
 
 @WITH_AND_WITHOUT_SCRIPTS
-def test_an_empty_installation_becomes_an_association(
-    open_house: OpenHouse, clock: Clock, scripts: bool
-) -> None:
+def test_an_empty_installation_becomes_an_association(open_house: OpenHouse, clock: Clock, scripts: bool) -> None:
     visitor = open_house(load_nothing, scripts=scripts).visitor()
     visitor.goto("/", "Kom igång med Klubba")
     visitor.link("Börja", "Förbundet")
@@ -86,9 +84,7 @@ def test_a_new_person_gets_a_login_by_a_link_that_works_once(
 
 
 @WITH_AND_WITHOUT_SCRIPTS
-def test_form_input_survives_an_expired_session(
-    open_house: OpenHouse, clock: Clock, scripts: bool
-) -> None:
+def test_form_input_survives_an_expired_session(open_house: OpenHouse, clock: Clock, scripts: bool) -> None:
     office = open_house(load_association_only, scripts=scripts).visitor("helena")
     office.goto("/forbundet/personer/ny", "Lägg till en person")
     office.fill("Förnamn", "Eva")

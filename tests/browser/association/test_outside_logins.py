@@ -24,9 +24,7 @@ def authenticate(visitor, button, heading, provider_text="Legitimering"):
     """Authenticate at the e-ID provider; without scripts the return needs a button press."""
     page = visitor.page
     page.get_by_role("button", name=button).click()
-    expect(page.locator("body", has=page.get_by_text("Legitimering", exact=True))).to_contain_text(
-        provider_text
-    )
+    expect(page.locator("body", has=page.get_by_text("Legitimering", exact=True))).to_contain_text(provider_text)
     page.get_by_role("button", name="Legitimera").click()
     if not visitor.scripted:
         visitor.wait_for_page("Slutför legitimeringen")
@@ -46,9 +44,7 @@ def test_chair_links_an_eid_logs_in_and_signs(app, open_house, oidc_process, clo
         user.password_hash = None
         link = services.invite(session, actor=None, person_id=user.person_id, email=CHAIR)
         director = queries.find_user_by_email(session, DIRECTOR)
-        other_link = services.invite(
-            session, actor=None, person_id=director.person_id, email=DIRECTOR
-        )
+        other_link = services.invite(session, actor=None, person_id=director.person_id, email=DIRECTOR)
     with configured(app, oidc_process, base_url=house.address):
         oidc_process.set_scene(sub="bo", name="Bosse Almkvist")
         house.scripts = False
@@ -72,9 +68,7 @@ def test_chair_links_an_eid_logs_in_and_signs(app, open_house, oidc_process, clo
         chair = house.visitor(width=320)
         chair.goto("/sammantraden/2016-11-18/justering", "Logga in")
         authenticate(chair, "Logga in med BankID", "Justering")
-        authenticate(
-            chair, "Justera protokollet", "rotokoll", provider_text="Jag justerar protokollet"
-        )
+        authenticate(chair, "Justera protokollet", "rotokoll", provider_text="Jag justerar protokollet")
         chair.expect_text("Du har justerat protokollet")
         chair.goto("/mitt-konto", "Mitt konto")
 

@@ -26,9 +26,7 @@ def load_two_late_reports(session):
     """Create three initiatives, of which only the last has reported."""
     office = cycle.office(create_world(session))
     for name, first_name in {"Bryggan": "Alva", "Steget": "Bo", "Lotsen": "Cia"}.items():
-        person = create_person(
-            session, f"{first_name} Lund", email=f"{first_name.lower()}@insats.example"
-        )
+        person = create_person(session, f"{first_name} Lund", email=f"{first_name.lower()}@insats.example")
         create_seat(session, person, Role.APPLICANT)
         create_login(session, person)
         initiative = create_initiative(session, office, name, owner=person)
@@ -45,9 +43,7 @@ def test_reminded_owner_reports_and_office_accepts(app, live_server, open_page, 
     office.get_by_role("button", name="Påminn om alla 2").click()
     expect(office.get_by_text("Påmind i dag")).to_have_count(2)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        emails = session.scalars(
-            select(OutboxMessage).where(OutboxMessage.heading.startswith("Påminnelse"))
-        )
+        emails = session.scalars(select(OutboxMessage).where(OutboxMessage.heading.startswith("Påminnelse")))
         body_by_recipient = {email.recipient: email.body for email in emails}
     assert set(body_by_recipient) == {"alva@insats.example", "bo@insats.example"}
 
@@ -61,9 +57,7 @@ def test_reminded_owner_reports_and_office_accepts(app, live_server, open_page, 
     expect(owner.get_by_text("2 har avslutats, men bara 0 har deltagit")).to_be_visible()
     expect(owner.get_by_text("Det saknas 2.")).to_be_visible()
     axe(owner)
-    owner.get_by_label("Arbete, kvinnor").evaluate(
-        PASTE, "\tMän\tKvinnor\r\nStudier\t0\t2\r\nFlytt\t1\t0\r\n"
-    )
+    owner.get_by_label("Arbete, kvinnor").evaluate(PASTE, "\tMän\tKvinnor\r\nStudier\t0\t2\r\nFlytt\t1\t0\r\n")
     expect(owner.get_by_label("Studier, kvinnor")).to_have_value("2")
     expect(owner.get_by_text("Ingen plats fanns för: Flytt 1 0")).to_be_visible()
     expect(owner.get_by_text("Summan stämmer.")).to_be_visible()

@@ -61,9 +61,7 @@ def expect_page(page: Page, heading: str | re.Pattern[str]) -> None:
     expect(page.locator("html.js-ready")).to_be_attached()
 
 
-def test_a_passkey_is_added_opens_a_login_and_confirms_its_own_removal(
-    address: str, open_page: Any, axe: Any
-) -> None:
+def test_a_passkey_is_added_opens_a_login_and_confirms_its_own_removal(address: str, open_page: Any, axe: Any) -> None:
     page = open_page(address)
     add_virtual_authenticator(page)
     log_in(page)

@@ -17,9 +17,7 @@ def load_unmasked_minutes(session):
     attest_with_background(session, world, f"{SECRET}. Sekretess råder.", doors=True)
 
 
-def test_rule_gdpr_published_minutes_show_only_masked_text(
-    live_server, open_page, enter, axe, clock
-):
+def test_rule_gdpr_published_minutes_show_only_masked_text(live_server, open_page, enter, axe, clock):
     clock.stop(cycle.AFTERNOON)
     page = open_page(live_server(load_unmasked_minutes), width=1280)
     enter(page, Role.DIRECTOR)

@@ -381,11 +381,7 @@ def sign_agreement(helena):
     helena.fill("Undertecknad den", "2017-03-02")
     helena.choose("Undertecknad på papper")
     helena.page.locator("input[type=file]").set_input_files(
-        {
-            "name": "overenskommelse.pdf",
-            "mimeType": "application/pdf",
-            "buffer": one_page_pdf("Överenskommelse"),
-        }
+        {"name": "overenskommelse.pdf", "mimeType": "application/pdf", "buffer": one_page_pdf("Överenskommelse")}
     )
     helena.press("Registrera underskriften", "")
 

@@ -34,9 +34,7 @@ def load_drafts_with_two_writers(session: Session) -> None:
     fatima = actor_of(session, writers[0])
     full = drafts.create_draft(session, actor=fatima)
     for key, content in VAGEN_VIDARE.items():
-        drafts.save_section(
-            session, actor=fatima, application_id=full.id, key=key, version=0, content=content
-        )
+        drafts.save_section(session, actor=fatima, application_id=full.id, key=key, version=0, content=content)
     drafts.create_draft(session, actor=fatima)
     session.add(
         Collaborator(
@@ -107,10 +105,7 @@ def test_rows_are_written_by_keyboard_alone_and_saved(writing: Any, app: Any) ->
     page.keyboard.press("Alt+ArrowUp")
     expect(page.locator("#goals [data-announce]")).to_have_text("Flyttad upp. 2 rader.")
     expect(page.locator("[data-save-state]")).to_have_text(SAVED)
-    assert [row["goal"] for row in get_stored_answers(app, 2, "goals")["goals"]] == [
-        "Bättre hälsa",
-        "Fler i arbete",
-    ]
+    assert [row["goal"] for row in get_stored_answers(app, 2, "goals")["goals"]] == ["Bättre hälsa", "Fler i arbete"]
 
 
 def test_a_new_row_has_nothing_chosen(writing: Any) -> None:
@@ -206,10 +201,7 @@ def test_a_whole_sheet_leaves_its_headings_parts_and_sums_behind(writing: Any) -
         page.keyboard.press("Control+v")
         rows = page.locator(f"{field.partition('-')[0]} [data-row]").all()
         return [
-            row.locator("select, input:not([type=hidden])").evaluate_all(
-                "all => all.map(i => i.value)"
-            )
-            for row in rows
+            row.locator("select, input:not([type=hidden])").evaluate_all("all => all.map(i => i.value)") for row in rows
         ]
 
     for number, period in enumerate(("2017", "2018")):
@@ -231,9 +223,7 @@ def test_unparsable_amount_is_never_reported_as_balanced(writing: Any) -> None:
     page.locator("#costs-0-amounts-0").fill("1,5 mkr")
     expect(page.locator("[data-agreement-text]")).to_contain_text("Kostnaderna är 15 248 218 kr")
     page.locator("#costs-0-amounts-0").fill("ca 1,5 miljoner")
-    expect(page.locator("[data-agreement-text]")).to_have_text(
-        "”ca 1,5 miljoner” är inte med i summorna än."
-    )
+    expect(page.locator("[data-agreement-text]")).to_have_text("”ca 1,5 miljoner” är inte med i summorna än.")
     expect(page.locator("[data-agreement]")).to_have_attribute("data-agrees", "nej")
 
 
@@ -315,9 +305,7 @@ def test_a_table_from_word_is_spread_over_a_list_of_rows(writing: Any, app: Any)
     ]
 
 
-def paste_table(
-    page: Page, field: str, rows: list[list[str]], *, word: bool = False
-) -> list[list[str]]:
+def paste_table(page: Page, field: str, rows: list[list[str]], *, word: bool = False) -> list[list[str]]:
     """Paste a table as Word or Excel copies it, and return the field values of each row."""
     cells = ["".join(f"<td><p class=MsoNormal>{cell}</p></td>" for cell in row) for row in rows]
     html = f"<table class=MsoTableGrid>{''.join(f'<tr>{row}</tr>' for row in cells)}</table>"

@@ -26,14 +26,9 @@ SAME = re.compile(r"480\s000\skr \(oförändrat\)")
 
 def load_granted_initiative(session):
     acts.load_association_only(session)
-    helena, fatima = (
-        find_user_by_email(session, f"{key}@klubba.example") for key in ("helena", "fatima")
-    )
+    helena, fatima = (find_user_by_email(session, f"{key}@klubba.example") for key in ("helena", "fatima"))
     granted = create_application(
-        session,
-        applicant=fatima.person,
-        state=ApplicationState.DECIDED,
-        answers=build_answers(SEED),
+        session, applicant=fatima.person, state=ApplicationState.DECIDED, answers=build_answers(SEED)
     )
     service_args = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
     agreement = services.begin_agreement(session, **service_args)

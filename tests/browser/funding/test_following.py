@@ -19,9 +19,7 @@ def load_announced_grant(session):
     board.post_decision(session, world, board.create_decided_application(session, world))
 
 
-def test_citizen_finds_a_decision_and_subscribes_to_new_ones(
-    app, live_server, open_page, axe, clock
-):
+def test_citizen_finds_a_decision_and_subscribes_to_new_ones(app, live_server, open_page, axe, clock):
     clock.stop("2017-02-24T12:00")
     page = open_page(live_server(load_announced_grant), width=320)
     page.goto("/")
@@ -38,9 +36,7 @@ def test_citizen_finds_a_decision_and_subscribes_to_new_ones(
     expect(page.get_by_role("heading", level=1)).to_have_text("Kontrollera din e-post")
 
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        [body] = session.scalars(
-            select(OutboxMessage.body).where(OutboxMessage.recipient == "eva@post.example")
-        )
+        [body] = session.scalars(select(OutboxMessage.body).where(OutboxMessage.recipient == "eva@post.example"))
     link = re.search(r"/beslut/med-e-post/\S+", body)[0]
     for button, confirmation in (
         ("Bekräfta", "Klart. Du får ett e-postmeddelande"),

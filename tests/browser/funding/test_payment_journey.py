@@ -87,9 +87,7 @@ def test_an_owner_goes_from_report_to_payment(
     open_task(clerk, "Granska lägesrapporten")
     press(page, "^Godkänn", "godkänd")
     clock.stop("2018-02-01T10:00")
-    send_report(
-        db_session, director, initiative, {STAFF: 40_000 * KR, RENT: 20_000 * KR}, accept=True
-    )
+    send_report(db_session, director, initiative, {STAFF: 40_000 * KR, RENT: 20_000 * KR}, accept=True)
     db_session.commit()
     open_task(clerk, "Slutreglera")
     page.get_by_label("Förbundets gironummer").fill("6706600")

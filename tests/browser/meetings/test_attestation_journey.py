@@ -37,9 +37,7 @@ def load_closed_meeting(session):
 
 
 @pytest.mark.libreoffice
-def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(
-    app, open_house, clock, tmp_path
-):
+def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(app, open_house, clock, tmp_path):
     house = open_house(load_closed_meeting)
     clock.stop("2016-11-21T10:00")
     helena = house.visitor("helena")
@@ -157,9 +155,7 @@ def the_notice_is_up(house, clock):
     anyone.goto("/anslagstavla", "Anslagstavla")
     anyone.expect_text("Styrelsens protokoll den 18 november 2016 är justerat")
     anyone.expect_text("Bestäms när justeringen är anslagen")  # no member has posted it yet
-    anyone.expect_text(
-        "torsdag 15 december 2016"
-    )  # taken down, three weeks and a day after the 23rd
+    anyone.expect_text("torsdag 15 december 2016")  # taken down, three weeks and a day after the 23rd
     assert "den 18 november 2016" in anyone.page.request.get("/anslagstavla/flode.xml").text()
 
 

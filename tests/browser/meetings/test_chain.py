@@ -105,12 +105,8 @@ def write_item(helena, item):
     if item.counterpart:
         helena.select("Ärende i diariet", item.case)
     if item.papers:
-        agenda.attach(
-            helena, {f"{paper.title}.pdf": one_page_pdf(paper.title) for paper in item.papers}
-        )
-        expect(helena.page.locator(".entry-open a.file")).to_contain_text(
-            [paper.title for paper in item.papers]
-        )
+        agenda.attach(helena, {f"{paper.title}.pdf": one_page_pdf(paper.title) for paper in item.papers})
+        expect(helena.page.locator(".entry-open a.file")).to_contain_text([paper.title for paper in item.papers])
     else:
         agenda.save(helena)
 
@@ -144,9 +140,7 @@ def open_meeting_and_record_attendance(helena):
     mark_attendance(helena, "Rolf Hedqvist", present=True)
     helena.page.get_by_label("Rolf Hedqvist tjänstgör för").select_option(label="Anneli Nyhlén")
     helena.press("Spara närvaron", "Närvaro")
-    helena.link(
-        "Lägg till närvaroändring för Östen Forsmark", "Närvaroändringar för Östen Forsmark"
-    )
+    helena.link("Lägg till närvaroändring för Östen Forsmark", "Närvaroändringar för Östen Forsmark")
     helena.choose("Kom före paragrafen")
     helena.select("Paragraf", OWN[1].heading)
     helena.fill("Klockslag", "09:40")
@@ -190,9 +184,7 @@ def add_other_question(helena):
     helena.press("Spara")
     helena.open_paragraph("Godkännande av dagordning")
     helena.press("Skriv in tilläggen i beslutet")
-    expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(
-        re.compile(CONFERENCE)
-    )
+    expect(helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)).to_have_value(re.compile(CONFERENCE))
 
 
 def resolve_edit_conflict(house, helena):
@@ -212,9 +204,7 @@ def resolve_edit_conflict(house, helena):
     helena.expect_text("Frågan om webbplatsen tas upp igen i maj.")
     own_text_field = helena.page.get_by_label("Din text")
     expect(own_text_field).to_have_text("Styrelsen tackar för informationen.")
-    own_text_field.fill(
-        "Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj."
-    )
+    own_text_field.fill("Styrelsen tackar för informationen. Frågan om webbplatsen tas upp igen i maj.")
     helena.press("Spara min text", "Protokoll")
     helena.open_paragraph("Informationsärenden")
     expect(helena.field("Anteckningar efter beslutet")).to_have_text(

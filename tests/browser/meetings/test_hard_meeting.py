@@ -153,12 +153,7 @@ def extract_link_path(label: str, email_body: str) -> str:
 
 @pytest.mark.parametrize(("name", "width"), [("Kent", 820), ("Mia", 320)])
 def test_member_on_a_small_screen_replies_reads_and_follows_the_meeting(
-    open_house: Callable[..., House],
-    app: Flask,
-    come_in: Callable[..., Visitor],
-    clock: Any,
-    name: str,
-    width: int,
+    open_house: Callable[..., House], app: Flask, come_in: Callable[..., Visitor], clock: Any, name: str, width: int
 ) -> None:
     clock.stop("2017-02-13T09:00")
     house = open_house(load_planned_meeting)
@@ -239,10 +234,7 @@ def follow_big_screen(member: Visitor, maj: Visitor, name: str) -> None:
 
 
 def test_motions_a_ballot_and_a_recusal_by_the_keyboard_alone(
-    open_house: Callable[..., House],
-    app: Flask,
-    come_in: Callable[..., Visitor],
-    clock: Any,
+    open_house: Callable[..., House], app: Flask, come_in: Callable[..., Visitor], clock: Any
 ) -> None:
     clock.stop(MORNING)
     maj = come_in(open_house(load_opened_meeting), "Maj")
@@ -266,12 +258,7 @@ def test_motions_a_ballot_and_a_recusal_by_the_keyboard_alone(
             (MotionKind.APPROVAL, 1),
             (MotionKind.REJECTION, 1),
         ]
-        assert sorted(choice for _, choice in deliberation.ballots[0].votes) == [
-            "no",
-            "yes",
-            "yes",
-            "yes",
-        ]
+        assert sorted(choice for _, choice in deliberation.ballots[0].votes) == ["no", "yes", "yes", "yes"]
         assert paragraph.clauses == ("anslå 110 000 kr",)
         assert facts.closed_at is not None
 

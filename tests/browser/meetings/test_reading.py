@@ -32,11 +32,7 @@ PNG = bytes.fromhex(
     "89504e470d0a1a0a0000000d4948445200000001000000010800000000"
     "3a7e9b550000000a49444154789c636800000082008177cd72b60000000049454e44ae426082"
 )
-PAPERS = (
-    ("underlag.txt", b"Underlaget i sin helhet"),
-    ("karta.png", PNG),
-    ("rapport.pdf", one_page_pdf("Rapport")),
-)
+PAPERS = (("underlag.txt", b"Underlaget i sin helhet"), ("karta.png", PNG), ("rapport.pdf", one_page_pdf("Rapport")))
 # What the page gets when it asks for a paper: the status and the bytes.
 FETCHED = """async (link) => {
   const answer = await fetch(link.href);
@@ -63,14 +59,7 @@ def load_board_with_papers(session: Session) -> None:
         )
         if number <= len(PAPERS):
             name, content = PAPERS[number - 1]
-            annexes.add_annex(
-                session,
-                actor=actor,
-                meeting=meeting,
-                item_id=item.id,
-                filename=name,
-                content=content,
-            )
+            annexes.add_annex(session, actor=actor, meeting=meeting, item_id=item.id, filename=name, content=content)
     make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
 
@@ -92,16 +81,12 @@ def change_item_and_resend_summons(app: Any, **values: Any) -> None:
     """Change the first item of the meeting's own, and send the summons again."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         meeting = queries.get_meeting_on(session, HELD)
-        item = next(
-            i for i in list_item_entities(session, meeting.id) if "samverkan 1" in i.heading
-        )
+        item = next(i for i in list_item_entities(session, meeting.id) if "samverkan 1" in i.heading)
         for name, value in values.items():
             setattr(item, name, value)
         session.flush()
         newest = sending.find_last_summons(session, meeting.id)
-        summoning.send_summons(
-            session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True
-        )
+        summoning.send_summons(session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True)
         session.commit()
 
 
@@ -175,9 +160,7 @@ def test_everything_can_be_read_without_network_and_what_is_written_is_sent_late
     expect(page.locator("body")).to_contain_text("Underlaget i sin helhet")
     page.go_back()
     # Without a screen chromium downloads a PDF rather than showing it: its bytes are what counts.
-    paper = (
-        locate_item(page, 3).get_by_role("link", name=re.compile("bilaga 3", re.IGNORECASE)).first
-    )
+    paper = locate_item(page, 3).get_by_role("link", name=re.compile("bilaga 3", re.IGNORECASE)).first
     assert paper.evaluate(FETCHED) == [200, list(PAPERS[2][1])]
 
     note = open_note_field(page, 5)
@@ -197,9 +180,7 @@ def test_everything_can_be_read_without_network_and_what_is_written_is_sent_late
     expect(note).to_have_value("Fråga hur det går")
 
 
-def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(
-    reader: Any, app: Any
-) -> None:
+def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(reader: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     page.context.set_offline(True)
@@ -211,9 +192,7 @@ def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(
     assert list_stored_notes(app) == []
 
     page.goto("/oversikt")
-    wait_until_true(
-        page, f"async () => (await (await caches.match('{PAGE}')).text()).includes('hur det går')"
-    )
+    wait_until_true(page, f"async () => (await (await caches.match('{PAGE}')).text()).includes('hur det går')")
     assert list_stored_notes(app) == ["Fråga hur det går"]
     assert "hur det går" not in page.evaluate("JSON.stringify(localStorage)")
 
@@ -259,9 +238,7 @@ def test_logout_clears_the_offline_cache(reader: Any) -> None:
     page.get_by_role("button", name="Logga ut").click()
     expect(page.get_by_text("Du är utloggad.")).to_be_visible()
     wait_until_true(page, "async () => (await caches.keys()).length === 0")
-    assert (
-        page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 0
-    )
+    assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 0
     page.context.set_offline(True)
     expect_papers_unavailable_offline(page)
 
@@ -292,9 +269,7 @@ def test_losing_access_clears_the_offline_cache(reader: Any) -> None:
     wait_until_true(page, "async () => (await caches.keys()).length === 0")
 
 
-def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(
-    reader: Any, app: Any
-) -> None:
+def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(reader: Any, app: Any) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     with app.app_context(), Session(app.extensions["engine"]) as session:

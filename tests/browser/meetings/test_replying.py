@@ -105,9 +105,7 @@ def test_summons_is_answered_by_keyboard_alone(address: str, open_page: Any, app
     expect(page.get_by_text("Ditt svar: Kommer")).to_be_visible()
 
 
-def test_invalid_reply_link_shows_an_accessible_error_page(
-    address: str, open_page: Any, axe: Any
-) -> None:
+def test_invalid_reply_link_shows_an_accessible_error_page(address: str, open_page: Any, axe: Any) -> None:
     page: Page = open_page(address, width=320)
     page.goto("/sammantraden/svar/nagot-annat")
     expect(page.get_by_role("heading", level=1)).to_have_text("Länken kan inte användas")
@@ -124,9 +122,7 @@ def load_board_with_papers_by_link(session: Session) -> None:
 def test_personal_link_opens_an_annex_on_a_phone(live_server, clock, app, open_page, axe):
     page = open_page(live_server(load_board_with_papers_by_link), width=320)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        personal_url, *_ = by_link.map_personal_links(
-            session, queries.get_meeting_on(session, HELD)
-        ).values()
+        personal_url, *_ = by_link.map_personal_links(session, queries.get_meeting_on(session, HELD)).values()
 
     page.goto(urlsplit(personal_url).path)
     axe(page)

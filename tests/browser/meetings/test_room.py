@@ -52,10 +52,7 @@ def test_text_is_saved_while_one_goes_between_paragraphs_without_loading_the_pag
     expect(locate_heading(helena)).to_be_focused()
     expect(locate_save_state(helena)).to_have_text(acts.SAVED)
     facts = load_stored_minutes(app)
-    assert [facts.at(place).notes for place in (5, 6)] == [
-        "Frågor besvarades.",
-        "Budgeten gicks igenom.",
-    ]
+    assert [facts.at(place).notes for place in (5, 6)] == ["Frågor besvarades.", "Budgeten gicks igenom."]
     assert not facts.at(5).from_proposal
     assert helena.page.evaluate("window.same")
     assert list_local_copies(helena) == []
@@ -63,9 +60,7 @@ def test_text_is_saved_while_one_goes_between_paragraphs_without_loading_the_pag
     expect(locate_heading(helena)).to_have_text(seed_summons.ITEMS[7].heading)
 
 
-def test_two_secretaries_in_the_same_paragraph_see_both_texts(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_two_secretaries_in_the_same_paragraph_see_both_texts(open_house: Callable[..., House], app: Any) -> None:
     house = open_house(load_meeting_in_session)
     helena, jonas = open_meeting_mode(house), open_meeting_mode(house, "jonas")
     jonas.fill(NOTES, "Frågan tas upp igen i maj.")
@@ -85,15 +80,10 @@ def test_two_secretaries_in_the_same_paragraph_see_both_texts(
     with jonas.page.expect_response(lambda response: response.request.method == "POST"):
         jonas.fill("Bakgrund", "Jonas bakgrund.")  # on his older page, but in another field
     paragraph = load_stored_minutes(app).at(5)
-    assert (paragraph.background, paragraph.notes) == (
-        "Jonas bakgrund.",
-        "Styrelsen tackar. I maj igen.",
-    )
+    assert (paragraph.background, paragraph.notes) == ("Jonas bakgrund.", "Styrelsen tackar. I maj igen.")
 
 
-def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(open_house: Callable[..., House], app: Any) -> None:
     helena = open_house(load_summoned_meeting).visitor("helena")
     page = helena.page
     key = page.keyboard.press
@@ -146,9 +136,7 @@ def test_the_secretary_holds_the_meeting_with_the_keyboard_alone(
     ]
 
 
-def test_everything_is_done_by_buttons_without_script(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_everything_is_done_by_buttons_without_script(open_house: Callable[..., House], app: Any) -> None:
     helena = open_house(load_meeting_in_session, scripts=False).visitor("helena", width=320)
     helena.goto(ROOM, "Mötesläge")
     helena.press("Lägg till en att-sats", "Mötesläge")
@@ -162,9 +150,7 @@ def test_everything_is_done_by_buttons_without_script(
     assert load_stored_minutes(app).at(5).notes == "Skrivet utan skript."
 
 
-def test_the_wall_follows_the_secretary_within_some_seconds(
-    open_house: Callable[..., House], axe: Any
-) -> None:
+def test_the_wall_follows_the_secretary_within_some_seconds(open_house: Callable[..., House], axe: Any) -> None:
     house = open_house(load_meeting_in_session)
     helena = open_meeting_mode(house)
     anneli = house.visitor("anneli", width=1920)
@@ -178,9 +164,7 @@ def test_the_wall_follows_the_secretary_within_some_seconds(
     expect(anneli.page.locator(".wall-sheet > :last-child")).to_be_in_viewport(ratio=1)
 
     anneli.context.set_offline(True)
-    expect(anneli.page.locator("[data-wall-notice]")).to_contain_text(
-        "Bilden visar läget kl. 10.00"
-    )
+    expect(anneli.page.locator("[data-wall-notice]")).to_contain_text("Bilden visar läget kl. 10.00")
     step_to_paragraph(helena, "^Nästa", 7)
     anneli.context.set_offline(False)
     expect(wall_heading).to_have_text(seed_summons.ITEMS[6].heading)

@@ -100,9 +100,7 @@ def test_a_page_that_was_closed_without_network_sends_what_it_kept_when_it_is_op
     assert facts.at(6).clauses == ()
 
 
-def test_lost_save_response_causes_no_edit_conflict(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_lost_save_response_causes_no_edit_conflict(open_house: Callable[..., House], app: Any) -> None:
     helena = open_meeting_mode(open_house(load_meeting_in_session))
     lost_responses = []
 
@@ -122,9 +120,7 @@ def test_lost_save_response_causes_no_edit_conflict(
     assert load_stored_minutes(app).at(5).notes == "Första meningen. Andra meningen."
 
 
-def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
-    open_house: Callable[..., House],
-) -> None:
+def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(open_house: Callable[..., House]) -> None:
     house = open_house(load_meeting_in_session)
     helena, jonas = open_meeting_mode(house), open_meeting_mode(house, "jonas")
     block_post_requests(helena)
@@ -142,9 +138,7 @@ def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(
     expect(helena.page.get_by_label("Din text")).to_have_text("Helenas rader på tåget.")
 
 
-def test_local_copies_are_nobody_elses_and_go_away_at_logout(
-    open_house: Callable[..., House],
-) -> None:
+def test_local_copies_are_nobody_elses_and_go_away_at_logout(open_house: Callable[..., House]) -> None:
     house = open_house(load_meeting_in_session)
     helena = open_meeting_mode(house)
     block_post_requests(helena)
@@ -163,9 +157,7 @@ def test_local_copies_are_nobody_elses_and_go_away_at_logout(
     assert list_local_copies(helena) == []
 
 
-def test_session_expiry_during_the_meeting_loses_no_text(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_session_expiry_during_the_meeting_loses_no_text(open_house: Callable[..., House], app: Any) -> None:
     helena = open_meeting_mode(open_house(load_meeting_in_session))
     with Session(app.extensions["engine"]) as session:
         session.execute(update(LoginSession).values(revoked_at=kernel_clock.now()))
@@ -186,9 +178,7 @@ def test_session_expiry_during_the_meeting_loses_no_text(
     assert facts.at(6).notes == "Skrivet i den sjätte."
 
 
-def test_minutes_editor_restores_and_sends_its_local_copy(
-    open_house: Callable[..., House], app: Any
-) -> None:
+def test_minutes_editor_restores_and_sends_its_local_copy(open_house: Callable[..., House], app: Any) -> None:
     helena = open_house(load_meeting_in_session).visitor("helena")
     address = f"{MEETING}/protokoll/skriv/5"
     helena.goto(address)

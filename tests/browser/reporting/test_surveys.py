@@ -17,9 +17,7 @@ PASTE = """(field, text) => {
 }"""
 
 
-def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
-    live_server, open_page, axe, clock, db_session
-):
+def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(live_server, open_page, axe, clock, db_session):
     director = actor_for(create_world(db_session).director)
     link = surveys.create_open_survey(db_session, director)
     link.survey.translations = {"ar": {FIRST.text: "هل الدعم مفيد؟"}}
@@ -29,9 +27,7 @@ def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
 
     page.goto(address)
     for question in QUESTIONS:
-        page.get_by_role("group", name=question.text).get_by_text(
-            question.answers[-1], exact=True
-        ).tap()
+        page.get_by_role("group", name=question.text).get_by_text(question.answers[-1], exact=True).tap()
     page.get_by_role("group", name=YES_OR_NO.text).get_by_text("Hoppa över frågan").tap()
     page.get_by_text("Kvinna", exact=True).tap()
     page.get_by_role("button", name="Skicka svaren").tap()
@@ -63,9 +59,7 @@ def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
     assert (results.answers(FIRST), results.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 1], [0, 0])
 
 
-def test_paper_bundle_is_typed_pasted_and_corrected(
-    live_server, open_page, enter, axe, clock, db_session
-):
+def test_paper_bundle_is_typed_pasted_and_corrected(live_server, open_page, enter, axe, clock, db_session):
     director = actor_for(create_world(db_session).director)
     link = surveys.create_open_survey(db_session, director)
     db_session.commit()
@@ -75,9 +69,7 @@ def test_paper_bundle_is_typed_pasted_and_corrected(
     page.get_by_role("link", name="Enkät 2017").click()
     page.get_by_role("table").get_by_role("link", name="Deltagare, pågående").click()
     page.get_by_role("link", name="Registrera papperssvar").click()
-    women, men = (
-        page.get_by_role("group", name=group_name, exact=True) for group_name in ("Kvinnor", "Män")
-    )
+    women, men = (page.get_by_role("group", name=group_name, exact=True) for group_name in ("Kvinnor", "Män"))
 
     women.get_by_label("Antal blanketter").fill("5")
     women.get_by_label("Aldrig").first.focus()

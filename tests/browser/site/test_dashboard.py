@@ -36,35 +36,19 @@ def load_late_commissions(session: Session) -> None:
     world = create_world(session)
     actor, meeting = cycle.office(world), cycle.create_closed_meeting(session, world)
     paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[-1]
-    commission_fields = {
-        "what": "ta fram en plan",
-        "to_words": "kansliet",
-        "due_on": date(2017, 1, 31),
-    }
-    services.give_commission(
-        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, **commission_fields
-    )
+    commission_fields = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
+    services.give_commission(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, **commission_fields)
     version = freezing.freeze_minutes(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.flush()
-    row_fields = {
-        "paragraph_id": paragraph.id,
-        "given_at": cycle.AFTERNOON,
-        "given_by": "Maj",
-        **commission_fields,
-    }
+    row_fields = {"paragraph_id": paragraph.id, "given_at": cycle.AFTERNOON, "given_by": "Maj", **commission_fields}
     rows = [{**row_fields, "what": f"ta fram en plan {number}"} for number in range(3999)]
     session.execute(insert(Commission), rows)
 
 
 def test_dashboard_shows_overdue_tasks_and_failed_health_checks(
-    live_server: Any,
-    open_page: Any,
-    enter: Any,
-    looks_with_scripts: PageChecker,
-    clock: Any,
-    app: Any,
+    live_server: Any, open_page: Any, enter: Any, looks_with_scripts: PageChecker, clock: Any, app: Any
 ) -> None:
     address = live_server(load_late_commissions)
     with app.app_context(), Session(app.extensions["engine"]) as session:

@@ -37,9 +37,7 @@ def drop_path(visitor, path):
     cdp_session = visitor.context.new_cdp_session(visitor.page)
     drag_data = {"items": [], "files": [str(path)], "dragOperationsMask": 1}
     for step in ("dragEnter", "dragOver", "drop"):
-        cdp_session.send(
-            "Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": drag_data}
-        )
+        cdp_session.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": drag_data})
 
 
 @pytest.fixture
@@ -164,9 +162,7 @@ def test_fourteen_people_are_typed_in_at_most_thirty_clicks(open_house, clock):
         tuva.press("Spara och avsluta" if number == 13 else "Spara och lägg till nästa")
 
     expect(tuva.page.get_by_role("row")).to_have_count(1 + 14)
-    expect(tuva.page.get_by_role("row", name="Ek 13")).to_contain_text(
-        re.compile(r"Älvby kommun\s*7")
-    )
+    expect(tuva.page.get_by_role("row", name="Ek 13")).to_contain_text(re.compile(r"Älvby kommun\s*7"))
     assert 14 < len(clicks) <= 30
 
 

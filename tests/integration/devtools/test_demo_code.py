@@ -15,9 +15,7 @@ from tests.conftest import Clock
 from tests.factories.people import create_association
 
 
-def test_demo_code_prints_the_current_code_only_in_the_demo(
-    app: Flask, db_session: Session, clock: Clock
-) -> None:
+def test_demo_code_prints_the_current_code_only_in_the_demo(app: Flask, db_session: Session, clock: Clock) -> None:
     create_association(db_session)
     db_session.commit()
     refused = app.test_cli_runner().invoke(args=["demo-code"])
@@ -26,6 +24,4 @@ def test_demo_code_prints_the_current_code_only_in_the_demo(
     db_session.get_one(Association, 1).name = NAME
     db_session.commit()
     printed = app.test_cli_runner().invoke(args=["demo-code"])
-    assert printed.output.strip() == strong.compute_totp_code(
-        APP_SECRET, compute_totp_counter(kernel_clock.now())
-    )
+    assert printed.output.strip() == strong.compute_totp_code(APP_SECRET, compute_totp_counter(kernel_clock.now()))

@@ -38,19 +38,12 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert report.state is DocumentState.AUDITED
     assert services.build_draft(db_session, report).flaws == []
     assert services.find_changes_since_freeze(db_session, report) is None
-    assert (
-        sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024))
-        == 3
-    )
+    assert sum(bool(discharge.granted) for discharge in queries.list_discharge_rows(db_session, 2024)) == 3
 
     (word := tmp_path / "2024.docx").write_bytes(files.read_content(report.final))
     assert OpenXmlValidator().validate(word).errors == []
     file = docx.Document(str(word))
-    rows = [
-        [collapse_whitespace(cell.text) for cell in row.cells]
-        for table in file.tables
-        for row in table.rows
-    ]
+    rows = [[collapse_whitespace(cell.text) for cell in row.cells] for table in file.tables for row in table.rows]
     assert ["Årets resultat", "", "423 486", "−725 256"] in rows
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
     assert ["Ingrid Sandahl", "Ordförande"] in [row[:2] for row in rows]
@@ -60,9 +53,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert list_conformance_failures(pdf) == []
     pages = [page.extract_text() for page in pypdf.PdfReader(BytesIO(pdf)).pages]
     contents_entries = re.findall(r"([^\W\d][^.:\n]*?) ?\.{5,} ?(\d+)", pages[1])
-    assert {"Resultaträkning", "Noter", "Indikatorrapport"} <= {
-        name for name, _ in contents_entries
-    }
+    assert {"Resultaträkning", "Noter", "Indikatorrapport"} <= {name for name, _ in contents_entries}
     assert [
         name
         for name, page_number in contents_entries

@@ -17,9 +17,7 @@ def developer(make_app):
     with app.app_context(), db.new_session() as session, db.committing(session):
         session.add(
             Association(
-                name="Samordningsförbundet Skellefteå–Norsjö",
-                organisation_number="222000-1883",
-                town="Skellefteå",
+                name="Samordningsförbundet Skellefteå–Norsjö", organisation_number="222000-1883", town="Skellefteå"
             )
         )
     return app.test_client()
@@ -30,10 +28,7 @@ def test_every_style_guide_page_renders(developer, name):
     assert developer.get(f"/stilguide/{name}").status_code == 200
 
 
-@pytest.mark.parametrize(
-    "code",
-    ["400", "401_lapsed", "403", "404", "409", "413", "422", "429", "500", "503"],
-)
+@pytest.mark.parametrize("code", ["400", "401_lapsed", "403", "404", "409", "413", "422", "429", "500", "503"])
 def test_every_error_page_renders(developer, code):
     assert developer.get(f"/stilguide/fel/{code}").status_code == 200
 
@@ -46,9 +41,7 @@ def test_unknown_style_guide_page_is_404(developer):
 def test_the_style_guide_answers_a_form_as_a_real_page_would(developer):
     assert developer.post("/stilguide/", data={"order": "2,1"}).status_code == 204
     assert developer.post("/stilguide/", data={"heading": "x"}).status_code == 200
-    saved = developer.post(
-        "/stilguide/", data={"version": "7"}, headers={"Accept": "application/json"}
-    )
+    saved = developer.post("/stilguide/", data={"version": "7"}, headers={"Accept": "application/json"})
     assert saved.json["version"] == 8
 
 

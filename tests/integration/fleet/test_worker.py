@@ -42,14 +42,7 @@ def wait_until(condition):
 def queue_mail(app):
     with app.app_context(), db.new_transaction() as session:
         people.make_association(session)
-        outbox.queue_mail(
-            session,
-            recipient="a@b.example",
-            heading="Hej",
-            body="Hej",
-            subject_type="t",
-            subject_id=1,
-        )
+        outbox.queue_mail(session, recipient="a@b.example", heading="Hej", body="Hej", subject_type="t", subject_id=1)
 
 
 def test_a_locked_database_holds_up_nobody_and_an_idle_one_is_left_alone(fleet, monkeypatch):

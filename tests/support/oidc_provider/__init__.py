@@ -136,12 +136,7 @@ def running(folder: Path):
     with (
         log.open("w") as errors,
         subprocess.Popen(
-            command,
-            cwd=INSTALLED,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=errors,
-            text=True,
+            command, cwd=INSTALLED, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True
         ) as process,
     ):
         origin = next((line for line in process.stdout if line.startswith("http://")), None)

@@ -78,9 +78,7 @@ def test_entering_an_association_leaves_none_of_the_processs_own_settings(fleet)
         ("KLUBBA_SEAL_KEY", "{tmp}/homes/seal.p12", "{tmp}/link/seal.p12"),
     ],
 )
-def test_tenants_sharing_a_resource_are_refused_and_others_are_not(
-    fleet, tmp_path, name, first, second
-):
+def test_tenants_sharing_a_resource_are_refused_and_others_are_not(fleet, tmp_path, name, first, second):
     (tmp_path / "link").symlink_to(fleet.homes)
     (fleet.homes / "seal.p12").touch()
     fleet.write("a", **{name: first.format(tmp=tmp_path)})
@@ -95,11 +93,7 @@ def test_tenants_sharing_a_resource_are_refused_and_others_are_not(
 
 
 def test_tenants_sharing_a_bucket_are_refused(fleet):
-    server = {
-        "KLUBBA_S3_URL": "https://s3.example",
-        "KLUBBA_S3_ACCESS_KEY": "key",
-        "KLUBBA_S3_SECRET_KEY": "secret",
-    }
+    server = {"KLUBBA_S3_URL": "https://s3.example", "KLUBBA_S3_ACCESS_KEY": "key", "KLUBBA_S3_SECRET_KEY": "secret"}
     for name, bucket in (("a", "shared"), ("b", "shared"), ("c", "own")):
         fleet.write(name, KLUBBA_S3_BUCKET=bucket, **server)
 
@@ -129,10 +123,7 @@ def test_a_faulty_file_names_its_cause_and_keeps_its_host(fleet, line, cause):
 
 def test_a_handover_takes_the_associations_keys_but_not_the_operators(fleet, tmp_path):
     (tmp_path / "seal.p12").write_bytes(b"key")
-    tenant_variables = {
-        "KLUBBA_SEAL_KEY": str(tmp_path / "seal.p12"),
-        "DATABASE_URL": "sqlite:////k",
-    }
+    tenant_variables = {"KLUBBA_SEAL_KEY": str(tmp_path / "seal.p12"), "DATABASE_URL": "sqlite:////k"}
     fleet.write("a", **tenant_variables)
     (tenant,) = fleet.list_tenants()
     folder, home = tmp_path / "handover", tmp_path / "new"

@@ -48,11 +48,7 @@ def test_all_data_defaults_to_klubba_home(tmp_path):
 
 
 def test_specific_variables_override_klubba_home(tmp_path):
-    overrides = {
-        "KLUBBA_HOME": str(tmp_path),
-        "DATABASE_URL": "sqlite:////a/b",
-        "KLUBBA_FILES": "/a/c",
-    }
+    overrides = {"KLUBBA_HOME": str(tmp_path), "DATABASE_URL": "sqlite:////a/b", "KLUBBA_FILES": "/a/c"}
     settings = Settings.from_env({**PRODUCTION, **overrides})
 
     assert (settings.database_url, settings.storage_dir) == ("sqlite:////a/b", Path("/a/c"))
@@ -73,10 +69,7 @@ def test_unreadable_password_file_error_names_the_variable(tmp_path):
 
     with pytest.raises(SettingsError, match=f"{prefix}filen är ingen text i UTF-8"):
         Settings.from_env(env)
-    with (
-        made_unreadable(file),
-        pytest.raises(SettingsError, match=f"{prefix}programmets användare får"),
-    ):
+    with made_unreadable(file), pytest.raises(SettingsError, match=f"{prefix}programmets användare får"):
         Settings.from_env(env)
 
 

@@ -141,8 +141,7 @@ def test_untidy_path_is_kept_when_it_exists(tmp_path, name, prefix):
 
 
 @pytest.mark.parametrize(
-    "address",
-    ["", "http://127.0.0.1:8000", "http://192.168.1.5", "http://kansli", "https://klubba.local"],
+    "address", ["", "http://127.0.0.1:8000", "http://192.168.1.5", "http://kansli", "https://klubba.local"]
 )
 def test_an_address_of_one_machine_or_network_is_not_public(address):
     assert not environment.is_public(address)

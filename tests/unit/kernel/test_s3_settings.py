@@ -28,11 +28,7 @@ def test_s3_is_off_without_its_variables():
 
 def test_values_are_read_as_they_are_meant(tmp_path):
     (tmp_path / "key").write_text("ur filen\n")
-    env = WHOLE | {
-        "KLUBBA_S3_URL": "S3.Drift.example/\r",
-        "KLUBBA_S3_BUCKET": ' "alvbygden"',
-        "KLUBBA_S3_REGION": "",
-    }
+    env = WHOLE | {"KLUBBA_S3_URL": "S3.Drift.example/\r", "KLUBBA_S3_BUCKET": ' "alvbygden"', "KLUBBA_S3_REGION": ""}
     env["KLUBBA_S3_SECRET_KEY_FILE"] = str(tmp_path / "key")
     environment.tidy(env)
 
@@ -47,18 +43,12 @@ def test_values_are_read_as_they_are_meant(tmp_path):
     ("changes", "message"),
     [
         ({"KLUBBA_S3_URL": ""}, "ofullständiga: KLUBBA_S3_URL saknas"),
-        (
-            {"KLUBBA_S3_BUCKET": "", "KLUBBA_S3_SECRET_KEY": " "},
-            "KLUBBA_S3_BUCKET, KLUBBA_S3_SECRET_KEY saknas",
-        ),
+        ({"KLUBBA_S3_BUCKET": "", "KLUBBA_S3_SECRET_KEY": " "}, "KLUBBA_S3_BUCKET, KLUBBA_S3_SECRET_KEY saknas"),
         ({"KLUBBA_S3_URL": "s3://alvbygden"}, "KLUBBA_S3_URL är ingen adress"),
         ({"KLUBBA_S3_URL": "https://s3.drift.example/alvbygden"}, "KLUBBA_S3_URL är ingen adress"),
         ({"KLUBBA_S3_URL": "https://id:hemlig@s3.drift.example"}, "KLUBBA_S3_URL är ingen adress"),
         ({"KLUBBA_S3_URL": "https://s3.drift.example:port"}, "KLUBBA_S3_URL är ingen adress"),
-        (
-            {"KLUBBA_S3_URL": "http://s3.drift.example", "KLUBBA_ENV": "production"},
-            "låter andra läsa",
-        ),
+        ({"KLUBBA_S3_URL": "http://s3.drift.example", "KLUBBA_ENV": "production"}, "låter andra läsa"),
         ({"KLUBBA_S3_BUCKET": "s3://alvbygden"}, "KLUBBA_S3_BUCKET har ett ogiltigt värde"),
         ({"KLUBBA_S3_BUCKET": "älvbygden"}, "KLUBBA_S3_BUCKET har ett ogiltigt värde"),
         ({"KLUBBA_S3_REGION": "Europe (Stockholm)"}, "KLUBBA_S3_REGION har ett ogiltigt värde"),

@@ -18,9 +18,7 @@ LAST_SEEN_INTERVAL = timedelta(minutes=10)  # a session's last use is written at
 INVITATION_LIFE = timedelta(days=14)
 NEW_PASSWORD_LIFE = timedelta(hours=24)  # a link that anybody may ask for
 MIN_LINK_INTERVAL = timedelta(minutes=10)  # keeps a third party from flooding a mailbox
-RESETS_PER_NETWORK = Limit(
-    "reset", 20, HOUR, "För många nya lösenord har begärts från ditt nätverk."
-)
+RESETS_PER_NETWORK = Limit("reset", 20, HOUR, "För många nya lösenord har begärts från ditt nätverk.")
 # never shown, since the login may be unknown
 RESETS_PER_LOGIN = Limit("reset-login", 10, DAY, "")
 FAILURE_WINDOW = timedelta(minutes=15)
@@ -68,13 +66,9 @@ SENTENCES = {
         "För många misslyckade inloggningsförsök har gjorts. Försök igen kl. {until}. "
         "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
     ),
-    "accounts.wrong_password": (
-        "Lösenordet stämmer inte. Skriv samma lösenord som när du loggar in."
-    ),
+    "accounts.wrong_password": ("Lösenordet stämmer inte. Skriv samma lösenord som när du loggar in."),
     "accounts.password_short": "Lösenordet är för kort. Välj minst 12 tecken.",
-    "accounts.password_common": (
-        "Lösenordet är lätt att gissa. Välj till exempel fyra ord som inte hör ihop."
-    ),
+    "accounts.password_common": ("Lösenordet är lätt att gissa. Välj till exempel fyra ord som inte hör ihop."),
     "accounts.password_own_name": (
         "Lösenordet innehåller ditt namn eller din e-postadress. Välj något som andra inte vet."
     ),
@@ -83,8 +77,7 @@ SENTENCES = {
         "Länken är inte giltig. Kontrollera att hela adressen kom med, eller be kansliet om en ny."
     ),
     "accounts.invitation_used": (
-        "Länken har redan använts. Logga in med lösenordet som du valde, "
-        "eller be kansliet om en ny länk."
+        "Länken har redan använts. Logga in med lösenordet som du valde, eller be kansliet om en ny länk."
     ),
     "accounts.invitation_expired": "Länken har gått ut. Be kansliet om en ny.",
     "accounts.address_shared": (
@@ -97,9 +90,7 @@ SENTENCES = {
         "{name} finns redan i personregistret ({namesakes}). Välj om det är samma person, eller "
         "ange personens e-postadress."
     ),
-    "accounts.address_held": (
-        "{name} har redan den e-postadressen. Rätta adressen, eller välj vem uppdraget gäller."
-    ),
+    "accounts.address_held": ("{name} har redan den e-postadressen. Rätta adressen, eller välj vem uppdraget gäller."),
     "accounts.address_reserved": (
         "E-postadressen finns redan i förbundets personregister. Be kansliet om en inbjudan till "
         "ett konto, och öppna sedan den här länken igen."
@@ -111,36 +102,28 @@ SENTENCES = {
         "{name} har ett uppdrag eller förekommer i sparade uppgifter. Ta först bort uppdraget om "
         "det också är ett misstag. Annars finns personen kvar."
     ),
-    "accounts.cannot_close_own": (
-        "Du kan inte stänga ditt eget konto. Be någon annan på kansliet."
-    ),
+    "accounts.cannot_close_own": ("Du kan inte stänga ditt eget konto. Be någon annan på kansliet."),
     "accounts.no_login": "Personen har inget konto.",
     "accounts.no_second_factor": (
         "Du har ingen tvåstegsinloggning ännu, och den behövs här. Gå till Mitt konto, välj "
         "Tvåstegsinloggning och lägg till en autentiseringsapp eller en passnyckel. Kom sedan "
         "tillbaka hit."
     ),
-    "accounts.code_missing": (
-        "Skriv koden som autentiseringsappen visar, eller använd din passnyckel."
-    ),
+    "accounts.code_missing": ("Skriv koden som autentiseringsappen visar, eller använd din passnyckel."),
     "accounts.wrong_code": (
         "Koden stämmer inte. Skriv de sex siffrorna som autentiseringsappen visar just nu, och "
         "kontrollera att telefonens klocka går rätt."
     ),
-    "accounts.code_used": (
-        "Koden har redan använts. Vänta tills autentiseringsappen visar nästa kod och skriv den."
-    ),
+    "accounts.code_used": ("Koden har redan använts. Vänta tills autentiseringsappen visar nästa kod och skriv den."),
     "accounts.recovery_only_login": (
         "En reservkod kan bara användas för att logga in. Skriv de sex siffrorna från "
         "autentiseringsappen, eller använd din passnyckel."
     ),
     "accounts.wrong_passkey": (
-        "Passnyckeln kunde inte kontrolleras. Försök en gång till, eller skriv en kod från "
-        "autentiseringsappen."
+        "Passnyckeln kunde inte kontrolleras. Försök en gång till, eller skriv en kod från autentiseringsappen."
     ),
     "accounts.passkey_lapsed": (
-        "Tidsgränsen passerades, eller så var bekräftelsen med passnyckeln redan använd. Försök en "
-        "gång till."
+        "Tidsgränsen passerades, eller så var bekräftelsen med passnyckeln redan använd. Försök en gång till."
     ),
     "accounts.passkey_taken": "Passnyckeln är redan tillagd.",
     "accounts.passkey_unnamed": "Ge passnyckeln ett namn, så att du känner igen den.",
@@ -148,9 +131,7 @@ SENTENCES = {
         "Du har redan tvåstegsinloggning. Bekräfta med lösenordet och den autentiseringsapp "
         "eller passnyckel som du har."
     ),
-    "accounts.totp_exists": (
-        "Du har redan en autentiseringsapp. Ta bort den innan du lägger till en ny."
-    ),
+    "accounts.totp_exists": ("Du har redan en autentiseringsapp. Ta bort den innan du lägger till en ny."),
     "accounts.factor_unreadable": (
         "Autentiseringsappen kan inte kontrolleras längre, eftersom installationens hemliga "
         "nyckel har bytts. "
@@ -182,32 +163,21 @@ _INTERVENTION_LABELS = {
     "accounts.unbind_identity": "en extern inloggning togs bort",
     "accounts.invite": "kontot lämnades ut",
 }
-_INTERVENTION_LABELS_WITHOUT_PASSWORD = _INTERVENTION_LABELS | {
-    "accounts.invite_again": "en ny inbjudan skickades"
-}
+_INTERVENTION_LABELS_WITHOUT_PASSWORD = _INTERVENTION_LABELS | {"accounts.invite_again": "en ny inbjudan skickades"}
 INTERVENTION_OR_INVITE_ACTIONS = tuple(
     _INTERVENTION_LABELS
 )  # where two must act, it matters who gave the second a login
-INTERVENTION_ACTIONS = tuple(
-    action for action in _INTERVENTION_LABELS if action != "accounts.invite"
-)
-INTERVENTION_NOTICE_PERIOD = timedelta(
-    days=365
-)  # after what others did to a login, its signatures say so
+INTERVENTION_ACTIONS = tuple(action for action in _INTERVENTION_LABELS if action != "accounts.invite")
+INTERVENTION_NOTICE_PERIOD = timedelta(days=365)  # after what others did to a login, its signatures say so
 
 
-def build_assurance(
-    method: str, interventions: Iterable[tuple[str, date, str]], *, by_password: bool = True
-) -> str:
+def build_assurance(method: str, interventions: Iterable[tuple[str, date, str]], *, by_password: bool = True) -> str:
     """Build the assurance stored with a signature: the method and others' interventions.
 
     ``interventions`` holds (action, day, by whom) for what others did to the login.
     """
     wording = _INTERVENTION_LABELS if by_password else _INTERVENTION_LABELS_WITHOUT_PASSWORD
-    notes = [
-        f"{wording[action]} {day.isoformat()} av {actor_name}"
-        for action, day, actor_name in interventions
-    ]
+    notes = [f"{wording[action]} {day.isoformat()} av {actor_name}" for action, day, actor_name in interventions]
     return "; ".join([method, *notes])
 
 
@@ -269,17 +239,7 @@ def must_enrol(rule: LoginFactor, *, enrolled: bool, office: bool) -> bool:
 _ALPHABET = "abcdefghijklmnopqrstuvwxyzåäö"
 _SORT_CHARS = "789abcdefghijklmnopqrstuvwxyz"
 _ORDER = dict(zip(_ALPHABET, _SORT_CHARS, strict=True)) | {" ": "1", "-": "1"}
-_EQUIVALENT_LETTERS = {
-    "æ": "ä",
-    "ø": "ö",
-    "ü": "y",
-    "ß": "ss",
-    "đ": "d",
-    "ð": "d",
-    "þ": "th",
-    "ł": "l",
-    "œ": "ö",
-}
+_EQUIVALENT_LETTERS = {"æ": "ä", "ø": "ö", "ü": "y", "ß": "ss", "đ": "d", "ð": "d", "þ": "th", "ł": "l", "œ": "ö"}
 
 
 def sort_key(family_name: str, given_name: str = "") -> str:
@@ -387,13 +347,7 @@ def sanitize_redirect_url(url: str | None, default: str = "/") -> str:
     return default if parts.scheme or parts.netloc else url
 
 
-_BROWSERS = (
-    ("Edg", "Edge"),
-    ("OPR", "Opera"),
-    ("Firefox", "Firefox"),
-    ("Chrome", "Chrome"),
-    ("Safari", "Safari"),
-)
+_BROWSERS = (("Edg", "Edge"), ("OPR", "Opera"), ("Firefox", "Firefox"), ("Chrome", "Chrome"), ("Safari", "Safari"))
 _MACHINES = (
     ("iPhone", "Iphone"),
     ("iPad", "Ipad"),
@@ -407,9 +361,7 @@ _MACHINES = (
 
 def describe_device(user_agent: str) -> str:
     """Describe a user agent for the session list, e.g. "Firefox på Windows"."""
-    browser = next(
-        (label for marker, label in _BROWSERS if marker in user_agent), "Okänd webbläsare"
-    )
+    browser = next((label for marker, label in _BROWSERS if marker in user_agent), "Okänd webbläsare")
     machine = next((label for marker, label in _MACHINES if marker in user_agent), "")
     return f"{browser} på {machine}" if machine else browser
 

@@ -14,9 +14,7 @@ from app.kernel.core.limits import HOUR, Limit
 
 ATTEMPT_LIFE = timedelta(minutes=10)
 CLOCK_SKEW = timedelta(minutes=2)
-ATTEMPTS_PER_NETWORK = Limit(
-    "outside", 300, HOUR, "För många inloggningar har påbörjats från ditt nätverk."
-)
+ATTEMPTS_PER_NETWORK = Limit("outside", 300, HOUR, "För många inloggningar har påbörjats från ditt nätverk.")
 
 _PERSONAL_NUMBER = re.compile(r"(?<![0-9a-z])(19|20)?\d{6}[-+]?\d{4}(?![0-9a-z])", re.IGNORECASE)
 _UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
@@ -60,9 +58,7 @@ def format_signing_statement(statement: str, bound_to: str) -> str:
     return f"{statement}. Kontrollsumman börjar med {bound_to[:_HASH_SHOWN]}."
 
 
-def validate_claims(
-    provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime
-) -> Identity:
+def validate_claims(provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime) -> Identity:
     """Check an ID token's nonce, subject, and e-ID level and age; return the identity.
 
     Its signature, issuer, audience and lifetime have already been checked.
@@ -80,9 +76,7 @@ def validate_claims(
     if claims.get("acr") not in provider.levels:
         raise DomainError("outside.low_level")
     auth_time = claims.get("auth_time")
-    is_fresh = (
-        isinstance(auth_time, int | float) and auth_time >= (begun_at - CLOCK_SKEW).timestamp()
-    )
+    is_fresh = isinstance(auth_time, int | float) and auth_time >= (begun_at - CLOCK_SKEW).timestamp()
     if not is_fresh:
         raise DomainError("outside.old_authentication", provider=provider.name)
     return Identity(subject, _read_name(claims), has_two_factors=True)
@@ -96,45 +90,32 @@ def _read_name(claims: Mapping[str, Any]) -> str:
 
 
 _TELL_OFFICE = "Försök igen, och kontakta kansliet om felet kvarstår."
-_HOW_TO_BIND = (
-    "Logga in med lösenord och gör kopplingen under Mitt konto, eller be kansliet om en inbjudan."
-)
+_HOW_TO_BIND = "Logga in med lösenord och gör kopplingen under Mitt konto, eller be kansliet om en inbjudan."
 # A provider's name may begin in lower case, so no sentence begins with it.
 SENTENCES = {
     "outside.unavailable": (
-        "Tjänsten för {provider} svarar inte just nu. Försök igen om en stund, eller välj ett "
-        "annat sätt."
+        "Tjänsten för {provider} svarar inte just nu. Försök igen om en stund, eller välj ett annat sätt."
     ),
     "outside.unknown_attempt": (
-        "Legitimeringen påbörjades inte i den här webbläsaren. Börja om, och använd samma "
-        "webbläsare hela vägen."
+        "Legitimeringen påbörjades inte i den här webbläsaren. Börja om, och använd samma webbläsare hela vägen."
     ),
     "outside.attempt_used": "Svaret har redan använts. Legitimera dig på nytt.",
     "outside.attempt_expired": "Det har gått mer än tio minuter. Legitimera dig på nytt.",
     "outside.cancelled": "Legitimeringen med {provider} avbröts.",
-    "outside.refused": (
-        f"Tjänsten för {{provider}} godtog inte förbundets begäran. {_TELL_OFFICE}"
-    ),
+    "outside.refused": (f"Tjänsten för {{provider}} godtog inte förbundets begäran. {_TELL_OFFICE}"),
     "outside.bad_token": f"Svaret från {{provider}} gick inte att kontrollera. {_TELL_OFFICE}",
     "outside.wrong_nonce": f"Svaret från {{provider}} gäller en annan begäran. {_TELL_OFFICE}",
     "outside.no_subject": "Svaret från {provider} anger inte vem du är. Kontakta kansliet.",
     "outside.personal_number": (
-        "Tjänsten för {provider} använder personnumret som identitet, och det får inte sparas här. "
-        "Kontakta kansliet."
+        "Tjänsten för {provider} använder personnumret som identitet, och det får inte sparas här. Kontakta kansliet."
     ),
     "outside.low_level": "E-legitimationen har för låg tillitsnivå. Använd en annan.",
     "outside.old_authentication": (
         f"Tjänsten för {{provider}} bad dig inte att legitimera dig på nytt. {_TELL_OFFICE}"
     ),
-    "outside.unknown_eid": (
-        f"Din e-legitimation är inte kopplad till något konto här. {_HOW_TO_BIND}"
-    ),
-    "outside.unknown_account": (
-        f"Ditt Microsoft-konto är inte kopplat till något konto här. {_HOW_TO_BIND}"
-    ),
-    "outside.invitation_used": (
-        "Länken har redan använts. Logga in med {providers}, eller be kansliet om en ny länk."
-    ),
+    "outside.unknown_eid": (f"Din e-legitimation är inte kopplad till något konto här. {_HOW_TO_BIND}"),
+    "outside.unknown_account": (f"Ditt Microsoft-konto är inte kopplat till något konto här. {_HOW_TO_BIND}"),
+    "outside.invitation_used": ("Länken har redan använts. Logga in med {providers}, eller be kansliet om en ny länk."),
     "outside.invitation_waits": (
         "Länken har redan använts. Kansliet jämför namnet i din e-legitimation med "
         "personregistret, och du får e-post när du kan logga in."
@@ -145,12 +126,8 @@ SENTENCES = {
     ),
     "outside.identity_taken": "Identiteten är kopplad till ett annat konto. Kontakta kansliet.",
     "outside.other_login": "Du är inte längre inloggad som den som påbörjade legitimeringen.",
-    "outside.other_person": (
-        "E-legitimationen är inte den som är kopplad till ditt konto. Använd din egen."
-    ),
-    "outside.other_document": (
-        "Det som du skulle bekräfta har ändrats. Läs det som gäller nu och bekräfta på nytt."
-    ),
+    "outside.other_person": ("E-legitimationen är inte den som är kopplad till ditt konto. Använd din egen."),
+    "outside.other_document": ("Det som du skulle bekräfta har ändrats. Läs det som gäller nu och bekräfta på nytt."),
     "outside.not_confirmed": "Du har inte bekräftat med e-legitimation. Försök igen.",
     "outside.confirmation_refused": "{reason}",
     "outside.not_bound": "Du har ingen sådan e-legitimation kopplad. Koppla den under Mitt konto.",
@@ -164,13 +141,8 @@ SENTENCES = {
     ),
     "outside.has_password": "Ditt konto har redan ett lösenord. Byt det under Mitt konto.",
     "outside.password_closed": (
-        "Kontot är kopplat till {provider} och kan då inte ha något lösenord. Kansliet kan ta bort "
-        "kopplingen."
+        "Kontot är kopplat till {provider} och kan då inte ha något lösenord. Kansliet kan ta bort kopplingen."
     ),
-    "outside.last_way_in": (
-        "Kopplingen är ditt enda sätt att logga in. Be kansliet om du vill ta bort den."
-    ),
-    "outside.cannot_approve_own": (
-        "Du kan inte godkänna din egen e-legitimation. Be någon annan på kansliet."
-    ),
+    "outside.last_way_in": ("Kopplingen är ditt enda sätt att logga in. Be kansliet om du vill ta bort den."),
+    "outside.cannot_approve_own": ("Du kan inte godkänna din egen e-legitimation. Be någon annan på kansliet."),
 }

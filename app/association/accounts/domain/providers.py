@@ -55,10 +55,7 @@ def parse_providers(sections: Mapping[str, Any]) -> tuple[Provider, ...]:
     return tuple(
         Provider(
             provider_id,
-            **{
-                name: value.strip() if type(value) is str else value
-                for name, value in section.items()
-            }
+            **{name: value.strip() if type(value) is str else value for name, value in section.items()}
             | {"kind": ProviderKind(section["kind"]), "levels": tuple(section.get("levels", ()))},
         )
         for provider_id, section in sections.items()
@@ -75,13 +72,8 @@ def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list
         if not isinstance(section, dict):
             errors.append(f"{provider_id} står utanför ett avsnitt. Börja med en rad som [eid].")
             continue
-        section_errors = list(_check_names_and_types(provider_id, section)) or list(
-            _check_values(section, production)
-        )
-        if (
-            not section_errors
-            and (first_id := issuers.setdefault(section["issuer"], provider_id)) != provider_id
-        ):
+        section_errors = list(_check_names_and_types(provider_id, section)) or list(_check_values(section, production))
+        if not section_errors and (first_id := issuers.setdefault(section["issuer"], provider_id)) != provider_id:
             section_errors = [f"issuer är samma som i [{first_id}]. Ange varje tjänst en gång."]
         errors += [f"[{provider_id}] {error}" for error in section_errors]
     return errors
@@ -120,9 +112,7 @@ def _check_eid(row: Mapping[str, Any]) -> Iterator[str]:
     if bool(row.get("key")) == bool(row.get("secret_file")):
         yield "Ange antingen key (fil med privat nyckel) eller secret_file (fil med hemlighet)."
     levels = row.get("levels", [])
-    if not levels or not all(
-        isinstance(level, str) and len(level.split()) == 1 for level in levels
-    ):
+    if not levels or not all(isinstance(level, str) and len(level.split()) == 1 for level in levels):
         yield f"levels ska ange de tillitsnivåer som godtas, som {_TYPES['levels'][1]}."
 
 

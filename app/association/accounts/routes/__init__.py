@@ -55,23 +55,12 @@ def read_known_browser() -> KnownBrowser:
 def remember_browser(user_id: int) -> None:
     """Add a user to the browser cookie, so that their next login is recognised."""
     browser = read_known_browser()
-    user_ids = [user_id, *(other_id for other_id in browser.users if other_id != user_id)][
-        :_MAX_USERS_PER_BROWSER
-    ]
-    cookie = _get_cookie_serializer(flask.current_app.secret_key or "").dumps(
-        [browser.name, user_ids]
-    )
+    user_ids = [user_id, *(other_id for other_id in browser.users if other_id != user_id)][:_MAX_USERS_PER_BROWSER]
+    cookie = _get_cookie_serializer(flask.current_app.secret_key or "").dumps([browser.name, user_ids])
 
     @flask.after_this_request
     def set_cookie(response: Response) -> Response:
-        response.set_cookie(
-            _COOKIE,
-            cookie,
-            max_age=_YEAR,
-            httponly=True,
-            samesite="Lax",
-            secure=request.is_secure,
-        )
+        response.set_cookie(_COOKIE, cookie, max_age=_YEAR, httponly=True, samesite="Lax", secure=request.is_secure)
         return response
 
 
@@ -136,11 +125,7 @@ def load_session_user(token: str) -> SessionUser | None:
 
 def redirect_limited_login() -> ViewResponse | None:
     """Redirect a login that must add a second factor to the page for adding one."""
-    if (
-        request.endpoint is None
-        or request.endpoint in _LIMITED_LOGIN_ENDPOINTS
-        or current_actor() is None
-    ):
+    if request.endpoint is None or request.endpoint in _LIMITED_LOGIN_ENDPOINTS or current_actor() is None:
         return None
     return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
 
@@ -232,13 +217,9 @@ def second_step() -> ViewResponse:
 
 
 def render_second_step(form: SecondStepForm, status: int = 200, **context: object) -> ViewResponse:
-    pending_login = sessions.get_pending_login(
-        db.session(), flask.session.get(_PENDING_LOGIN_KEY, "")
-    )
+    pending_login = sessions.get_pending_login(db.session(), flask.session.get(_PENDING_LOGIN_KEY, ""))
     factors = queries.load_second_factors(db.session(), pending_login.user_id)
-    return render_template(
-        "association/accounts/second_step.html", form=form, factors=factors, **context
-    ), status
+    return render_template("association/accounts/second_step.html", form=form, factors=factors, **context), status
 
 
 @pages.post("/logga-in/andra-steget")
@@ -249,11 +230,7 @@ def second_step_post() -> ViewResponse:
     status = _try_second_step(form)
     if status == _LAPSED:
         return redirect_to("accounts.login")
-    return (
-        render_second_step(form, status)
-        if status
-        else redirect_within_site(request.args.get("next"))
-    )
+    return render_second_step(form, status) if status else redirect_within_site(request.args.get("next"))
 
 
 def _try_second_step(form: SecondStepForm) -> int:
@@ -284,9 +261,7 @@ def _try_second_step(form: SecondStepForm) -> int:
 def ask_second_step() -> ViewResponse:
     """Return the passkey assertion options for the pending login as JSON."""
     with db.transaction() as session:
-        options = sessions.begin_second_step(
-            session, token=flask.session.get(_PENDING_LOGIN_KEY, "")
-        )
+        options = sessions.begin_second_step(session, token=flask.session.get(_PENDING_LOGIN_KEY, ""))
     return build_json_response(options)
 
 
@@ -355,17 +330,12 @@ def login_again() -> ViewResponse:
     return render_resend(kept_fields, target, author_id)
 
 
-def render_resend(
-    kept_fields: list[tuple[str, str]], target: str, author_id: int | None
-) -> ViewResponse:
+def render_resend(kept_fields: list[tuple[str, str]], target: str, author_id: int | None) -> ViewResponse:
     """Offer to resend a kept form, noting whether another user has now logged in."""
     actor = current_actor()
     is_other_user = author_id is not None and actor is not None and author_id != actor.user_id
     return render_template(
-        "association/accounts/resend.html",
-        kept_fields=kept_fields,
-        target=target,
-        other=is_other_user,
+        "association/accounts/resend.html", kept_fields=kept_fields, target=target, other=is_other_user
     )
 
 
@@ -376,19 +346,13 @@ def _try_login_again(kept_fields: list[tuple[str, str]], target: str) -> ViewRes
     if second_step_form.step.data and _PENDING_LOGIN_KEY in flask.session:
         status = _try_second_step(second_step_form)
         if status == _LAPSED:
-            return render_template(
-                "association/accounts/login_again.html", form=form, **context
-            ), _REFUSED
+            return render_template("association/accounts/login_again.html", form=form, **context), _REFUSED
     else:
         status = _try_login(form)
         if status:
-            return render_template(
-                "association/accounts/login_again.html", form=form, **context
-            ), status
+            return render_template("association/accounts/login_again.html", form=form, **context), status
     return (
-        render_second_step(second_step_form, status or 200, **context)
-        if _PENDING_LOGIN_KEY in flask.session
-        else None
+        render_second_step(second_step_form, status or 200, **context) if _PENDING_LOGIN_KEY in flask.session else None
     )
 
 
@@ -414,9 +378,7 @@ def use_invitation_post(token: str) -> ViewResponse:
     ):
         start_session(login)
         needs_second_step = _PENDING_LOGIN_KEY in flask.session
-        flash(
-            f"Lösenordet är sparat{'' if needs_second_step else ' och du är inloggad'}.", "success"
-        )
+        flash(f"Lösenordet är sparat{'' if needs_second_step else ' och du är inloggad'}.", "success")
         return continue_login(request.args.get("next"))
     return _render_invitation(token, form)
 
@@ -425,9 +387,7 @@ def _render_invitation(token: str, form: InvitationForm) -> ViewResponse:
     try:
         invitation = services.get_usable_invitation(db.session(), token)
     except DomainError as error:
-        return render_template(
-            "association/accounts/invitation_lapsed.html", reason=format_error(error)
-        ), 410
+        return render_template("association/accounts/invitation_lapsed.html", reason=format_error(error)), 410
     user = invitation.user
     link = {"kind": "invitation", "token": token, "next": request.args.get("next")}
     return form.render(

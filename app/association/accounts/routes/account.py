@@ -8,13 +8,7 @@ from flask import abort, flash, g, render_template, request, url_for
 from app.association.accounts import domain, queries
 from app.association.accounts.domain import Purpose
 from app.association.accounts.domain.providers import ProviderKind
-from app.association.accounts.forms import (
-    AppCodeForm,
-    AppPasswordForm,
-    FactorForm,
-    PasskeyForm,
-    PasswordForm,
-)
+from app.association.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import build_json_response, pages, redirect_within_site
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation import queries as organisation
@@ -81,9 +75,7 @@ def _render_account(form: PasswordForm) -> ViewResponse:
         "association/accounts/account.html",
         user=user,
         opened=open_sessions,
-        assignments=organisation.describe_assignments(session, clock.today()).get(
-            actor.person_id, []
-        ),
+        assignments=organisation.describe_assignments(session, clock.today()).get(actor.person_id, []),
         enrolled=queries.has_second_factor(session, user.id),
         can_sign_by_eid=bool(queries.list_eids(session, user.id)),
         is_eid_login=g.login.opened_with is ProviderKind.EID,
@@ -125,9 +117,7 @@ def confirm_totp() -> ViewResponse:
     form = AppCodeForm()
     try:
         if form.validate_on_submit():
-            codes = form.run_for_result(
-                factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
-            )
+            codes = form.run_for_result(factors.confirm_totp, actor=require_actor(), code=form.code.data or "")
             if codes is not None:
                 return _show_recovery_codes_or_redirect("Autentiseringsappen är tillagd.", codes)
         return _render_totp_confirmation(form)
@@ -144,15 +134,10 @@ def _render_totp_confirmation(form: AppCodeForm) -> ViewResponse:
 
 def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResponse:
     """Show new recovery codes once, or flash the message and redirect if there are none."""
-    next_url = domain.sanitize_redirect_url(
-        request.args.get("next"), url_for("accounts.second_factors")
-    )
+    next_url = domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.second_factors"))
     if codes:
         return render_template(
-            "association/accounts/recovery_codes.html",
-            message=message,
-            codes=codes,
-            onward=next_url,
+            "association/accounts/recovery_codes.html", message=message, codes=codes, onward=next_url
         )
     flash(message, "success")
     return redirect_within_site(next_url)
@@ -185,13 +170,9 @@ def renew_recovery_codes() -> ViewResponse:
     """Ask for password and a factor, and show new recovery codes, this once."""
     form = FactorForm()
     if form.validate_on_submit() and (
-        codes := form.run_for_result(
-            factors.renew_recovery_codes, actor=require_actor(), **form.credentials
-        )
+        codes := form.run_for_result(factors.renew_recovery_codes, actor=require_actor(), **form.credentials)
     ):
-        return _show_recovery_codes_or_redirect(
-            "Du har nya reservkoder. De gamla gäller inte längre.", codes
-        )
+        return _show_recovery_codes_or_redirect("Du har nya reservkoder. De gamla gäller inte längre.", codes)
     return _render_factor_confirmation(form, "codes")
 
 
@@ -201,10 +182,7 @@ def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = 
     if not user_factors.enrolled:
         return redirect_to("accounts.second_factors")
     return form.render(
-        "association/accounts/factor_confirm.html",
-        factors=user_factors,
-        factor_kind=factor_kind,
-        name=name,
+        "association/accounts/factor_confirm.html", factors=user_factors, factor_kind=factor_kind, name=name
     )
 
 
@@ -214,9 +192,7 @@ def add_passkey() -> ViewResponse:
     """Register the passkey that the browser creates; needs JavaScript."""
     form = PasskeyForm()
     if form.validate_on_submit():
-        codes = form.run_for_result(
-            factors.add_passkey, actor=require_actor(), **form.service_kwargs
-        )
+        codes = form.run_for_result(factors.add_passkey, actor=require_actor(), **form.service_kwargs)
         if codes is not None:
             return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
     return form.render("association/accounts/passkey_add.html")
@@ -238,9 +214,7 @@ def ask_passkey() -> ViewResponse:
     if not re.fullmatch(_BOUND_TO_PATTERNS.get(purpose, "-"), bound_to):
         abort(400)
     with db.transaction() as session:
-        options = passkeys.begin_assertion(
-            session, require_actor().user_id, Purpose(purpose), bound_to
-        )
+        options = passkeys.begin_assertion(session, require_actor().user_id, Purpose(purpose), bound_to)
     return build_json_response(options)
 
 

@@ -29,14 +29,7 @@ from app.association.accounts.routes import (
     start_session,
     visits,
 )
-from app.association.accounts.services import (
-    attempts,
-    confirmations,
-    identities,
-    link_binding,
-    providers,
-    sessions,
-)
+from app.association.accounts.services import attempts, confirmations, identities, link_binding, providers, sessions
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -88,9 +81,7 @@ def _return_with_error(
     flash(reason, "error")
     if continuation.fields is not None:
         form = LoginForm(formdata=None, prefix="again")
-        return form.render(
-            "association/accounts/login_again.html", **_build_kept_form_context(continuation)
-        )
+        return form.render("association/accounts/login_again.html", **_build_kept_form_context(continuation))
     return redirect_within_site(visits.build_return_url(purpose, continuation))
 
 
@@ -123,11 +114,7 @@ def _repost(continuation: Continuation) -> Response:
 
 
 def _build_kept_form_context(continuation: Continuation) -> dict[str, object]:
-    return {
-        "kept_fields": continuation.fields,
-        "target": continuation.target,
-        "prefix": KEPT_PREFIX,
-    }
+    return {"kept_fields": continuation.fields, "target": continuation.target, "prefix": KEPT_PREFIX}
 
 
 def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
@@ -146,18 +133,14 @@ def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken"
     return cast("VerifiedToken", g.outside_token)
 
 
-def _finish_attempt(
-    provider: Provider, attempt: OutsideAttempt, continuation: Continuation
-) -> ViewResponse:
+def _finish_attempt(provider: Provider, attempt: OutsideAttempt, continuation: Continuation) -> ViewResponse:
     """Redeem and validate the provider's answer, then sign, log in or bind by purpose."""
     actor = current_actor()
     if attempt.user_id is not None and (actor is None or actor.user_id != attempt.user_id):
         raise DomainError("outside.other_login")
     token = _redeem_code(provider, attempt)
     nonce = outside.compute_nonce(attempt.salt, attempt.bound_to)
-    identity = outside.validate_claims(
-        provider, token.claims, nonce=nonce, begun_at=attempt.created_at
-    )
+    identity = outside.validate_claims(provider, token.claims, nonce=nonce, begun_at=attempt.created_at)
     if attempt.purpose is AttemptPurpose.SIGN:
         with db.transaction() as session:
             confirmations.store_pending_evidence(session, attempt, provider, identity, token)
@@ -203,10 +186,6 @@ def _bind_identity(
         _start_session(login)
     if binding.accepted_at is None:
         flash(format_error(DomainError("outside.awaits_office")), "info")
-        return redirect_within_site(
-            continuation.target if attempt.user_id else flask.url_for("accounts.login")
-        )
+        return redirect_within_site(continuation.target if attempt.user_id else flask.url_for("accounts.login"))
     flash(f"Kopplingen till {provider.name} är klar.", "success")
-    return (
-        continue_login(continuation.target) if login else redirect_within_site(continuation.target)
-    )
+    return continue_login(continuation.target) if login else redirect_within_site(continuation.target)

@@ -33,9 +33,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
         if not (
             "step" in request.form
             and form.validate_on_submit()
-            and form.run_service(
-                link_binding.confirm_factor, user, **form.service_kwargs_except("step")
-            )
+            and form.run_service(link_binding.confirm_factor, user, **form.service_kwargs_except("step"))
         ):
             return form.render(
                 "association/accounts/bind_by_link.html",
@@ -51,9 +49,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
 @requires(PUBLIC)
 def ask_link_passkey(kind: str, token: str) -> ViewResponse:
     with db.transaction() as session:
-        user = db.or_404(
-            link_binding.find_login_with_second_factor(session, AttemptPurpose(kind), token)
-        )
+        user = db.or_404(link_binding.find_login_with_second_factor(session, AttemptPurpose(kind), token))
         return build_json_response(passkeys.begin_assertion(session, user.id, domain.Purpose.LOGIN))
 
 
@@ -68,13 +64,9 @@ def bind_identity() -> ViewResponse:
     has_password = queries.get_user(db.session(), user_id).password_hash is not None
     if not has_password:
         form.password.validators = ()
-    if form.validate_on_submit() and form.run_service(
-        identities.confirm_owner, g.login, **form.credentials
-    ):
+    if form.validate_on_submit() and form.run_service(identities.confirm_owner, g.login, **form.credentials):
         continuation = Continuation(url_for("accounts.account", _anchor="kopplingar"))
-        return visits.redirect_to_provider(
-            form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id
-        )
+        return visits.redirect_to_provider(form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id)
     return form.render(
         "association/accounts/bind.html",
         factors=queries.load_second_factors(db.session(), user_id),

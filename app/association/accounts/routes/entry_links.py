@@ -40,10 +40,7 @@ def enter(token: str) -> ViewResponse:
     form, person, target = InvitationForm(), link.person, link.target
     if form.validate_on_submit() and (
         login := form.run_for_result(
-            entry_links.use_link,
-            token=token,
-            password=form.password.data or "",
-            user_agent=request.user_agent.string,
+            entry_links.use_link, token=token, password=form.password.data or "", user_agent=request.user_agent.string
         )
     ):
         start_session(login)

@@ -5,12 +5,7 @@ from typing import Any
 from flask import flash, render_template, request, url_for
 
 from app.association.accounts import domain, queries, services
-from app.association.accounts.forms import (
-    ForgottenPasswordForm,
-    InviteAllForm,
-    InviteForm,
-    PersonForm,
-)
+from app.association.accounts.forms import ForgottenPasswordForm, InviteAllForm, InviteForm, PersonForm
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
@@ -54,9 +49,7 @@ def person(person_id: int) -> ViewResponse:
         entries=audit_log.list_entries(session, entity),
         may_manage=require_actor().may(domain.MANAGE_PEOPLE),
         bindings=entity.user.bindings if entity.user else [],
-        has_factor=bool(
-            person_row.user_id and queries.has_second_factor(session, person_row.user_id)
-        ),
+        has_factor=bool(person_row.user_id and queries.has_second_factor(session, person_row.user_id)),
     )
 
 
@@ -83,10 +76,7 @@ def new_person() -> ViewResponse:
 def _warn_of_shared_address(person_id: int, email: str) -> None:
     holders = list_address_holders(queries.list_people(db.session()), email) if email else []
     if names := [row.name for row in holders if row.id != person_id]:
-        flash(
-            f"Även {join_words(names)} har adressen {email}. Kontrollera att den stämmer.",
-            "warning",
-        )
+        flash(f"Även {join_words(names)} har adressen {email}. Kontrollera att den stämmer.", "warning")
 
 
 @pages.route(f"{_PERSON}/andra", methods=GET_POST)
@@ -96,21 +86,14 @@ def edit_person(person_id: int) -> ViewResponse:
     person_row = queries.get_person(db.session(), person_id)
     form = PersonForm(obj=person_row)
     if form.validate_on_submit():
-        changes: dict[str, Any] = {
-            "version": form.expected_version,
-            "facts": form.to_dataclass(PersonFacts),
-        }
+        changes: dict[str, Any] = {"version": form.expected_version, "facts": form.to_dataclass(PersonFacts)}
         has_failed_emails = form.run_for_result(
             services.edit_person, actor=require_actor(), person_id=person_id, **changes
         )
         if has_failed_emails is not None:
             if (form.email.data or "").lower() != person_row.email.lower():
                 _warn_of_shared_address(person_id, form.email.data or "")
-            resend_hint = (
-                " E-post som inte kom fram kan skickas igen från Översikt."
-                if has_failed_emails
-                else ""
-            )
+            resend_hint = " E-post som inte kom fram kan skickas igen från Översikt." if has_failed_emails else ""
             message = f"Uppgifterna är sparade.{resend_hint}"
             return flash_and_redirect(message, "accounts.person", person_id=person_id)
     return form.render("association/accounts/person_form.html", person=person_row)
@@ -123,21 +106,15 @@ def invite(person_id: int) -> ViewResponse:
     person_row = queries.get_person(db.session(), person_id)
     form = InviteForm(data={"email": person_row.login_email or person_row.email})
     if form.validate_on_submit() and (
-        link := form.run_for_result(
-            services.invite, actor=require_actor(), person_id=person_id, **form.service_kwargs
-        )
+        link := form.run_for_result(services.invite, actor=require_actor(), person_id=person_id, **form.service_kwargs)
     ):
         if not settings().smtp_host:
-            return render_template(
-                "association/accounts/invited.html", person=person_row, link=link
-            )
+            return render_template("association/accounts/invited.html", person=person_row, link=link)
         message = f"Inbjudan till {person_row.name} skickas nu."
         return flash_and_redirect(message, "accounts.person", person_id=person_id)
     user = queries.get_person_entity(db.session(), person_id).user
     alternatives = queries.describe_password_alternatives(user)
-    return form.render(
-        "association/accounts/invite.html", person=person_row, alternatives=alternatives
-    )
+    return form.render("association/accounts/invite.html", person=person_row, alternatives=alternatives)
 
 
 @pages.route(f"{_PEOPLE}/bjud-in", methods=GET_POST)
@@ -150,22 +127,15 @@ def invite_all() -> ViewResponse:
         assignments_by_person |= organisation.describe_assignments(session, first_day)
     notes_by_state = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
     candidates = [
-        row
-        for row in queries.list_people(session)
-        if row.id in assignments_by_person and row.login in notes_by_state
+        row for row in queries.list_people(session) if row.id in assignments_by_person and row.login in notes_by_state
     ]
     with_email = [row for row in candidates if row.email]
     form = InviteAllForm(people=[str(row.id) for row in with_email if row.login is LoginState.NONE])
     form.people.choices = {str(row.id): row.label for row in with_email}
-    return_url, links = (
-        domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")),
-        None,
-    )
+    return_url, links = (domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")), None)
     if form.validate_on_submit():
         person_ids = sorted({int(person_id) for person_id in form.people.data or ()})
-        links = form.run_for_result(
-            services.invite_all, actor=require_actor(), person_ids=person_ids
-        )
+        links = form.run_for_result(services.invite_all, actor=require_actor(), person_ids=person_ids)
     if links and settings().smtp_host:
         recipients = f"{len(links)} personer" if links[1:] else links[0][0]
         flash(f"Inbjudan till {recipients} skickas nu.", "success")
@@ -176,8 +146,7 @@ def invite_all() -> ViewResponse:
         back=return_url,
         without_email=[row for row in candidates if not row.email],
         notes={
-            str(row.id): ", ".join([row.email, *assignments_by_person[row.id]])
-            + notes_by_state[row.login]
+            str(row.id): ", ".join([row.email, *assignments_by_person[row.id]]) + notes_by_state[row.login]
             for row in with_email
         },
     )

@@ -6,11 +6,7 @@ import flask
 from flask import jsonify, make_response, render_template, request, url_for
 
 from app.association.accounts import domain, queries
-from app.association.accounts.domain.outside import (
-    AttemptPurpose,
-    ConfirmationNeeded,
-    compute_nonce,
-)
+from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
 from app.association.accounts.routes import KEPT_PREFIX, pages
 from app.association.accounts.services import attempts, providers
 from app.association.accounts.services.attempts import Continuation
@@ -78,12 +74,7 @@ def redirect_to_provider(
         )
         return page, 429 if isinstance(error, LimitReached) else 424
     response = make_response(
-        render_template(
-            "association/accounts/outside_leave.html",
-            address=url,
-            statement=statement,
-            **context,
-        )
+        render_template("association/accounts/outside_leave.html", address=url, statement=statement, **context)
     )
     response.headers["Refresh"] = f"0; url={url}"
     return response
@@ -127,9 +118,7 @@ def redirect_to_eid_confirmation(confirmation: ConfirmationNeeded) -> ViewRespon
 @requires(PUBLIC)
 def begin_outside_login(provider_id: str) -> ViewResponse:
     """Start a login at a provider, carrying along any form saved by "Logga in igen"."""
-    target = domain.sanitize_redirect_url(
-        request.form.get("again-target") or request.args.get("next"), ""
-    )
+    target = domain.sanitize_redirect_url(request.form.get("again-target") or request.args.get("next"), "")
     writer_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
     fields = None
     if writer_id and target and "again-target" in request.form:

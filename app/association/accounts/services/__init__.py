@@ -62,15 +62,11 @@ def create_person(
     person = Person(**asdict(facts), sort_key=domain.sort_key(facts.family_name, facts.given_name))
     person.self_registered = self_registered
     session.add(person)
-    record_audit(
-        session, actor, person, "create_person", f"lade till {facts.name} i personregistret"
-    )
+    record_audit(session, actor, person, "create_person", f"lade till {facts.name} i personregistret")
     return person
 
 
-def edit_person(
-    session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts
-) -> bool:
+def edit_person(session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts) -> bool:
     """Update a person and their login's address; return whether failed e-mails were moved.
 
     Pending and undelivered e-mails get the new address, unless somebody else shares the old one.
@@ -90,26 +86,15 @@ def edit_person(
     has_new_email = old_email.lower() != facts.email.lower() and "" not in {old_email, facts.email}
     is_sole_holder = has_new_email and not queries.is_email_shared(session, old_email, person_id)
     # Done before the notice to the former address is queued, which must not be redirected.
-    messages = (
-        outbox.change_recipient(session, old=old_email, new=facts.email) if is_sole_holder else ()
-    )
+    messages = outbox.change_recipient(session, old=old_email, new=facts.email) if is_sole_holder else ()
     if person.user is not None:
         invitations = queries.list_unused_invitations(session, person.user.id)
-        lifetimes = {
-            invitation.id: invitation.expires_at - clock.now() for invitation in invitations
-        }
+        lifetimes = {invitation.id: invitation.expires_at - clock.now() for invitation in invitations}
         _set_login_email(session, actor, person.user, facts.email)
-        for message in (
-            queued for queued in messages if queued.subject_type == Invitation.__tablename__
-        ):
+        for message in (queued for queued in messages if queued.subject_type == Invitation.__tablename__):
             if (lifetime := lifetimes.get(message.subject_id, timedelta())) > timedelta():
-                token, new_invitation = _create_invitation(
-                    session, person.user, lifetime
-                )  # the former link is void
-                message.subject_id, message.body = (
-                    new_invitation.id,
-                    notifications.replace_token(message.body, token),
-                )
+                token, new_invitation = _create_invitation(session, person.user, lifetime)  # the former link is void
+                message.subject_id, message.body = (new_invitation.id, notifications.replace_token(message.body, token))
     sentence = f"ändrade uppgifterna om {facts.name}"
     record_audit(session, actor, person, "edit_person", sentence, **changes)
     return any(message.failed_at for message in messages)
@@ -161,24 +146,18 @@ def invite(
         DomainError: the address is empty or another's login (field ``email``).
     """
     person = queries.get_person_entity(session, person_id)
-    is_reinvitation = person.user is not None and (
-        person.user.is_activated or bool(person.user.identities)
-    )
+    is_reinvitation = person.user is not None and (person.user.is_activated or bool(person.user.identities))
     user = _create_or_reopen_login(session, person, email, actor)
     token, invitation = _create_invitation(session, user)
     link = build_link(token)
     actor_name = actor.name if actor else ""
     notifications.queue_invitation(session, invitation, link=link, by=actor_name)
     action = "invite_again" if is_reinvitation else "invite"
-    record_audit(
-        session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email
-    )
+    record_audit(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
     return link
 
 
-def invite_all(
-    session: Session, *, actor: Actor, person_ids: Sequence[int]
-) -> list[tuple[str, str]]:
+def invite_all(session: Session, *, actor: Actor, person_ids: Sequence[int]) -> list[tuple[str, str]]:
     """Invite several people at their own addresses, all or none; returns names and links.
 
     Raises:
@@ -194,9 +173,7 @@ def invite_all(
     return links
 
 
-def _create_or_reopen_login(
-    session: Session, person: Person, email: str, actor: Actor | None
-) -> User:
+def _create_or_reopen_login(session: Session, person: Person, email: str, actor: Actor | None) -> User:
     """Create or update a login with this address; a closed one reopens without password."""
     user = person.user or User(person=person, email="", created_at=clock.now())
     _set_login_email(session, actor, user, email)
@@ -223,10 +200,7 @@ def request_password_reset(session: Session, *, email: str, network: str = "") -
     if user is None or user.closed_at is not None:
         return
     unused_invitations = queries.list_unused_invitations(session, user.id)
-    if any(
-        clock.now() - pending.created_at < domain.MIN_LINK_INTERVAL
-        for pending in unused_invitations
-    ):
+    if any(clock.now() - pending.created_at < domain.MIN_LINK_INTERVAL for pending in unused_invitations):
         return
     if not quotas.try_spend(session, domain.RESETS_PER_LOGIN, user.id):
         return
@@ -253,9 +227,7 @@ def _create_invitation(
     expire_invitations(session, user)
     now = clock.now()
     token, expires_at = secrets.token_urlsafe(32), now + lifetime
-    invitation = Invitation(
-        user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=expires_at
-    )
+    invitation = Invitation(user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=expires_at)
     session.add(invitation)
     session.flush()
     return token, invitation
@@ -285,9 +257,7 @@ def _explain_used_invitation(user: User) -> DomainError:
     return DomainError("outside.invitation_waits")
 
 
-def use_invitation(
-    session: Session, *, token: str, password: str, user_agent: str
-) -> SignedInAs | SecondStep:
+def use_invitation(session: Session, *, token: str, password: str, user_agent: str) -> SignedInAs | SecondStep:
     """Set a password by one-time link, close other sessions, and log in or go to step two.
 
     Called on POST only, since mail scanners open links.
@@ -344,9 +314,7 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
         raise DomainError("accounts.cannot_close_own")
     user.closed_at = clock.now()
     # A login that is opened again has no password, and old e-mails must not get to choose one.
-    session.execute(
-        update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at)
-    )
+    session.execute(update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at))
     revoke_all_sessions(session, user.id)
     identities.unbind_all(session, actor, user)
     record_audit(session, actor, person, "close_user", f"stängde kontot för {person.name}")

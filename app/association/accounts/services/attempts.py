@@ -10,11 +10,7 @@ from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token
-from app.association.accounts.domain.outside import (
-    ATTEMPT_LIFE,
-    ATTEMPTS_PER_NETWORK,
-    AttemptPurpose,
-)
+from app.association.accounts.domain.outside import ATTEMPT_LIFE, ATTEMPTS_PER_NETWORK, AttemptPurpose
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import quotas
 from app.kernel.core import clock

@@ -26,9 +26,7 @@ _FORMAT = "klubba-eid-1"
 _ACTION = "accounts.confirm_with_eid"
 
 
-def request_confirmation(
-    session: Session, actor: Actor, choice: str, bound_to: str, statement: str
-) -> NoReturn:
+def request_confirmation(session: Session, actor: Actor, choice: str, bound_to: str, statement: str) -> NoReturn:
     """Check the chosen e-ID and document, then raise ConfirmationNeeded to redirect.
 
     ``choice`` is "provider:SHA-256", as the page showed.
@@ -44,11 +42,7 @@ def request_confirmation(
 
 
 def store_pending_evidence(
-    session: Session,
-    attempt: OutsideAttempt,
-    provider: Provider,
-    identity: outside.Identity,
-    token: "VerifiedToken",
+    session: Session, attempt: OutsideAttempt, provider: Provider, identity: outside.Identity, token: "VerifiedToken"
 ) -> None:
     """Check that the e-ID is the signer's, and keep its answer encrypted until signing."""
     _refuse_other_person(session, attempt, provider.issuer, identity.subject)
@@ -69,9 +63,7 @@ def store_pending_evidence(
     attempt.pending_evidence = attempts.encrypt(json.dumps(evidence, ensure_ascii=False, indent=2))
 
 
-def _refuse_other_person(
-    session: Session, attempt: OutsideAttempt, issuer: str, subject: str
-) -> None:
+def _refuse_other_person(session: Session, attempt: OutsideAttempt, issuer: str, subject: str) -> None:
     binding = queries.find_binding(session, issuer, subject)
     if binding is None or binding.user_id != attempt.user_id or binding.accepted_at is None:
         raise DomainError("outside.other_person")

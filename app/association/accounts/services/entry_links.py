@@ -59,9 +59,7 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
     return render_text("association/accounts/email/_first_login.txt", link=link)
 
 
-def issue_link_by_address(
-    session: Session, *, email: str, target: str, actor: Actor | None = None
-) -> str:
+def issue_link_by_address(session: Session, *, email: str, target: str, actor: Actor | None = None) -> str:
     """Issue a link for the sole holder of an address; otherwise return the plain URL."""
     address = domain.normalize_email(email)
     owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()

@@ -6,12 +6,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import notifications, queries
-from app.association.accounts.domain import (
-    Purpose,
-    build_otpauth_uri,
-    format_in_groups,
-    normalize_code,
-)
+from app.association.accounts.domain import Purpose, build_otpauth_uri, format_in_groups, normalize_code
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.association.accounts.services import identities, passkeys, sessions, strong
 from app.kernel.core import clock
@@ -78,9 +73,7 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
     totp = _get_unconfirmed_totp(session, actor)
     strong.use_app_code(session, totp, normalize_code(code))
     totp.confirmed_at = clock.now()
-    _record_own_action(
-        session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning"
-    )
+    _record_own_action(session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning")
     return _finish_enrolment(session, actor)
 
 
@@ -105,9 +98,7 @@ def enrol_and_confirm(
     return strong.build_assurance(session, queries.get_user(session, actor.user_id), method), codes
 
 
-def add_passkey(
-    session: Session, *, actor: Actor, password: str, name: str, credential: str
-) -> list[str]:
+def add_passkey(session: Session, *, actor: Actor, password: str, name: str, credential: str) -> list[str]:
     """Register a passkey; return new recovery codes if the user had none.
 
     Raises:
@@ -122,17 +113,13 @@ def add_passkey(
 def _finish_enrolment(session: Session, actor: Actor) -> list[str]:
     """Lift the limit on the user's sessions, and create recovery codes if none are left."""
     session.execute(
-        update(LoginSession)
-        .where(LoginSession.user_id == actor.user_id, LoginSession.limited)
-        .values(limited=False)
+        update(LoginSession).where(LoginSession.user_id == actor.user_id, LoginSession.limited).values(limited=False)
     )
     unused_code_count = queries.load_second_factors(session, actor.user_id).recovery_codes
     return [] if unused_code_count else strong.create_recovery_codes(session, actor.user_id)
 
 
-def _reauthenticate(
-    session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = ""
-) -> int:
+def _reauthenticate(session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = "") -> int:
     """Check the password and a second factor or recovery code; return the user id."""
     user = strong.confirm_password(session, actor=actor, password=password)
     strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
@@ -153,9 +140,7 @@ def remove_totp(session: Session, /, *, actor: Actor, **credentials: str) -> Non
     _delete_orphaned_recovery_codes(session, user_id)
 
 
-def remove_passkey(
-    session: Session, /, *, actor: Actor, passkey_id: int, **credentials: str
-) -> None:
+def remove_passkey(session: Session, /, *, actor: Actor, passkey_id: int, **credentials: str) -> None:
     """Remove one of the actor's passkeys; ``credentials`` as in :func:`remove_totp`.
 
     Raises:
@@ -226,6 +211,4 @@ def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int
 
 
 def _record_own_action(session: Session, actor: Actor, action: str, sentence: str) -> None:
-    sessions.record_audit(
-        session, actor, queries.get_user(session, actor.user_id), action, sentence
-    )
+    sessions.record_audit(session, actor, queries.get_user(session, actor.user_id), action, sentence)

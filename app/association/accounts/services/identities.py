@@ -6,14 +6,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import domain, notifications, queries
 from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider, ProviderKind
-from app.association.accounts.models import (
-    EntryLink,
-    Invitation,
-    LoginSession,
-    OutsideIdentity,
-    PendingLogin,
-    User,
-)
+from app.association.accounts.models import EntryLink, Invitation, LoginSession, OutsideIdentity, PendingLogin, User
 from app.association.accounts.services import sessions, strong
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -30,15 +23,11 @@ def log_in(
         raise DomainError("outside.unknown_eid" if provider.is_eid else "outside.unknown_account")
     if binding.accepted_at is None:
         raise DomainError("outside.awaits_office")
-    open_session = (
-        sessions.open_session if identity.has_two_factors else sessions.open_session_or_second_step
-    )
+    open_session = sessions.open_session if identity.has_two_factors else sessions.open_session_or_second_step
     return open_session(session, binding.user, user_agent=user_agent, opened_with=provider.kind)
 
 
-def confirm_owner(
-    session: Session, login: queries.OpenSession, *, password: str, code: str, assertion: str
-) -> None:
+def confirm_owner(session: Session, login: queries.OpenSession, *, password: str, code: str, assertion: str) -> None:
     """Reauthenticate the user before another login method is added."""
     user = queries.get_user(session, login.user_id)
     if user.password_hash is not None:
@@ -58,9 +47,7 @@ def add_password(session: Session, *, login: queries.OpenSession, password: str)
         raise DomainError("outside.stale_login")
     refuse_closed_password(user)
     user.password_hash = strong.hash_new_password(password, user.person, user.email)
-    sessions.record_audit(
-        session, sessions.build_actor(user), user, "change_password", "valde ett lösenord"
-    )
+    sessions.record_audit(session, sessions.build_actor(user), user, "change_password", "valde ett lösenord")
 
 
 def refuse_closed_password(user: User) -> None:
@@ -111,9 +98,7 @@ def _accept_binding(session: Session, binding: OutsideIdentity) -> None:
         user.password_hash = None
     # The login may never get a password, and then old e-mails must not get to choose one.
     session.execute(update(EntryLink).filter_by(person_id=user.person_id).values(expires_at=now))
-    session.execute(
-        update(Invitation).filter_by(user_id=user.id, consumed_at=None).values(expires_at=now)
-    )
+    session.execute(update(Invitation).filter_by(user_id=user.id, consumed_at=None).values(expires_at=now))
     notifications.queue_identity_linked(session, binding)
 
 
@@ -150,9 +135,7 @@ def _end_binding(session: Session, actor: Actor | None, binding: OutsideIdentity
     person = binding.user.person
     sentence = f"tog bort kopplingen till {binding.provider_name} för {person.name}"
     sessions.record_audit(session, actor, person, "unbind_identity", sentence)
-    notifications.queue_identity_unlinked(
-        session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME
-    )
+    notifications.queue_identity_unlinked(session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME)
 
 
 def _revoke_sessions(session: Session, user_id: int, kind: ProviderKind) -> None:

@@ -11,9 +11,7 @@ from app.association.accounts.services import entry_links, identities, sessions,
 from app.kernel.core import clock
 
 
-def find_login_with_second_factor(
-    session: Session, kind: AttemptPurpose, token: str
-) -> User | None:
+def find_login_with_second_factor(session: Session, kind: AttemptPurpose, token: str) -> User | None:
     """Return the link's login if it has a second factor. Refuses a link that cannot be used."""
     user: User | None
     if kind is AttemptPurpose.INVITATION:

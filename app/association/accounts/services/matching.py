@@ -60,9 +60,7 @@ def match_person(people: Sequence[PersonRow], name: str, email: str, answer: str
         return Match(person)
     words = _split_name(name)
     # Two different addresses are two people.
-    namesakes = tuple(
-        row for row in people if _split_name(row.name) == words and not (email and row.addresses)
-    )
+    namesakes = tuple(row for row in people if _split_name(row.name) == words and not (email and row.addresses))
     if _needs_no_answer(namesakes):
         return Match(namesakes[0] if namesakes else None)
     if chosen := next((row for row in namesakes if str(row.id) == answer), None):
@@ -73,9 +71,7 @@ def match_person(people: Sequence[PersonRow], name: str, email: str, answer: str
     return Match(None, namesakes, is_settled=False)
 
 
-def match_typed_person(
-    people: Sequence[PersonRow], name: str, email: str, answer: str = ""
-) -> Match:
+def match_typed_person(people: Sequence[PersonRow], name: str, email: str, answer: str = "") -> Match:
     """Match like ``match_person``, but also ask when the address is somebody else's."""
     match, holders = match_person(people, name, email, answer), list_address_holders(people, email)
     if not holders or match.person in holders:
@@ -102,9 +98,7 @@ def _needs_no_answer(namesakes: Sequence[PersonRow]) -> bool:
     return len(namesakes) <= 1 and all(row.user_id is None for row in namesakes)
 
 
-def find_by_address_and_name(
-    people: Sequence[PersonRow], name: str, email: str
-) -> PersonRow | None:
+def find_by_address_and_name(people: Sequence[PersonRow], name: str, email: str) -> PersonRow | None:
     """Find the person with this address and roughly this name; addresses may be shared."""
     words, address = _strip_accents(_split_name(name)), normalize_email(email)
     for row in people:
@@ -124,12 +118,7 @@ def _strip_accents(words: set[str]) -> set[str]:
 
 
 def find_or_create_person(
-    session: Session,
-    *,
-    actor: Actor | None,
-    facts: PersonFacts,
-    answer: str = "",
-    is_typed: bool = False,
+    session: Session, *, actor: Actor | None, facts: PersonFacts, answer: str = "", is_typed: bool = False
 ) -> int:
     """Return the id of the matching or a new person; raise if the office must choose."""
     matcher = match_typed_person if is_typed else match_person
@@ -151,9 +140,7 @@ def find_mailbox_owner(session: Session, email: str) -> PersonRow | None:
         return None
     seats = organisation.list_person_seats(session, owners[0].id)
     today = clock.today()
-    has_seat = any(
-        seat.role is not Role.APPLICANT and (seat.valid_to or today) >= today for seat in seats
-    )
+    has_seat = any(seat.role is not Role.APPLICANT and (seat.valid_to or today) >= today for seat in seats)
     if len(owners) > 1 or owners[0].user_id is not None or has_seat:
         raise DomainError("accounts.address_reserved")
     return owners[0]

@@ -112,9 +112,7 @@ def _refuse_token(provider: Provider, error: Exception) -> DomainError:
 class Client:
     """One association's registration at one provider, with what it has fetched from there."""
 
-    def __init__(
-        self, provider: Provider, return_url: str, credential: jwk.RSAKey | jwk.ECKey | str
-    ) -> None:
+    def __init__(self, provider: Provider, return_url: str, credential: jwk.RSAKey | jwk.ECKey | str) -> None:
         self.provider, self.return_url = provider, return_url
         self._credential = credential
         self._discovery: _Discovery | None = None
@@ -152,27 +150,18 @@ class Client:
         if self.provider.is_eid:
             parameters |= self._build_eid_parameters(scopes, subjects)
         if isinstance(self._credential, str) or not metadata.get("request_parameter_supported"):
-            query = {
-                name: value if isinstance(value, str) else json.dumps(value)
-                for name, value in parameters.items()
-            }
+            query = {name: value if isinstance(value, str) else json.dumps(value) for name, value in parameters.items()}
         else:
             if bound_to:
-                parameters |= _build_signature_parameters(
-                    scopes, parameters["scope"], bound_to, statement
-                )
+                parameters |= _build_signature_parameters(scopes, parameters["scope"], bound_to, statement)
             query = {name: parameters[name] for name in ("client_id", "response_type", "scope")}
             sender = {"iss": self.provider.client, "aud": self.provider.issuer}
             key = self._credential
             header = {"alg": key.alg, "kid": key.kid}
-            query["request"] = jwt.encode(
-                header, parameters | sender | _build_lifetime_claims(), key, _ALGORITHMS
-            )
+            query["request"] = jwt.encode(header, parameters | sender | _build_lifetime_claims(), key, _ALGORITHMS)
         return str(add_params_to_uri(metadata["authorization_endpoint"], query))
 
-    def _build_eid_parameters(
-        self, scopes: Sequence[str], subjects: Sequence[str]
-    ) -> dict[str, Any]:
+    def _build_eid_parameters(self, scopes: Sequence[str], subjects: Sequence[str]) -> dict[str, Any]:
         claims: dict[str, Any] = dict.fromkeys(("name", "given_name", "family_name"))
         claims["auth_time"] = {"essential": True}
         if len(subjects) == 1:
@@ -199,11 +188,7 @@ class Client:
         def fetch_token() -> Any:
             with session:
                 return session.fetch_token(
-                    endpoint,
-                    grant_type="authorization_code",
-                    code=code,
-                    code_verifier=verifier,
-                    allow_redirects=False,
+                    endpoint, grant_type="authorization_code", code=code, code_verifier=verifier, allow_redirects=False
                 )
 
         try:
@@ -221,9 +206,7 @@ class Client:
         metadata = self._get_discovery().metadata
         if not isinstance(self._credential, str):
             endpoint = metadata["token_endpoint"]
-            return PrivateKeyJWT(
-                endpoint, claims=_build_lifetime_claims(), alg=self._credential.alg
-            )
+            return PrivateKeyJWT(endpoint, claims=_build_lifetime_claims(), alg=self._credential.alg)
         methods = metadata.get("token_endpoint_auth_methods_supported") or ()
         return "client_secret_post" if "client_secret_post" in methods else "client_secret_basic"
 
@@ -258,15 +241,11 @@ class Client:
         issuer = self.provider.issuer
         metadata = self._fetch_json(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
         if metadata.get("issuer") != issuer:
-            raise self._log_unavailable(
-                f"Tjänsten anger issuer {metadata.get('issuer')!r}, inte {issuer!r}."
-            )
+            raise self._log_unavailable(f"Tjänsten anger issuer {metadata.get('issuer')!r}, inte {issuer!r}.")
         is_loopback = issuer.startswith("http://")  # judged at start
         for name in _ENDPOINTS:
             if not is_secure_url(str(metadata.get(name)), allow_loopback=is_loopback):
-                raise self._log_unavailable(
-                    f"Tjänstens {name} är ingen adress som börjar med https://."
-                )
+                raise self._log_unavailable(f"Tjänstens {name} är ingen adress som börjar med https://.")
         return metadata
 
     def _fetch_keys(self, metadata: Mapping[str, Any]) -> jwk.KeySet:
@@ -274,9 +253,7 @@ class Client:
         try:
             return jwk.KeySet.import_key_set(keys)
         except _MALFORMED as error:
-            raise self._log_unavailable(
-                f"{metadata['jwks_uri']} har inga nycklar som går att läsa."
-            ) from error
+            raise self._log_unavailable(f"{metadata['jwks_uri']} har inga nycklar som går att läsa.") from error
 
     def _fetch_json(self, url: str) -> dict[str, Any]:
         def fetch() -> dict[str, Any]:
@@ -304,15 +281,11 @@ class Client:
         except (TimeoutError, requests.Timeout) as error:
             raise self._log_unavailable(f"{url} svarar inte i tid.") from error
         except requests.exceptions.SSLError as error:
-            raise self._log_unavailable(
-                f"{url} har ett certifikat som inte går att lita på."
-            ) from error
+            raise self._log_unavailable(f"{url} har ett certifikat som inte går att lita på.") from error
         except requests.ConnectionError as error:
             raise self._log_unavailable(f"{url} går inte att nå.") from error
         except (requests.RequestException, ValueError, TypeError) as error:
-            raise self._log_unavailable(
-                f"{url} svarar inte enligt OpenID Connect ({error})."
-            ) from error
+            raise self._log_unavailable(f"{url} svarar inte enligt OpenID Connect ({error}).") from error
 
     def _log_unavailable(self, cause: str) -> UnavailableError:
         """Log the cause, and return the UnavailableError to raise."""
@@ -329,17 +302,11 @@ def _build_signature_parameters(
     supported_scopes: Sequence[str], scope: str, bound_to: str, statement: str
 ) -> dict[str, Any]:
     """Use the Swedish Signature Extension where it is offered, so that the signer sees a text."""
-    sign_scope = next(
-        (name for name in (_SIGN_SCOPE, _APPROVAL_SCOPE) if name in supported_scopes), None
-    )
+    sign_scope = next((name for name in (_SIGN_SCOPE, _APPROVAL_SCOPE) if name in supported_scopes), None)
     if sign_scope is None:
         return {}
     message = base64.b64encode(statement.encode()).decode()
     request: dict[str, Any] = {"sign_message": {"message#sv": message, "mime_type": "text/plain"}}
     if sign_scope == _SIGN_SCOPE:
         request["tbs_data"] = base64.b64encode(bytes.fromhex(bound_to)).decode()
-    return {
-        "scope": f"{scope} {sign_scope}",
-        "prompt": "login consent",
-        f"{_SWEDISH}param/signRequest": request,
-    }
+    return {"scope": f"{scope} {sign_scope}", "prompt": "login consent", f"{_SWEDISH}param/signRequest": request}

@@ -65,10 +65,7 @@ def _build_descriptors(passkeys: list[Passkey]) -> list[PublicKeyCredentialDescr
     from webauthn import base64url_to_bytes  # noqa: PLC0415 -- see the module
     from webauthn.helpers.structs import PublicKeyCredentialDescriptor  # noqa: PLC0415
 
-    return [
-        PublicKeyCredentialDescriptor(id=base64url_to_bytes(passkey.credential_id))
-        for passkey in passkeys
-    ]
+    return [PublicKeyCredentialDescriptor(id=base64url_to_bytes(passkey.credential_id)) for passkey in passkeys]
 
 
 def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: str = "") -> str:
@@ -93,9 +90,7 @@ def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: 
     return options_to_json(options)
 
 
-def check_assertion(
-    session: Session, user: User, assertion: str, *, purpose: Purpose, bound_to: str = ""
-) -> None:
+def check_assertion(session: Session, user: User, assertion: str, *, purpose: Purpose, bound_to: str = "") -> None:
     """Verify that one of the user's passkeys signed the challenge, and record the use.
 
     Raises:
@@ -122,9 +117,7 @@ def check_assertion(
     passkey.last_used_at = clock.now()
 
 
-def _verify_response(
-    verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **options: Any
-) -> V:
+def _verify_response(verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **options: Any) -> V:
     """Run a webauthn verifier against our challenge, host and origin."""
     from webauthn.helpers.exceptions import WebAuthnException  # noqa: PLC0415 -- see the module
 
@@ -194,9 +187,7 @@ def begin_registration(session: Session, *, actor: Actor) -> str:
         user_name=user.email,
         user_display_name=user.person.name,
         challenge=_create_challenge(session, user.id, Purpose.REGISTER, ""),
-        authenticator_selection=AuthenticatorSelectionCriteria(
-            resident_key=ResidentKeyRequirement.DISCOURAGED
-        ),
+        authenticator_selection=AuthenticatorSelectionCriteria(resident_key=ResidentKeyRequirement.DISCOURAGED),
         exclude_credentials=_build_descriptors(passkeys),
     )
     return options_to_json(options)

@@ -8,12 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
-from app.association.accounts.domain.providers import (
-    EXPIRY_WARNING,
-    Provider,
-    list_config_errors,
-    parse_providers,
-)
+from app.association.accounts.domain.providers import EXPIRY_WARNING, Provider, list_config_errors, parse_providers
 from app.config import Settings, SettingsError
 from app.kernel.core import clock
 from app.kernel.core.settings import get_extension
@@ -38,19 +33,12 @@ def load_clients(settings: Settings) -> dict[str, Client]:
     try:
         sections = tomllib.loads(path.read_text("utf-8-sig"))
     except UnicodeDecodeError:
-        raise _build_settings_error(
-            path, "filen har fel teckenkodning. Spara den som UTF-8."
-        ) from None
+        raise _build_settings_error(path, "filen har fel teckenkodning. Spara den som UTF-8.") from None
     except (OSError, ValueError) as error:
-        raise _build_settings_error(
-            path, f"filen går inte att läsa som TOML ({error}). Rätta den."
-        ) from None
+        raise _build_settings_error(path, f"filen går inte att läsa som TOML ({error}). Rätta den.") from None
     if errors := list_config_errors(sections, production=settings.production):
         raise _build_settings_error(path, " ".join(errors))
-    return {
-        provider.id: _build_client(provider, path, settings.base_url)
-        for provider in parse_providers(sections)
-    }
+    return {provider.id: _build_client(provider, path, settings.base_url) for provider in parse_providers(sections)}
 
 
 def _build_settings_error(path: Path, problem: str) -> SettingsError:
@@ -71,16 +59,12 @@ def _build_client(provider: Provider, path: Path, base_url: str) -> Client:
     return_url = f"{base_url.rstrip('/')}{PATH}/{provider.id}/svar"
     if provider.key:
         if (key := oidc.load_private_key(content)) is None:
-            expected_content = (
-                "en privat nyckel i PEM utan lösenord: RSA med minst 2048 bitar, eller P-256"
-            )
+            expected_content = "en privat nyckel i PEM utan lösenord: RSA med minst 2048 bitar, eller P-256"
             raise _build_settings_error(path, f"{place} ska innehålla {expected_content}.")
         return oidc.Client(provider, return_url, key)
     secret = content.decode("utf-8-sig", errors="replace").strip()
     if not (secret and secret.isascii() and secret.isprintable()):
-        raise _build_settings_error(
-            path, f"{place} ska innehålla hemligheten på en rad, sparad som UTF-8."
-        )
+        raise _build_settings_error(path, f"{place} ska innehålla hemligheten på en rad, sparad som UTF-8.")
     return oidc.Client(provider, return_url, secret)
 
 

@@ -40,13 +40,9 @@ def check_before_send(
     """
     recipient_ids = set(person_ids)
     people = queries.list_people(session) if recipient_ids or names_by_address else ()
-    active_emails = {
-        person.email.casefold() for person in people if person.login is LoginState.ACTIVE
-    }
+    active_emails = {person.email.casefold() for person in people if person.login is LoginState.ACTIVE}
     names_without_login = tuple(
-        name
-        for address, name in (names_by_address or {}).items()
-        if address.casefold() not in active_emails
+        name for address, name in (names_by_address or {}).items() if address.casefold() not in active_emails
     )
     recipients = [person for person in people if person.id in recipient_ids]
     logins = {person.login_email for person in people}

@@ -9,13 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.providers import ProviderKind
-from app.association.accounts.models import (
-    LoginAttempt,
-    LoginSession,
-    PasskeyChallenge,
-    PendingLogin,
-    User,
-)
+from app.association.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.association.accounts.services import passkeys, strong
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
@@ -88,22 +82,13 @@ def open_session_or_second_step(
     seats = organisation.get_person_roles(session, user.person_id, clock.today())
     is_office_user = any(role in OFFICE_ROLES for role, _ in seats)
     limited = domain.must_enrol(rule, enrolled=enrolled, office=is_office_user)
-    return open_session(
-        session, user, user_agent=user_agent, limited=limited, opened_with=opened_with
-    )
+    return open_session(session, user, user_agent=user_agent, limited=limited, opened_with=opened_with)
 
 
-def _create_pending_login(
-    session: Session, user: User, opened_with: ProviderKind | None
-) -> SecondStep:
+def _create_pending_login(session: Session, user: User, opened_with: ProviderKind | None) -> SecondStep:
     token = secrets.token_urlsafe(32)
     session.add(
-        PendingLogin(
-            user=user,
-            token_hash=domain.hash_token(token),
-            created_at=clock.now(),
-            opened_with=opened_with,
-        )
+        PendingLogin(user=user, token_hash=domain.hash_token(token), created_at=clock.now(), opened_with=opened_with)
     )
     session.flush()
     return SecondStep(token)
@@ -127,9 +112,7 @@ def begin_second_step(session: Session, *, token: str) -> str:
     return passkeys.begin_assertion(session, pending_login.user_id, domain.Purpose.LOGIN)
 
 
-def finish_login(
-    session: Session, *, token: str, user_agent: str, code: str = "", assertion: str = ""
-) -> SignedInAs:
+def finish_login(session: Session, *, token: str, user_agent: str, code: str = "", assertion: str = "") -> SignedInAs:
     """Open the session that waited for a second factor: a code, a recovery code or a passkey.
 
     Raises:
@@ -137,9 +120,7 @@ def finish_login(
     """
     pending_login = get_pending_login(session, token)
     user = pending_login.user
-    method = strong.verify_second_factor(
-        session, user, code, assertion, purpose=domain.Purpose.LOGIN
-    )
+    method = strong.verify_second_factor(session, user, code, assertion, purpose=domain.Purpose.LOGIN)
     pending_login.consumed_at = clock.now()
     strong.clear_failures(session, strong.build_user_limits(user, "second-step"))
     if method == "recovery":
@@ -149,12 +130,7 @@ def finish_login(
 
 
 def open_session(
-    session: Session,
-    user: User,
-    *,
-    user_agent: str,
-    limited: bool = False,
-    opened_with: ProviderKind | None = None,
+    session: Session, user: User, *, user_agent: str, limited: bool = False, opened_with: ProviderKind | None = None
 ) -> SignedInAs:
     """Open a session for an authenticated user."""
     token, now = secrets.token_urlsafe(32), clock.now()
@@ -201,17 +177,13 @@ def _revoke(session: Session, actor: Actor, session_id: int, sentence: str) -> N
 
 def revoke_all_sessions(session: Session, user_id: int, *, except_token: str | None = None) -> None:
     """Close every session of a user, except the one with ``except_token``."""
-    statement = update(LoginSession).where(
-        LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None)
-    )
+    statement = update(LoginSession).where(LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None))
     if except_token:
         statement = statement.where(LoginSession.token_hash != domain.hash_token(except_token))
     session.execute(statement.values(revoked_at=clock.now()))
 
 
-def change_password(
-    session: Session, *, actor: Actor, present: str, password: str, token: str
-) -> None:
+def change_password(session: Session, *, actor: Actor, present: str, password: str, token: str) -> None:
     """Change one's own password; every other session of the login is closed.
 
     Raises:
@@ -228,10 +200,7 @@ def mark_seen(session: Session, *, session_id: int) -> None:
     now = clock.now()
     session.execute(
         update(LoginSession)
-        .where(
-            LoginSession.id == session_id,
-            LoginSession.last_seen_at <= now - domain.LAST_SEEN_INTERVAL,
-        )
+        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - domain.LAST_SEEN_INTERVAL)
         .values(last_seen_at=now)
     )
 
@@ -241,9 +210,7 @@ def delete_expired_records(session: Session) -> None:
     cutoff = clock.now() - _RETENTION
     session.execute(delete(PendingLogin).where(PendingLogin.created_at < cutoff))
     session.execute(
-        delete(PasskeyChallenge).where(
-            PasskeyChallenge.created_at < cutoff, PasskeyChallenge.used_at.is_(None)
-        )
+        delete(PasskeyChallenge).where(PasskeyChallenge.created_at < cutoff, PasskeyChallenge.used_at.is_(None))
     )
     session.execute(delete(LoginAttempt).where(LoginAttempt.at < cutoff))
     session.execute(delete(LoginSession).where(LoginSession.last_seen_at < cutoff))

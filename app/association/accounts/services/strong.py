@@ -73,10 +73,7 @@ def build_login_limits(
     """
     if user is not None and browser is not None and user.id in browser.users:
         return {f"browser:{browser.name}:{user.id}": domain.FAILURES_PER_ACCOUNT}
-    return {
-        f"account:{email}": domain.FAILURES_PER_ACCOUNT,
-        f"address:{address}": domain.FAILURES_PER_ADDRESS,
-    }
+    return {f"account:{email}": domain.FAILURES_PER_ACCOUNT, f"address:{address}": domain.FAILURES_PER_ADDRESS}
 
 
 def build_user_limits(user: User, step: str) -> dict[str, int]:
@@ -166,9 +163,7 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
     """
     secret, current_step = decrypt_secret(totp.secret), domain.compute_totp_counter(clock.now())
     steps = range(current_step - domain.CODE_DRIFT, current_step + domain.CODE_DRIFT + 1)
-    matching_steps = [
-        step for step in steps if compare_digest(compute_totp_code(secret, step), code)
-    ]
+    matching_steps = [step for step in steps if compare_digest(compute_totp_code(secret, step), code)]
     if not matching_steps:
         raise DomainError("accounts.wrong_code", field="code")
     # Two requests with one code: the database lets one of them change the row.
@@ -190,10 +185,7 @@ def create_recovery_codes(session: Session, user_id: int) -> list[str]:
         for _ in range(domain.RECOVERY_CODES)
     ]
     now = clock.now()
-    session.add_all(
-        RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now)
-        for code in codes
-    )
+    session.add_all(RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now) for code in codes)
     session.flush()
     return [domain.format_in_groups(code, separator="-") for code in codes]
 
@@ -216,9 +208,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
 _GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
 
 
-def confirm_password(
-    session: Session, *, actor: Actor, password: str, field: str = "password"
-) -> User:
+def confirm_password(session: Session, *, actor: Actor, password: str, field: str = "password") -> User:
     """Check the actor's password under a failure limit, and return their user.
 
     Raises:
@@ -285,9 +275,7 @@ def confirm_strongly(
 def build_assurance(session: Session, user: User, method: str) -> str:
     """Return the method's name, followed by others' recent interventions in the login."""
     return domain.build_assurance(
-        method,
-        _list_recent_interventions(session, user, domain.INTERVENTION_ACTIONS),
-        by_password=method != "eid",
+        method, _list_recent_interventions(session, user, domain.INTERVENTION_ACTIONS), by_password=method != "eid"
     )
 
 
@@ -298,12 +286,8 @@ def append_interventions(session: Session, actor: Actor, sentence: str) -> str:
     return domain.build_assurance(sentence, interventions, by_password=not user.has_only_bindings)
 
 
-def _list_recent_interventions(
-    session: Session, user: User, actions: tuple[str, ...]
-) -> list[tuple[str, date, str]]:
-    entries = queries.list_interventions(
-        session, user, actions, since=clock.now() - domain.INTERVENTION_NOTICE_PERIOD
-    )
+def _list_recent_interventions(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
+    entries = queries.list_interventions(session, user, actions, since=clock.now() - domain.INTERVENTION_NOTICE_PERIOD)
     return [(entry.action, clock.local_date(entry.at), entry.actor_name) for entry in entries]
 
 
@@ -320,9 +304,7 @@ def verify_second_factor(
 
     Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
     """
-    limits = build_user_limits(
-        user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in"
-    )
+    limits = build_user_limits(user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in")
     require_below_failure_limit(session, limits)
     try:
         if assertion:
@@ -365,11 +347,7 @@ def check_authenticator_apps() -> Iterator[conditions.CheckResult]:
         yield conditions.CheckResult(PART, conditions.HealthState.OK, "Koderna kan kontrolleras.")
         return
     # If any secret is readable, somebody has re-added their app and knows that the key is gone.
-    state = (
-        conditions.HealthState.STOPPED
-        if unreadable_count == len(secrets)
-        else conditions.HealthState.WARNING
-    )
+    state = conditions.HealthState.STOPPED if unreadable_count == len(secrets) else conditions.HealthState.WARNING
     message = (
         f"{unreadable_count} av {len(secrets)} autentiseringsappar kan inte kontrolleras, "
         "eftersom SECRET_KEY "

@@ -36,10 +36,7 @@ PARTIES_WITH_BOARD = (PartyType.REGION, PartyType.MUNICIPALITY)
 MAX_TERM_YEARS = 4  # rule F11
 
 # In "saknas …": authorities by name, the others by kind.
-MISSING_WORDS = PARTY_WORDS | {
-    PartyType.REGION: "en region",
-    PartyType.MUNICIPALITY: "en kommun",
-}
+MISSING_WORDS = PARTY_WORDS | {PartyType.REGION: "en region", PartyType.MUNICIPALITY: "en kommun"}
 
 
 class BodyKind(StrEnum):
@@ -134,14 +131,10 @@ class BodyPattern:
     id: int = 0
 
 
-def find_body_pattern(
-    patterns: Iterable[BodyPattern], body_id: int, year: int
-) -> BodyPattern | None:
+def find_body_pattern(patterns: Iterable[BodyPattern], body_id: int, year: int) -> BodyPattern | None:
     """Return the pattern that a body has in a year; None: the association's own (rule NUM)."""
     applicable = [
-        body_pattern
-        for body_pattern in patterns
-        if body_pattern.body_id == body_id and body_pattern.from_year <= year
+        body_pattern for body_pattern in patterns if body_pattern.body_id == body_id and body_pattern.from_year <= year
     ]
     return max(applicable, key=lambda body_pattern: body_pattern.from_year, default=None)
 
@@ -174,8 +167,7 @@ def list_reformatted_series(
     return [
         (body_id, year)
         for body_id, year in sorted(used_series)
-        if (old_pattern := _find_pattern_text(before, body_id, year))
-        != _find_pattern_text(after, body_id, year)
+        if (old_pattern := _find_pattern_text(before, body_id, year)) != _find_pattern_text(after, body_id, year)
         and (old_pattern is None or parse_pattern_fields(old_pattern) is not None)
     ]
 
@@ -233,9 +225,7 @@ class Charter:
     term_starts: str = "04-01"
     attestation_days: int = 14  # rule K7
     attestation_reminder_days: int = 10
-    opening_items: str = (
-        "Sammanträdet öppnas\nGodkännande av dagordning\nFöregående protokoll\nVal av justerare"
-    )
+    opening_items: str = "Sammanträdet öppnas\nGodkännande av dagordning\nFöregående protokoll\nVal av justerare"
     closing_items: str = "Informationsärenden\nÖvriga frågor"
     board_shown_tolerance_hours: int = 12  # rule K20: a longer gap breaks the appeal period
     published_months: int = 60  # rule GDPR: a term of office and a year; 0: until somebody ends it
@@ -404,53 +394,39 @@ SENTENCES = {
     "association.board_member_digital": (
         "Anslagstavlan på den här webbplatsen är förbundets egen och kan inte tillhöra en medlem."
     ),
-    "association.board_member_taken": (
-        "{member} har redan {board}. Ange en sista dag för den först."
-    ),
+    "association.board_member_taken": ("{member} har redan {board}. Ange en sista dag för den först."),
     "association.board_member_fixed": (
-        "Anslagstavlan har haft anslag och kan inte byta medlem. Ange en sista dag för den och "
-        "lägg till en ny."
+        "Anslagstavlan har haft anslag och kan inte byta medlem. Ange en sista dag för den och lägg till en ny."
     ),
     "association.outside_region_kind": "Bara en kommun kan stå utanför en region.",
     "association.seat_ends_before_start": (
         "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
     ),
-    "association.term_too_early": (
-        "{name} har sitt uppdrag från {day}. Den nya mandatperioden måste börja efter det."
-    ),
+    "association.term_too_early": ("{name} har sitt uppdrag från {day}. Den nya mandatperioden måste börja efter det."),
     "association.term_person_twice": "{name} är vald till två uppdrag. Ändra ett av dem.",
     "association.term_role_twice": "Du har också valt {name} som {role}. Ändra en av rollerna.",
     "association.seat_needs_member": "Välj vilken medlem uppdraget hör till.",
     "association.seat_overlaps": (
-        "{name} har redan ett uppdrag här som {role} under den tiden ({span}). "
-        "Ändra datumen eller det andra uppdraget."
+        "{name} har redan ett uppdrag här som {role} under den tiden ({span}). Ändra datumen eller det andra uppdraget."
     ),
-    "association.chair_taken": (
-        "{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."
-    ),
+    "association.chair_taken": ("{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."),
     "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",
     "association.seat_used": (
         "{name} har redan kallats, deltagit eller arbetat med stöd av uppdraget. Avsluta det med "
         "en sista dag i stället."
     ),
     "association.nobody_left": (
-        "Då finns ingen förbundschef eller administratör kvar som kan sköta förbundet. "
-        "Lägg till en efterträdare först."
+        "Då finns ingen förbundschef eller administratör kvar som kan sköta förbundet. Lägg till en efterträdare först."
     ),
     "association.out_of_range": "Skriv ett tal från {low} till {high}.",
-    "association.reminder_after_deadline": (
-        "Påminnelsen skulle skickas efter sista dagen. Skriv högst {high} dagar."
-    ),
+    "association.reminder_after_deadline": ("Påminnelsen skulle skickas efter sista dagen. Skriv högst {high} dagar."),
     "association.pattern_needs": "Mönstret ska innehålla {needed}, där numret skrivs.",
-    "association.pattern_unreadable": (
-        "Mönstret går inte att läsa. Inom klamrar får bara stå {allowed}."
-    ),
+    "association.pattern_unreadable": ("Mönstret går inte att läsa. Inom klamrar får bara stå {allowed}."),
     "association.pattern_exists": (
         "{body} har redan ett mönster från {year}. Ta bort det först, eller välj ett annat år."
     ),
     "association.numbers_given": (
-        "{body} har redan numrerade paragrafer {year}, och nummer ändras aldrig. "
-        "Välj {first} eller ett senare år."
+        "{body} har redan numrerade paragrafer {year}, och nummer ändras aldrig. Välj {first} eller ett senare år."
     ),
     "association.pattern_in_use": (
         "{body} har redan numrerade paragrafer {year} enligt mönstret, och nummer ändras aldrig. "
@@ -461,13 +437,9 @@ SENTENCES = {
         "ändras aldrig. Lägg till ett eget mönster för organet från ett senare år i stället."
     ),
     "association.year_out_of_range": "Skriv ett år från {low} till {high}.",
-    "association.term_start_unreadable": (
-        "Skriv månad och dag med fyra siffror, till exempel 04-01."
-    ),
+    "association.term_start_unreadable": ("Skriv månad och dag med fyra siffror, till exempel 04-01."),
     "association.number_out_of_range": "Skriv ett nummer från 1 till {high}.",
-    "association.number_used": (
-        "{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."
-    ),
+    "association.number_used": ("{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."),
 }
 
 SEE_ASSOCIATION = permission("association.see", is_office, is_auditor)

@@ -41,12 +41,7 @@ def check_next_number(series: NumberSeries, number: int, *, used: int) -> None:
     if not 1 <= number <= HIGHEST:
         raise DomainError("association.number_out_of_range", field=series.key, high=HIGHEST)
     if number <= used:
-        raise DomainError(
-            "association.number_used",
-            field=series.key,
-            used=series.format_number(used),
-            least=used + 1,
-        )
+        raise DomainError("association.number_used", field=series.key, used=series.format_number(used), least=used + 1)
 
 
 def parse_serial(text: str, year: int) -> int | None:

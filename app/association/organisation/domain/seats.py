@@ -46,17 +46,11 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
             is chair or vice chair on some of its days.
     """
     if new.valid_to is not None and new.valid_to < new.valid_from:
-        raise DomainError(
-            "association.seat_ends_before_start", field="valid_to", valid_from=new.valid_from
-        )
+        raise DomainError("association.seat_ends_before_start", field="valid_to", valid_from=new.valid_from)
     for other in others:
         if not new.overlaps(other):
             continue
-        message_values = {
-            "name": other.name,
-            "role": domain.ROLE_WORDS[other.role],
-            "span": other.span,
-        }
+        message_values = {"name": other.name, "role": domain.ROLE_WORDS[other.role], "span": other.span}
         if other.person_id == new.person_id:
             raise DomainError("association.seat_overlaps", field="person_id", **message_values)
         if other.role == new.role and new.role in {Role.CHAIR, Role.VICE_CHAIR}:
@@ -106,9 +100,7 @@ def _check_party_types(
         present.add(PartyType.REGION)
     for party in PartyType:
         if party not in present:
-            yield Shortcoming(
-                "F1", f"Bland medlemmarna saknas {domain.MISSING_WORDS[party]}.", "members"
-            )
+            yield Shortcoming("F1", f"Bland medlemmarna saknas {domain.MISSING_WORDS[party]}.", "members")
 
 
 def _check_member_seats(
@@ -141,10 +133,7 @@ def _check_substitute_count(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]
     regulars = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
     substitutes = sum(seat.role is Role.SUBSTITUTE for seat in seats)
     if seats and regulars != substitutes:
-        text = (
-            f"Styrelsen har {regulars} ordinarie ledamöter och {substitutes} ersättare. "
-            "De ska vara lika många."
-        )
+        text = f"Styrelsen har {regulars} ordinarie ledamöter och {substitutes} ersättare. De ska vara lika många."
         yield Shortcoming("F9", text, "board")
 
 
@@ -168,16 +157,10 @@ def _check_term_length(charter: Charter) -> Iterator[Shortcoming]:
         yield Shortcoming("F11", text, "term")
 
 
-def _check_seats_within_term(
-    seats: Sequence[SeatFacts], charter: Charter, day: date
-) -> Iterator[Shortcoming]:
+def _check_seats_within_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
     """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
     ends = [(seat, domain.compute_term_end(seat.valid_from, charter)) for seat in seats]
-    beyond = [
-        (seat, last_day)
-        for seat, last_day in ends
-        if seat.valid_to is None or seat.valid_to > last_day
-    ]
+    beyond = [(seat, last_day) for seat, last_day in ends if seat.valid_to is None or seat.valid_to > last_day]
     if len(beyond) > max(2, len(seats) / 2):
         text = (
             f"{len(beyond)} uppdrag i styrelsen gäller längre än mandatperioden. Kontrollera i "
@@ -187,9 +170,7 @@ def _check_seats_within_term(
         return
     for seat, last_day in beyond:
         verb = "gick ut" if last_day < day else "går ut"
-        text = (
-            f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
-        )
+        text = f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
         yield Shortcoming("F11", text, "board")
 
 
@@ -207,9 +188,7 @@ def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list
         last_day = seat.valid_to
         if last_day is None or seat in coming or not day <= last_day <= day + _AHEAD:
             continue
-        successor = next(
-            (candidate for candidate in coming if _is_successor(candidate, seat, last_day)), None
-        )
+        successor = next((candidate for candidate in coming if _is_successor(candidate, seat, last_day)), None)
         if successor is None:
             ending.setdefault(last_day, []).append(seat.name)
         else:
@@ -217,9 +196,7 @@ def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list
     return ending
 
 
-def find_next_vacancy(
-    members: Sequence[int], seats: Collection[SeatFacts]
-) -> tuple[Role, int | None]:
+def find_next_vacancy(members: Sequence[int], seats: Collection[SeatFacts]) -> tuple[Role, int | None]:
     """Return role and member of the first seat in the board that nobody has (rule F9)."""
     filled = {(seat.role in domain.REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
     required = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
@@ -229,10 +206,7 @@ def find_next_vacancy(
 
 def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
     """Whether it has the same role and member, and starts by the day after ``last_day``."""
-    is_same_place = (candidate.role, candidate.member_organisation_id) == (
-        seat.role,
-        seat.member_organisation_id,
-    )
+    is_same_place = (candidate.role, candidate.member_organisation_id) == (seat.role, seat.member_organisation_id)
     return is_same_place and candidate.valid_from <= last_day + timedelta(days=1)
 
 
@@ -241,6 +215,4 @@ def normalize_organisation_number(text: str) -> str:
     try:
         return parsing.parse_organisation_number(text)
     except parsing.ParseError:
-        raise DomainError(
-            "association.bad_organisation_number", field="organisation_number"
-        ) from None
+        raise DomainError("association.bad_organisation_number", field="organisation_number") from None

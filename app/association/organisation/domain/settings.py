@@ -6,12 +6,7 @@ from datetime import date
 from typing import NamedTuple
 
 from app.association.organisation import domain
-from app.association.organisation.domain import (
-    LOGIN_FACTOR_WORDS,
-    Charter,
-    check_pattern,
-    to_display_patterns,
-)
+from app.association.organisation.domain import LOGIN_FACTOR_WORDS, Charter, check_pattern, to_display_patterns
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 
@@ -30,74 +25,44 @@ _CHARTER, _PROCEDURE, _CHOICE = "Förbundsordningen", "Arbetsordningen", "Förbu
 BY_HEADING = {
     "Kallelse och dagordning": {
         "summons_days": SettingDescription("Kallelse senast", _PROCEDURE, "dagar före", 0, 60),
-        "summons_reminder_days": SettingDescription(
-            "Påminnelse om kallelsen", _CHOICE, "dagar före", 1, 30
-        ),
-        "papers_by_link": SettingDescription(
-            "Länken i kallelsen öppnar handlingarna utan inloggning", _CHOICE
-        ),
+        "summons_reminder_days": SettingDescription("Påminnelse om kallelsen", _CHOICE, "dagar före", 1, 30),
+        "papers_by_link": SettingDescription("Länken i kallelsen öppnar handlingarna utan inloggning", _CHOICE),
         "opening_items": SettingDescription("Fasta punkter först på dagordningen", _PROCEDURE),
         "closing_items": SettingDescription("Fasta punkter sist på dagordningen", _PROCEDURE),
     },
     "Beslut och paragrafer": {
         "proposal_words": SettingDescription("Inledning till förslag", _PROCEDURE),
         "decision_words": SettingDescription("Inledning till beslut", _PROCEDURE),
-        "decision_first": SettingDescription(
-            "Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE
-        ),
+        "decision_first": SettingDescription("Beslutet står först i paragrafen, före bakgrunden", _PROCEDURE),
         "paragraph_pattern": SettingDescription("Format för paragrafnummer", _PROCEDURE),
-        "qualified_majorities": SettingDescription(
-            "Beslut som kräver kvalificerad majoritet", _CHARTER
-        ),
+        "qualified_majorities": SettingDescription("Beslut som kräver kvalificerad majoritet", _CHARTER),
         "per_capsulam": SettingDescription("Beslut per capsulam används", _PROCEDURE),
     },
     "Justering och anslag": {
-        "attestation_days": SettingDescription(
-            "Justering senast", "6 kap. 35 § kommunallagen", "dagar efter", 1, 60
-        ),
-        "attestation_reminder_days": SettingDescription(
-            "Påminnelse om justering", _CHOICE, "dagar efter", 1, 60
-        ),
+        "attestation_days": SettingDescription("Justering senast", "6 kap. 35 § kommunallagen", "dagar efter", 1, 60),
+        "attestation_reminder_days": SettingDescription("Påminnelse om justering", _CHOICE, "dagar efter", 1, 60),
         "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
         "appeal_text": SettingDescription("Överklagandehänvisning", "13 kap. kommunallagen"),
-        "appeal_court": SettingDescription(
-            "Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"
-        ),
+        "appeal_court": SettingDescription("Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"),
         "decisions_by_mail": SettingDescription("Alla kan få nya beslut med e-post", _CHOICE),
         "board_shown_tolerance_hours": SettingDescription(
             "Längsta avbrott på anslagstavlan", _CHOICE, "timmar", 1, 168
         ),
-        "published_months": SettingDescription(
-            "Publiceringstid för protokoll", _CHOICE, "månader", 0, 240
-        ),
+        "published_months": SettingDescription("Publiceringstid för protokoll", _CHOICE, "månader", 0, 240),
     },
     "Sammanträdesplan": {
-        "application_days": SettingDescription(
-            "Sista dag att söka medel", _PROCEDURE, "dagar före", 0, 180
-        ),
-        "group_days": SettingDescription(
-            "Beredande grupp sammanträder", _PROCEDURE, "dagar före", 0, 180
-        ),
+        "application_days": SettingDescription("Sista dag att söka medel", _PROCEDURE, "dagar före", 0, 180),
+        "group_days": SettingDescription("Beredande grupp sammanträder", _PROCEDURE, "dagar före", 0, 180),
     },
     "Ansökningar": {
         "arrivals_by_mail": SettingDescription("E-post till kansliet när något kommer in", _CHOICE),
-        "move_percent": SettingDescription(
-            "Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100
-        ),
+        "move_percent": SettingDescription("Kansliet får omfördela", "Delegationsordningen", "procent", 0, 100),
     },
     "Rapporter": {
-        "report_days_before": SettingDescription(
-            "Första påminnelsen om en rapport", _CHOICE, "dagar före", 0, 60
-        ),
-        "report_days_after": SettingDescription(
-            "Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60
-        ),
-        "smallest_group": SettingDescription(
-            "Minsta grupp deltagare som visas", _CHOICE, "personer", 3, 50
-        ),
-        "smallest_answers": SettingDescription(
-            "Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50
-        ),
+        "report_days_before": SettingDescription("Första påminnelsen om en rapport", _CHOICE, "dagar före", 0, 60),
+        "report_days_after": SettingDescription("Påminnelse om en sen rapport", _CHOICE, "dagar efter", 0, 60),
+        "smallest_group": SettingDescription("Minsta grupp deltagare som visas", _CHOICE, "personer", 3, 50),
+        "smallest_answers": SettingDescription("Minsta antal enkätsvar som visas", _CHOICE, "svar", 3, 50),
     },
     "Verksamhetsår": {
         "interim_report": SettingDescription("Förbundet gör en delårsrapport", _CHARTER),
@@ -109,9 +74,7 @@ BY_HEADING = {
         "archive_authority": SettingDescription("Arkivmyndighet", _CHARTER),
         "records_kept_elsewhere": SettingDescription("Handlingar utanför Klubba", _CHOICE),
     },
-    "Inloggning": {
-        "login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE),
-    },
+    "Inloggning": {"login_second_factor": SettingDescription("Tvåstegsinloggning", _CHOICE)},
     "Personuppgifter": {
         "data_protection_contact": SettingDescription(
             "Frågor om personuppgifter", "Artikel 13 i EU:s dataskyddsförordning"
@@ -119,17 +82,11 @@ BY_HEADING = {
         "data_processor": SettingDescription(
             "Drift och personuppgiftsbiträden", "Artikel 28 i EU:s dataskyddsförordning"
         ),
-        "data_protection_officer": SettingDescription(
-            "Dataskyddsombud", "Artikel 37 i EU:s dataskyddsförordning"
-        ),
+        "data_protection_officer": SettingDescription("Dataskyddsombud", "Artikel 37 i EU:s dataskyddsförordning"),
     },
     "Styrelsen": {
-        "board_seats": SettingDescription(
-            "Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99
-        ),
-        "term_years": SettingDescription(
-            "Mandatperiodens längd", _CHARTER, "år", 1, domain.MAX_TERM_YEARS
-        ),
+        "board_seats": SettingDescription("Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99),
+        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, domain.MAX_TERM_YEARS),
         "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
     },
 }
@@ -159,15 +116,10 @@ def group_shown_settings(hidden: AbstractSet[Feature]) -> dict[str, dict[str, Se
     return groups
 
 
-def describe_changes(
-    before: Charter, after: Charter
-) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+def describe_changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     """Yield the log's sentence about each changed setting, and the long text that it replaced."""
     for name in domain.SETTING_NAMES:
-        old, new = (
-            _format_setting(getattr(to_display_patterns(charter), name))
-            for charter in (before, after)
-        )
+        old, new = (_format_setting(getattr(to_display_patterns(charter), name)) for charter in (before, after))
         if old == new:
             continue
         sentence = f"ändrade inställningen ”{SETTINGS[name].label}”"
@@ -192,14 +144,10 @@ def check_charter(charter: Charter) -> None:
     """
     for name, setting in SETTINGS.items():
         if setting.unit and not setting.least <= getattr(charter, name) <= setting.most:
-            raise DomainError(
-                "association.out_of_range", field=name, low=setting.least, high=setting.most
-            )
+            raise DomainError("association.out_of_range", field=name, low=setting.least, high=setting.most)
     if charter.attestation_reminder_days > charter.attestation_days:
         raise DomainError(
-            "association.reminder_after_deadline",
-            field="attestation_reminder_days",
-            high=charter.attestation_days,
+            "association.reminder_after_deadline", field="attestation_reminder_days", high=charter.attestation_days
         )
     check_pattern("paragraph_pattern", charter.paragraph_pattern)
     check_pattern("case_pattern", charter.case_pattern, "serial")

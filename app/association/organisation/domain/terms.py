@@ -36,11 +36,7 @@ def select_outgoing(seats: Sequence[S], today: date) -> list[S]:
 def suggest_first_day(outgoing: Iterable[SeatFacts], charter: Charter, today: date) -> date:
     """Return the day after most of the seats end, or else the next day that a term can begin."""
     ends = Counter(seat.valid_to for seat in outgoing if seat.valid_to)
-    last_day = (
-        ends.most_common(1)[0][0]
-        if ends
-        else compute_term_end(today, replace(charter, term_years=1))
-    )
+    last_day = ends.most_common(1)[0][0] if ends else compute_term_end(today, replace(charter, term_years=1))
     return last_day + timedelta(days=1)
 
 
@@ -49,12 +45,7 @@ def pair_successors(outgoing: Sequence[S], coming: Sequence[S]) -> list[tuple[S 
     unpaired, pairs = list(coming), []
     for seat in outgoing:
         successor = next(
-            (
-                other
-                for other in unpaired
-                if _get_member_and_role(other) == _get_member_and_role(seat)
-            ),
-            None,
+            (other for other in unpaired if _get_member_and_role(other) == _get_member_and_role(seat)), None
         )
         if successor is not None:
             unpaired.remove(successor)

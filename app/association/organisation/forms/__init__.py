@@ -14,12 +14,7 @@ from wtforms.widgets import TelInput, URLInput
 from app.association.accounts.queries import PersonRow
 from app.association.organisation import domain
 from app.association.organisation.domain import BodyKind, PartyType
-from app.association.organisation.domain.numbers import (
-    HIGHEST,
-    Numbered,
-    NumberSeries,
-    parse_serial,
-)
+from app.association.organisation.domain.numbers import HIGHEST, Numbered, NumberSeries, parse_serial
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.organisation.services import SeatValues
 from app.kernel.core import clock
@@ -47,30 +42,21 @@ def _create_enum_field(
 ) -> RadioField:
     """Create radio buttons for an enum; ``error_message`` is shown if none is chosen."""
     choices = {str(value): word for value, word in labels.items()}
-    messages: dict[str, Any] = {
-        "invalid_value_message": error_message,
-        "invalid_choice_message": error_message,
-    }
+    messages: dict[str, Any] = {"invalid_value_message": error_message, "invalid_choice_message": error_message}
     return RadioField(label, coerce=kind, choices=choices, **messages)
 
 
 class SetUpAssociationForm(Form):
     """What is known about the legal person."""
 
-    name = TextField(
-        "Förbundets namn",
-        "Fyll i förbundets namn.",
-        description="Som det står i förbundsordningen.",
-    )
+    name = TextField("Förbundets namn", "Fyll i förbundets namn.", description="Som det står i förbundsordningen.")
     organisation_number = TextField(
         "Organisationsnummer",
         "Fyll i organisationsnumret.",
         limit=20,
         description="Tio siffror, till exempel 222000-0000.",
     )
-    town = TextField(
-        "Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll."
-    )
+    town = TextField("Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll.")
     postal_address = LongTextField("Postadress", limit=_ADDRESS)
     visiting_address = LongTextField("Besöksadress", limit=_ADDRESS)
     telephone = TextField("Telefon", limit=50, widget=TelInput())
@@ -86,9 +72,7 @@ class MemberForm(InlineConflictForm):
     """One member organisation."""
 
     name = TextField("Namn", "Fyll i medlemmens namn.", limit=200)
-    party_type = _create_enum_field(
-        "Typ av medlem", "Välj vilken typ av medlem det är.", PartyType, domain.PARTY_WORDS
-    )
+    party_type = _create_enum_field("Typ av medlem", "Välj vilken typ av medlem det är.", PartyType, domain.PARTY_WORDS)
     outside_region = BooleanField(
         "Kommunen ingår inte i någon region",
         description="Gäller Gotland. Kommunen betalar då också regionens del av medlemsbidragen.",
@@ -99,12 +83,9 @@ class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
     joined_on = DateField(
-        "Medlem från och med",
-        description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan.",
+        "Medlem från och med", description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan."
     )
-    left_on = DateField(
-        "Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller."
-    )
+    left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
 
 
 class BoardForm(InlineConflictForm):
@@ -136,8 +117,7 @@ def _number_or_none(value: Any) -> int | None:
 
 def _registrar_field() -> EmailField:
     return EmailField(
-        "Registratorns e-postadress",
-        description="Hit skickas anslagen som kommunen eller regionen ska sätta upp.",
+        "Registratorns e-postadress", description="Hit skickas anslagen som kommunen eller regionen ska sätta upp."
     )
 
 
@@ -145,9 +125,7 @@ class MemberBoardForm(Form):
     """Which notice board is a member's (rule F7)."""
 
     board_id = RadioField(
-        "Vilken anslagstavla är medlemmens?",
-        [InputRequired("Välj en anslagstavla.")],
-        coerce=forms.coerce_id,
+        "Vilken anslagstavla är medlemmens?", [InputRequired("Välj en anslagstavla.")], coerce=forms.coerce_id
     )
     registrar_email = _registrar_field()
 
@@ -192,47 +170,35 @@ class AssignmentForm(InlineConflictForm):
     role = _create_enum_field("Roll", "Välj en roll.", Role, {})
     member_organisation_id = SelectField("Medlem", [Optional()], coerce=_number_or_none)
     appointed_by = TextField(
-        "Utsedd av",
-        limit=300,
-        description="Till exempel Norrsele kommunfullmäktige 2022-12-12, § 90.",
+        "Utsedd av", limit=300, description="Till exempel Norrsele kommunfullmäktige 2022-12-12, § 90."
     )
     valid_from = DateField("Från och med", "Fyll i från vilken dag uppdraget gäller.")
     valid_to = DateField("Till och med")
 
     def set_choices(
-        self,
-        people: Iterable[PersonRow],
-        members: Sequence[MemberOrganisation],
-        roles: Iterable[Role],
+        self, people: Iterable[PersonRow], members: Sequence[MemberOrganisation], roles: Iterable[Role]
     ) -> None:
         """Fill the choices."""
         if self.person_id is not None:
             names = {
-                str(person.id): f"{person.family_name}, {person.given_name}{person.label_suffix}"
-                for person in people
+                str(person.id): f"{person.family_name}, {person.given_name}{person.label_suffix}" for person in people
             }
             self.person_id.choices = {"": "Välj en person"} | names
-        self.member_organisation_id.choices = {"": self.nobody} | {
-            str(member.id): member.name for member in members
-        }
+        self.member_organisation_id.choices = {"": self.nobody} | {str(member.id): member.name for member in members}
         self.role.choices = {role.value: domain.ROLE_WORDS[role].capitalize() for role in roles}
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Convert the submitted fields to SeatValues."""
         person_id = int(self.service_kwargs.get("person_id", 0))  # a newcomer has none yet
         order = self.service_kwargs.get("order_of_call") or 0
-        return self.to_dataclass(
-            SeatValues, person_id=person_id, body_id=body_id, order_of_call=order
-        )
+        return self.to_dataclass(SeatValues, person_id=person_id, body_id=body_id, order_of_call=order)
 
 
 class SeatForm(AssignmentForm):
     """A seat in a body."""
 
     order_of_call = WholeNumberField(
-        "Ordning",
-        [Optional()],
-        description="Ersättare kallas in i den här ordningen, med början på 1.",
+        "Ordning", [Optional()], description="Ersättare kallas in i den här ordningen, med början på 1."
     )
 
 
@@ -241,9 +207,7 @@ class BoardSeatForm(SeatForm):
 
     nobody = "Välj en medlem"
     member_organisation_id = SelectField(
-        "Medlem",
-        [InputRequired("Välj vilken medlem uppdraget hör till.")],
-        coerce=_number_or_none,
+        "Medlem", [InputRequired("Välj vilken medlem uppdraget hör till.")], coerce=_number_or_none
     )
 
 
@@ -275,9 +239,7 @@ class BoardNewcomerForm(NewcomerForm, BoardSeatForm):
 class SetUpCodeForm(Form):
     """The set-up code, which only the server's operator knows."""
 
-    code = TextField(
-        "Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL."
-    )
+    code = TextField("Kod", "Skriv koden.", limit=40, description="Tolv tecken, som ABCD-EFGH-IJKL.")
 
 
 class SetUpMembersForm(Form):
@@ -285,12 +247,8 @@ class SetUpMembersForm(Form):
 
     employment = TextField("Arbetsförmedlingen", limit=100)
     insurance = TextField("Försäkringskassan", limit=100)
-    regions = LongTextField(
-        "Region", limit=300, description="Regionens hela namn. Är de flera, en på varje rad."
-    )
-    municipalities = LongTextField(
-        "Kommuner", limit=1200, description="Kommunernas hela namn, en på varje rad."
-    )
+    regions = LongTextField("Region", limit=300, description="Regionens hela namn. Är de flera, en på varje rad.")
+    municipalities = LongTextField("Kommuner", limit=1200, description="Kommunernas hela namn, en på varje rad.")
 
     def to_members(self) -> list[tuple[str, PartyType]]:
         """Return every name that was typed, with its party type."""
@@ -348,11 +306,7 @@ class NextNumbersForm(InlineConflictForm):
     def list_changed(self) -> list[tuple[NumberSeries, int]]:
         """List the numbers the user changed; the other series may have advanced since."""
         submitted = [(series, self[series.key].data) for series in self.series]
-        return [
-            (series, number)
-            for series, number in submitted
-            if number != self[series.key].object_data
-        ]
+        return [(series, number) for series, number in submitted if number != self[series.key].object_data]
 
 
 class SetUpBoardForm(Form):
@@ -369,13 +323,9 @@ class SetUpBoardForm(Form):
         limit=_ADDRESS,
         description="Namn och postadress. Står i anslag och beslutsbrev, och kan anges senare.",
     )
-    next_paragraph = _Serial(
-        "Styrelsens nästa § i år", Optional(), description="Slutade ni på § 56 skriver du 57."
-    )
+    next_paragraph = _Serial("Styrelsens nästa § i år", Optional(), description="Slutade ni på § 56 skriver du 57.")
     next_case = _Serial(
-        "Nästa löpnummer i diariet i år",
-        Optional(),
-        description="Är ärende 13 årets senaste skriver du 14.",
+        "Nästa löpnummer i diariet i år", Optional(), description="Är ärende 13 årets senaste skriver du 14."
     )
 
     def to_numbers(self) -> dict[Numbered, int]:
@@ -389,9 +339,7 @@ class SetUpDirectorForm(Form):
 
     given_name = TextField("Förnamn", "Fyll i ditt förnamn.", limit=100)
     family_name = TextField("Efternamn", "Fyll i ditt efternamn.", limit=100)
-    email = EmailField(
-        "E-postadress", "Fyll i din e-postadress.", description="Du loggar in med den."
-    )
+    email = EmailField("E-postadress", "Fyll i din e-postadress.", description="Du loggar in med den.")
     telephone = TextField("Telefon", limit=50, widget=TelInput())
 
 
@@ -430,9 +378,7 @@ class ParagraphPatternForm(Form):
 class PapersForm(Form):
     """Files that give the documents the association's look; each page shows its own fields."""
 
-    logotype = FileField(
-        "Logotyp", description="PNG eller JPEG. Den står överst på första sidan i alla dokument."
-    )
+    logotype = FileField("Logotyp", description="PNG eller JPEG. Den står överst på första sidan i alla dokument.")
     letterhead = FileField(
         "Brevmall",
         description="Word (.docx eller .dotx). Sidhuvud, sidfot, teckensnitt, färger och "

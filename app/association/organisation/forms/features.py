@@ -12,8 +12,7 @@ class FeaturesForm(Form):
     descriptions = DESCRIPTIONS
 
     features = MultiCheckboxField(
-        "Vad vill ni använda Klubba till?",
-        choices={feature.value: label for feature, label in LABELS.items()},
+        "Vad vill ni använda Klubba till?", choices={feature.value: label for feature, label in LABELS.items()}
     )
     group_name = TextField(
         "Vad heter gruppen som bereder ansökningar?",

@@ -8,12 +8,7 @@ from wtforms.validators import InputRequired
 from app.association.organisation import domain
 from app.association.organisation.domain import Charter
 from app.association.organisation.domain.settings import SETTINGS
-from app.kernel.http.forms import (
-    InlineConflictForm,
-    LongTextField,
-    TextField,
-    WholeNumberField,
-)
+from app.kernel.http.forms import InlineConflictForm, LongTextField, TextField, WholeNumberField
 
 _ADDRESS = 300
 _LINES = 1000
@@ -34,25 +29,16 @@ class SettingsForm(InlineConflictForm):
 
     has_independent_values = True
 
-    summons_days = _create_number_field(
-        "summons_days", "Så många dagar före sammanträdet ska den vara skickad."
-    )
+    summons_days = _create_number_field("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
     summons_reminder_days = _create_number_field(
         "summons_reminder_days",
-        "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje "
-        "kallelse.",
+        "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje kallelse.",
     )
     application_days = _create_number_field("application_days", "Så många dagar före sammanträdet.")
     group_days = _create_number_field("group_days", "Så många dagar före sammanträdet.")
-    opening_items = LongTextField(
-        _get_label("opening_items"), limit=_LINES, description="En punkt på varje rad."
-    )
-    closing_items = LongTextField(
-        _get_label("closing_items"), limit=_LINES, description="En punkt på varje rad."
-    )
-    proposal_words = TextField(
-        _get_label("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
-    )
+    opening_items = LongTextField(_get_label("opening_items"), limit=_LINES, description="En punkt på varje rad.")
+    closing_items = LongTextField(_get_label("closing_items"), limit=_LINES, description="En punkt på varje rad.")
+    proposal_words = TextField(_get_label("proposal_words"), "Skriv orden som inleder ett förslag till beslut.")
     decision_words = TextField(_get_label("decision_words"), "Skriv orden som inleder ett beslut.")
     decision_first = BooleanField(_get_label("decision_first"))
     paragraph_pattern = TextField(
@@ -69,27 +55,17 @@ class SettingsForm(InlineConflictForm):
             "tomt när den inte nämner något."
         ),
     )
-    attestation_days = _create_number_field(
-        "attestation_days", "Så många dagar efter sammanträdet."
-    )
-    attestation_reminder_days = _create_number_field(
-        "attestation_reminder_days", "Så många dagar efter sammanträdet."
-    )
+    attestation_days = _create_number_field("attestation_days", "Så många dagar efter sammanträdet.")
+    attestation_reminder_days = _create_number_field("attestation_reminder_days", "Så många dagar efter sammanträdet.")
     minutes_kept_at = TextField(_get_label("minutes_kept_at"), "Skriv var protokollen förvaras.")
     board_seats = _create_number_field(
-        "board_seats",
-        "Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
-        "Skriv ett antal, eller 0.",
+        "board_seats", "Vakanta platser räknas med. 0 betyder så många som är tillsatta.", "Skriv ett antal, eller 0."
     )
-    appeal_text = LongTextField(
-        _get_label("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000
-    )
+    appeal_text = LongTextField(_get_label("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000)
     appeal_court = LongTextField(
         _get_label("appeal_court"),
         limit=_ADDRESS,
-        description=(
-            "Namn och postadress, en rad för varje del. Anges i alla överklagandehänvisningar."
-        ),
+        description=("Namn och postadress, en rad för varje del. Anges i alla överklagandehänvisningar."),
     )
     decisions_by_mail = BooleanField(
         _get_label("decisions_by_mail"),
@@ -108,12 +84,10 @@ class SettingsForm(InlineConflictForm):
     )
     arrivals_by_mail = BooleanField(
         _get_label("arrivals_by_mail"),
-        description="Det som kommer in inom kort tid samlas i ett meddelande. Meddelandena "
-        "skickas på vardagar.",
+        description="Det som kommer in inom kort tid samlas i ett meddelande. Meddelandena skickas på vardagar.",
     )
     report_days_before = _create_number_field(
-        "report_days_before",
-        "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen.",
+        "report_days_before", "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen."
     )
     report_days_after = _create_number_field("report_days_after")
     smallest_group = _create_number_field(
@@ -136,8 +110,7 @@ class SettingsForm(InlineConflictForm):
         _get_label("login_second_factor"),
         choices=dict(domain.LOGIN_FACTOR_WORDS),
         description=(
-            "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
-            "behövs den alltid."
+            "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift behövs den alltid."
         ),
     )
     per_capsulam = BooleanField(
@@ -156,8 +129,7 @@ class SettingsForm(InlineConflictForm):
     data_protection_contact = LongTextField(
         _get_label("data_protection_contact"),
         limit=_ADDRESS,
-        description="Kontaktperson och kontaktuppgifter. Lämnas det tomt gäller förbundets egna "
-        "uppgifter.",
+        description="Kontaktperson och kontaktuppgifter. Lämnas det tomt gäller förbundets egna uppgifter.",
     )
     data_protection_officer = LongTextField(
         _get_label("data_protection_officer"),
@@ -175,14 +147,12 @@ class SettingsForm(InlineConflictForm):
         description="Utan filer. Det som någon har skrivit visas först när kansliet har valt det.",
     )
     archive_authority = TextField(
-        _get_label("archive_authority"),
-        description="Till exempel kommunstyrelsen i en medlemskommun.",
+        _get_label("archive_authority"), description="Till exempel kommunstyrelsen i en medlemskommun."
     )
     records_kept_elsewhere = LongTextField(
         _get_label("records_kept_elsewhere"),
         limit=3000,
-        description="Till exempel personalakter och bokföring, och var de finns. Står i "
-        "dokumenthanteringsplanen.",
+        description="Till exempel personalakter och bokföring, och var de finns. Står i dokumenthanteringsplanen.",
     )
     data_processor = LongTextField(
         _get_label("data_processor"),
@@ -191,14 +161,9 @@ class SettingsForm(InlineConflictForm):
     )
     term_years = _create_number_field("term_years")
     term_starts = TextField(
-        _get_label("term_starts"),
-        "Skriv månad och dag.",
-        limit=30,
-        description="Månad och dag, till exempel 04-01.",
+        _get_label("term_starts"), "Skriv månad och dag.", limit=30, description="Månad och dag, till exempel 04-01."
     )
 
     def to_charter(self, stored: Charter) -> Charter:
         """Return the stored settings with what was typed; those left off the page are kept."""
-        return domain.to_stored_patterns(
-            replace(domain.to_display_patterns(stored), **self.service_kwargs)
-        )
+        return domain.to_stored_patterns(replace(domain.to_display_patterns(stored), **self.service_kwargs))

@@ -23,8 +23,7 @@ class CommitteeMemberSeatForm(BoardSeatForm):
     """The board seat of somebody who also sits in a committee."""
 
     ends_committee_seats = BooleanField(
-        "Avsluta uppdragen i presidium och utskott senast när styrelseuppdraget upphör",
-        default=True,
+        "Avsluta uppdragen i presidium och utskott senast när styrelseuppdraget upphör", default=True
     )
 
 
@@ -37,9 +36,7 @@ class TermForm(Form):
     last_day = DateField("Sista dag", "Fyll i mandatperiodens sista dag.")
 
     @classmethod
-    def for_places(
-        cls, places: Sequence[Place], people: Sequence[PersonRow], first_day: date, last_day: date
-    ) -> Self:
+    def for_places(cls, places: Sequence[Place], people: Sequence[PersonRow], first_day: date, last_day: date) -> Self:
         """Build the form with a group of fields for each place that has no successor."""
         open_places = [place for place in places if place.successor is None]
         names = {"": "Vakant eller ny person"} | {
@@ -49,13 +46,9 @@ class TermForm(Form):
         for place in open_places:
             holder = place.holder
             place_fields = {
-                "person": SelectField(
-                    "Person", choices=names, default=str(holder.person_id) if holder else ""
-                ),
+                "person": SelectField("Person", choices=names, default=str(holder.person_id) if holder else ""),
                 "role": SelectField("Roll", choices=_ROLES, default=place.role.value),
-                "order": WholeNumberField(
-                    "Ordning", [Optional()], default=(holder and holder.order_of_call) or None
-                ),
+                "order": WholeNumberField("Ordning", [Optional()], default=(holder and holder.order_of_call) or None),
                 "given_name": TextField("Förnamn", limit=100),
                 "family_name": TextField("Efternamn", limit=100),
                 "email": EmailField("E-postadress"),
@@ -100,8 +93,5 @@ class TermForm(Form):
                 self.get_field(place, "same_as").data or "",
             )
             for place in self.places
-            if (
-                person := self.get_typed_person(place)
-                or int(self.get_field(place, "person").data or 0)
-            )
+            if (person := self.get_typed_person(place) or int(self.get_field(place, "person").data or 0))
         ]

@@ -61,9 +61,7 @@ def index() -> ViewResponse:
         party_words=domain.PARTY_WORDS,
         bodies=[(body, sum(seat.body_id == body.id for seat in seats)) for body in bodies],
         body_words=domain.BODY_WORDS,
-        outside=[
-            seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT
-        ],
+        outside=[seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT],
         boards=boards,
         missing=_list_missing_links(session, seats, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
@@ -71,9 +69,7 @@ def index() -> ViewResponse:
     )
 
 
-def _list_missing_links(
-    session: Session, seats: list[queries.SeatRow], *, has_boards: bool
-) -> list[PanelLink]:
+def _list_missing_links(session: Session, seats: list[queries.SeatRow], *, has_boards: bool) -> list[PanelLink]:
     """List what the rules say is missing today, each with its place (F1, F7, F9, F11)."""
     board = queries.get_board(session)
     places = {
@@ -118,10 +114,7 @@ def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tupl
 
 
 def _list_shortcomings(
-    session: Session,
-    members: Sequence[queries.MemberBoard],
-    seats: Sequence[queries.SeatRow],
-    day: date,
+    session: Session, members: Sequence[queries.MemberBoard], seats: Sequence[queries.SeatRow], day: date
 ) -> list[Shortcoming]:
     return list_shortcomings(
         {member.member_id: (member.member_name, member.party_type) for member in members},
@@ -179,9 +172,7 @@ def settings() -> ViewResponse:
 
 
 _ANSWERS_KEY = "kom-igang"
-_CODE_ENTERED_KEY = (
-    "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
-)
+_CODE_ENTERED_KEY = "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
 F = TypeVar("F", bound=Form)
 
 
@@ -253,10 +244,7 @@ def _build_stepper(current: str) -> list[dict[str, Any]]:
     """Return the steps as the component ``stepper`` wants them."""
     states = dict.fromkeys(_get_saved_answers(), "done") | {current: "current"}
     names = [(step.name, step.label) for step in _STEPS] + [("kontrollera", "Kontrollera")]
-    return [
-        {"label": label, "state": states.get(name, "coming"), "date": None, "note": None}
-        for name, label in names
-    ]
+    return [{"label": label, "state": states.get(name, "coming"), "date": None, "note": None} for name, label in names]
 
 
 def _redirect_to_next_step() -> ViewResponse:
@@ -273,9 +261,7 @@ def set_up() -> ViewResponse:
     """Introduce the set-up; in production, ask for the code that the server prints."""
     _require_not_set_up()
     if _may_set_up():
-        return render_template(
-            "association/organisation/set_up.html", started=bool(_get_saved_answers())
-        )
+        return render_template("association/organisation/set_up.html", started=bool(_get_saved_answers()))
     form = forms.SetUpCodeForm()
     if form.validate_on_submit():
         with form.catch_domain_errors():
@@ -302,9 +288,7 @@ def set_up_step(name: str) -> ViewResponse:
             flask.session[_ANSWERS_KEY] = _get_saved_answers() | {name: form.service_kwargs}
             return _redirect_to_next_step()
     return form.render(
-        f"association/organisation/set_up_{name}.html",
-        steps=_build_stepper(name),
-        back=_build_previous_step_url(step),
+        f"association/organisation/set_up_{name}.html", steps=_build_stepper(name), back=_build_previous_step_url(step)
     )
 
 
@@ -338,9 +322,7 @@ def set_up_check() -> ViewResponse:
     answers = _collect_answers()
     party_types = {party for _, party in answers["members"]}
     answers["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in answers["members"]]
-    missing = [
-        domain.MISSING_WORDS[party] for party in domain.PartyType if party not in party_types
-    ]
+    missing = [domain.MISSING_WORDS[party] for party in domain.PartyType if party not in party_types]
     steps = _build_stepper("kontrollera")
     return form.render(
         "association/organisation/set_up_check.html",
@@ -356,16 +338,12 @@ def set_up_check() -> ViewResponse:
 def _collect_answers() -> dict[str, Any]:
     """Return the answers of all set-up steps as arguments for the service."""
     return {
-        "facts": _load_step_form(forms.SetUpAssociationForm, "forbundet").to_dataclass(
-            services.AssociationFacts
-        ),
+        "facts": _load_step_form(forms.SetUpAssociationForm, "forbundet").to_dataclass(services.AssociationFacts),
         "members": _load_step_form(forms.SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _load_step_form(forms.SetUpBoardForm, "styrelsen").board_name.data,
         "appeal_court": _load_step_form(forms.SetUpBoardForm, "styrelsen").appeal_court.data or "",
         "next_numbers": _load_step_form(forms.SetUpBoardForm, "styrelsen").to_numbers(),
-        "director": _load_step_form(forms.SetUpDirectorForm, "du").to_dataclass(
-            PersonFacts, title="förbundschef"
-        ),
+        "director": _load_step_form(forms.SetUpDirectorForm, "du").to_dataclass(PersonFacts, title="förbundschef"),
     }
 
 
@@ -433,10 +411,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
     ]
     tasks += [
         Task(
-            text=(
-                f"Ange sista dag i {domain.format_mid_sentence(seat.body_name or '')} för "
-                f"{seat.name}"
-            ),
+            text=(f"Ange sista dag i {domain.format_mid_sentence(seat.body_name or '')} för {seat.name}"),
             href=url_for("association.edit_seat", seat_id=seat.id),
             due=last_day,
             rule="sista dagen i styrelsen",
@@ -451,9 +426,7 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
         text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
         tasks.append(Task(text=text, href=url_for("association.index")))
-    if (
-        gaps := _list_notice_board_gaps(members)
-    ) and Feature.MEETINGS not in queries.get_hidden_features(session):
+    if (gaps := _list_notice_board_gaps(members)) and Feature.MEETINGS not in queries.get_hidden_features(session):
         tasks.append(
             Task(
                 text="Ange medlemmarnas anslagstavlor och registratorer",

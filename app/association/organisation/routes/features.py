@@ -25,9 +25,7 @@ def features() -> ViewResponse:
     """Choose the features; ask once more before open work is hidden."""
     session = db.session()
     hidden = queries.get_hidden_features(session)
-    form = FeaturesForm(
-        data={"features": [feature.value for feature in Feature if feature not in hidden]}
-    )
+    form = FeaturesForm(data={"features": [feature.value for feature in Feature if feature not in hidden]})
     has_group = queries.find_preparatory_group(session, clock.today()) is not None
     open_work: list[str] = []
     to_hide = ""
@@ -46,10 +44,7 @@ def features() -> ViewResponse:
         ):
             return flash_and_redirect("Valet av delar är sparat.", "association.settings")
     return form.render(
-        "association/organisation/features.html",
-        has_group=has_group,
-        open_work=open_work,
-        to_hide=to_hide,
+        "association/organisation/features.html", has_group=has_group, open_work=open_work, to_hide=to_hide
     )
 
 

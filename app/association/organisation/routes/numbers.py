@@ -32,11 +32,7 @@ def set_next_numbers() -> ViewResponse:
         services.set_next_numbers, actor=require_actor(), next_numbers=form.list_changed()
     ):
         new_numbers = [series.format_number(number) for series, number in form.list_changed()]
-        message = (
-            f"Nästa nummer blir {', '.join(new_numbers)}."
-            if new_numbers
-            else "Inget nummer är ändrat."
-        )
+        message = f"Nästa nummer blir {', '.join(new_numbers)}." if new_numbers else "Inget nummer är ändrat."
         return flash_and_redirect(message, "association.next_numbers", ar=_get_year_or_404())
     return _render_next_numbers(form)
 
@@ -60,8 +56,7 @@ def _build_form() -> NextNumbersForm:
     session = db.session()
     all_series = services.list_number_series(session, _get_year_or_404())
     return NextNumbersForm.for_series(
-        [(series, counters.get_last(session, series.counter) + 1) for series in all_series],
-        _get_year_or_404(),
+        [(series, counters.get_last(session, series.counter) + 1) for series in all_series], _get_year_or_404()
     )
 
 

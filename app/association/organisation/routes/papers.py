@@ -34,39 +34,25 @@ def papers() -> ViewResponse:
         if slot_to_remove in _WORDS and form.run_service(
             file_services.remove_branding, actor=require_actor(), asset=slot_to_remove
         ):
-            return flash_and_redirect(
-                f"{_WORDS[slot_to_remove]} är borttagen. {_FROM_NOW}", "association.papers"
-            )
+            return flash_and_redirect(f"{_WORDS[slot_to_remove]} är borttagen. {_FROM_NOW}", "association.papers")
         uploads = form.read_uploads(LOGOTYPE, LETTERHEAD)
-        if uploads and form.run_service(
-            file_services.upload_branding, actor=require_actor(), files=uploads
-        ):
+        if uploads and form.run_service(file_services.upload_branding, actor=require_actor(), files=uploads):
             message = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
             return flash_and_redirect(message, "association.papers")
     stationery = files.get_current_stationery(session)
-    branding_files = {
-        slot: file
-        for slot, row in stationery.items()
-        if slot in _WORDS and (file := row.file_version)
-    }
+    branding_files = {slot: file for slot, row in stationery.items() if slot in _WORDS and (file := row.file_version)}
     facts = (letterhead.data or {}) if (letterhead := branding_files.get(LETTERHEAD)) else {}
     return form.render(
         "association/organisation/papers.html",
         branding_files=branding_files,
         facts=facts,
         lacks_font=bool(facts.get("font")) and not libreoffice.has_font(facts["font"]),
-        samples=[
-            (kind, _hash_example(kind))
-            for kind in (KALLELSE, PROTOKOLL)
-            if libreoffice.find_executable()
-        ],
+        samples=[(kind, _hash_example(kind)) for kind in (KALLELSE, PROTOKOLL) if libreoffice.find_executable()],
         kinds=[
             {
                 "text": kind.title,
                 "href": url_for("association.paper", document=kind.name),
-                "state": "Egen mall"
-                if file_services.read_custom_template(stationery, kind)
-                else "",
+                "state": "Egen mall" if file_services.read_custom_template(stationery, kind) else "",
                 "kind": "done",
             }
             for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
@@ -85,19 +71,14 @@ def paper(document: str) -> ViewResponse:
                 message = f"Klubbas mall används igen. {_FROM_NOW}"
                 return flash_and_redirect(message, "association.paper", document=document)
         elif (uploads := form.read_uploads("template")) and form.run_service(
-            file_services.upload_template,
-            actor=require_actor(),
-            kind=kind,
-            file=uploads["template"],
+            file_services.upload_template, actor=require_actor(), kind=kind, file=uploads["template"]
         ):
             message = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
             return flash_and_redirect(message, "association.paper", document=document)
     return form.render(
         "association/organisation/paper.html",
         kind=kind,
-        custom_template=file_services.read_custom_template(
-            files.get_current_stationery(db.session()), kind
-        ),
+        custom_template=file_services.read_custom_template(files.get_current_stationery(db.session()), kind),
         version=_hash_example(kind),
         **_build_preview_context(kind),
     )
@@ -116,11 +97,7 @@ def paper_template(document: str) -> ViewResponse:
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_example(document: str) -> ViewResponse:
     """Download an example of the document as a Word file."""
-    return download(
-        _render_example(_get_kind_or_404(document)),
-        filename=f"exempel-{document}.docx",
-        media_type=DOCX,
-    )
+    return download(_render_example(_get_kind_or_404(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
@@ -142,9 +119,7 @@ def _get_kind_or_404(name: str) -> DocumentKind:
 
 def _render_example(kind: DocumentKind) -> bytes:
     session = db.session()
-    return file_services.render_example(
-        session, kind, domain.build_letterhead(queries.get_association(session))
-    )
+    return file_services.render_example(session, kind, domain.build_letterhead(queries.get_association(session)))
 
 
 def _hash_example(kind: DocumentKind) -> str:
@@ -154,9 +129,6 @@ def _hash_example(kind: DocumentKind) -> str:
 
 def _build_preview_context(kind: DocumentKind) -> dict[str, Any]:
     try:
-        return {
-            "sizes": page_images.get_page_sizes(libreoffice.to_preview_pdf(_render_example(kind))),
-            "why_not": "",
-        }
+        return {"sizes": page_images.get_page_sizes(libreoffice.to_preview_pdf(_render_example(kind))), "why_not": ""}
     except libreoffice.ConversionError as error:
         return {"sizes": (), "why_not": format_error(error)}

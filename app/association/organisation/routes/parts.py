@@ -52,9 +52,7 @@ def order_members() -> ViewResponse:
     """Put the member organisations in another order, by a button or by dragging."""
     member_ids = [member.id for member in queries.list_members(db.session())]
     with db.transaction() as session:
-        services.order_members(
-            session, actor=require_actor(), order=_parse_requested_order(member_ids)
-        )
+        services.order_members(session, actor=require_actor(), order=_parse_requested_order(member_ids))
     if wants_json():
         return "", 204
     return redirect_to("association.index", _anchor="medlemmar")
@@ -80,9 +78,7 @@ def new_body() -> ViewResponse:
     """Add a body."""
     form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        created_body := form.run_for_result(
-            services.add_body, actor=require_actor(), **form.service_kwargs
-        )
+        created_body := form.run_for_result(services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
         message = f"{created_body.name} har lagts till. Lägg till dem som ingår i organet."
         return flash_and_redirect(message, "association.body", body_id=created_body.id)
@@ -111,9 +107,7 @@ def new_notice_board() -> ViewResponse:
     form = forms.NewNoticeBoardForm()
     form.set_choices(_list_possible_board_owners())
     if form.run_on_submit(services.add_notice_board):
-        return flash_and_redirect(
-            "Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor"
-        )
+        return flash_and_redirect("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
     return form.render("association/organisation/notice_board.html", stored=None)
 
 
@@ -125,9 +119,7 @@ def edit_notice_board(board_id: int) -> ViewResponse:
     form = forms.NoticeBoardForm(obj=board)
     form.set_choices(_list_possible_board_owners(board.member_organisation_id))
     if form.run_on_submit(services.edit_notice_board, board_id=board_id):
-        return flash_and_redirect(
-            "Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor"
-        )
+        return flash_and_redirect("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
     return form.render("association/organisation/notice_board.html", stored=board)
 
 
@@ -147,9 +139,7 @@ def member_board(member_id: int) -> ViewResponse:
     session = db.session()
     member, form = queries.get_row(session, MemberOrganisation, member_id), forms.MemberBoardForm()
     boards = queries.list_notice_boards(session, clock.today())
-    form.set_choices(
-        board for board in boards if not (board.digital or board.member_organisation_id)
-    )
+    form.set_choices(board for board in boards if not (board.digital or board.member_organisation_id))
     if form.validate_on_submit() and form.run_service(
         services.set_member_board,
         actor=require_actor(),
@@ -221,11 +211,7 @@ def _render_seats(place: _Place, rows: list[queries.SeatRow]) -> str:
         "association/organisation/seats.html",
         place=place,
         kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
-        now=[
-            row
-            for row in rows
-            if row.valid_from <= day and (not row.valid_to or row.valid_to >= day)
-        ],
+        now=[row for row in rows if row.valid_from <= day and (not row.valid_to or row.valid_to >= day)],
         coming=[row for row in rows if row.valid_from > day],
         past=[row for row in rows if row.valid_to and row.valid_to < day],
         may_manage=require_actor().may(MANAGE_ASSOCIATION),
@@ -246,17 +232,11 @@ def newcomer(body_id: int) -> ViewResponse:
     session, day = db.session(), clock.today()
     place, members = _Place(queries.get_body(session, body_id)), queries.list_members(session, day)
     seats = queries.list_body_seats(session, body_id=body_id)
-    previous_seat = next(
-        (other for other in seats if other.id == request.args.get("efter", type=int)), None
-    )
+    previous_seat = next((other for other in seats if other.id == request.args.get("efter", type=int)), None)
     first_day, last_day = (
-        (previous_seat.valid_from, previous_seat.valid_to)
-        if previous_seat
-        else (day, _suggest_last_day(place))
+        (previous_seat.valid_from, previous_seat.valid_to) if previous_seat else (day, _suggest_last_day(place))
     )
-    current_seats = [
-        other for other in seats if (other.valid_to or date.max) >= max(first_day, day)
-    ]
+    current_seats = [other for other in seats if (other.valid_to or date.max) >= max(first_day, day)]
     defaults: dict[str, Any] = {
         "valid_from": first_day,
         "valid_to": last_day,
@@ -327,10 +307,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
         elif form.run_service(edit, actor=require_actor(), seat_id=stored.id, values=values):
             return place.redirect_back("Uppdraget är sparat.")
     return form.render(
-        "association/organisation/seat.html",
-        place=place,
-        stored=stored,
-        committee_seats=committee_seats,
+        "association/organisation/seat.html", place=place, stored=stored, committee_seats=committee_seats
     )
 
 
@@ -352,9 +329,7 @@ def remove_seat(seat_id: int) -> ViewResponse:
     name, place, form = seat.person.name, _Place(seat.body), Form()
     if form.run_on_submit(services.remove_seat, seat_id=seat_id):
         return place.redirect_back(f"Uppdraget för {name} är borttaget.")
-    return form.render(
-        "association/organisation/seat_remove.html", place=place, seat_id=seat_id, name=name
-    )
+    return form.render("association/organisation/seat_remove.html", place=place, seat_id=seat_id, name=name)
 
 
 _PAGE = "/forbundet/installningar/paragrafnummer"
@@ -393,18 +368,14 @@ def add_paragraph_pattern() -> ViewResponse:
 def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
     """Remove a § number pattern that has not been used."""
     form = _build_pattern_form()
-    if form.run_service(
-        services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id
-    ):
+    if form.run_service(services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id):
         return flash_and_redirect("Mönstret är borttaget.", "association.paragraph_patterns")
     return _render_patterns(form)
 
 
 def _build_pattern_form() -> forms.ParagraphPatternForm:
     bodies = queries.list_bodies(db.session(), clock.today())
-    return forms.ParagraphPatternForm.for_bodies(
-        [(body.id, body.name) for body in bodies], clock.today().year
-    )
+    return forms.ParagraphPatternForm.for_bodies([(body.id, body.name) for body in bodies], clock.today().year)
 
 
 def _preview_pattern(form: forms.ParagraphPatternForm, pattern: str) -> str:

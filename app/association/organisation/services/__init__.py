@@ -13,11 +13,7 @@ from app.association.accounts.services.matching import find_or_create_person
 from app.association.organisation import domain, models, queries
 from app.association.organisation.domain import Series, parse_pattern_fields, settings
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
-from app.association.organisation.domain.seats import (
-    SeatFacts,
-    check_seat,
-    normalize_organisation_number,
-)
+from app.association.organisation.domain.seats import SeatFacts, check_seat, normalize_organisation_number
 from app.association.register.domain import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
@@ -53,12 +49,7 @@ def _apply_changes(row: Base, values: Mapping[str, object]) -> dict[str, str]:
 
 
 def add_member(
-    session: Session,
-    *,
-    actor: Actor | None,
-    name: str,
-    party_type: domain.PartyType,
-    outside_region: bool = False,
+    session: Session, *, actor: Actor | None, name: str, party_type: domain.PartyType, outside_region: bool = False
 ) -> models.MemberOrganisation:
     """Add a member organisation, last in lists; a kommun or region gets its notice board (rule F7).
 
@@ -75,10 +66,7 @@ def add_member(
     _record_audit(session, actor, member, "add_member", f"lade till medlemmen {name}")
     # A board of the same name may or may not be the member's: then the office is asked.
     board_names = {board.name.casefold() for board in queries.list_notice_boards(session)}
-    if (
-        party_type in domain.PARTIES_WITH_BOARD
-        and _build_board_name(member).casefold() not in board_names
-    ):
+    if party_type in domain.PARTIES_WITH_BOARD and _build_board_name(member).casefold() not in board_names:
         set_member_board(session, actor=actor, member_id=member.id)
     return member
 
@@ -101,40 +89,29 @@ def edit_member(
 ) -> None:
     """Update a member organisation; one with a last day remains in the history."""
     member = queries.get_row(session, models.MemberOrganisation, member_id)
-    _require_unique_name(
-        session, models.MemberOrganisation, name, "association.member_exists", member_id
-    )
+    _require_unique_name(session, models.MemberOrganisation, name, "association.member_exists", member_id)
     if joined_on and left_on and left_on < joined_on:
         raise DomainError("association.left_before_joining", field="left_on")
     _check_outside_region(party_type, outside_region=outside_region)
     kind = {"party_type": party_type, "outside_region": outside_region}
-    before = _apply_changes(
-        member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on}
-    )
+    before = _apply_changes(member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on})
     _record_audit(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 
 def order_members(session: Session, *, actor: Actor, order: Sequence[int]) -> None:
     """Put the member organisations in this order of ids; those left out come after."""
     rank = {member_id: place for place, member_id in enumerate(order)}
-    rows = sorted(
-        queries.list_members(session),
-        key=lambda member: (rank.get(member.id, len(rank)), member.position),
-    )
+    rows = sorted(queries.list_members(session), key=lambda member: (rank.get(member.id, len(rank)), member.position))
     for position, row in enumerate(rows, start=1):
         row.position = position
     association = queries.get_association(session)
     _record_audit(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
 
 
-def add_body(
-    session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind
-) -> models.Body:
+def add_body(session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind) -> models.Body:
     """Add a body; raises DomainError for a name that is taken or a second board."""
     _require_unique_name(session, models.Body, name, "association.body_exists")
-    if kind is domain.BodyKind.BOARD and any(
-        other.kind is kind for other in queries.list_bodies(session)
-    ):
+    if kind is domain.BodyKind.BOARD and any(other.kind is kind for other in queries.list_bodies(session)):
         raise DomainError("association.one_board", field="kind")
     body = models.Body(name=name, kind=kind)
     session.add(body)
@@ -143,13 +120,7 @@ def add_body(
 
 
 def edit_body(
-    session: Session,
-    *,
-    actor: Actor,
-    body_id: int,
-    name: str,
-    kind: domain.BodyKind,
-    ended_on: date | None,
+    session: Session, *, actor: Actor, body_id: int, name: str, kind: domain.BodyKind, ended_on: date | None
 ) -> None:
     """Change a body; the board remains the board.
 
@@ -209,39 +180,25 @@ def edit_notice_board(
 ) -> None:
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
     board = queries.get_row(session, models.NoticeBoard, board_id)
-    _require_unique_name(
-        session, models.NoticeBoard, name, "association.notice_board_exists", board_id
-    )
+    _require_unique_name(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
     if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
         raise DomainError("association.notice_board_used", field="digital")
     changes_member = board.member_organisation_id not in {None, member_organisation_id}
     if changes_member and any(board_used(session, board_id)):
         raise DomainError("association.board_member_fixed", field="member_organisation_id")
     if member_organisation_id is not None:
-        _check_board_member(
-            session, member_organisation_id, digital=digital, board_id=board_id, ended_on=ended_on
-        )
+        _check_board_member(session, member_organisation_id, digital=digital, board_id=board_id, ended_on=ended_on)
     values = {"name": name, "place": place, "digital": digital, "ended_on": ended_on}
     owner = {"member_organisation_id": member_organisation_id, "registrar_email": registrar_email}
     before = _apply_changes(board, values | owner)
-    _record_audit(
-        session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}", before=before
-    )
+    _record_audit(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}", before=before)
 
 
 def _check_board_member(
-    session: Session,
-    member_id: int,
-    *,
-    digital: bool,
-    board_id: int | None = None,
-    ended_on: date | None = None,
+    session: Session, member_id: int, *, digital: bool, board_id: int | None = None, ended_on: date | None = None
 ) -> None:
     """Reject a notice board that cannot be this member's; it may have one open-ended board."""
-    member, field = (
-        queries.get_row(session, models.MemberOrganisation, member_id),
-        "member_organisation_id",
-    )
+    member, field = (queries.get_row(session, models.MemberOrganisation, member_id), "member_organisation_id")
     if digital:
         raise DomainError("association.board_member_digital", field=field)
     if ended_on is not None:
@@ -250,9 +207,7 @@ def _check_board_member(
         raise DomainError("association.board_member_kind", field=field)
     for other in queries.list_notice_boards(session, date.max):
         if other.member_organisation_id == member_id and other.id != board_id:
-            raise DomainError(
-                "association.board_member_taken", field=field, member=member.name, board=other.name
-            )
+            raise DomainError("association.board_member_taken", field=field, member=member.name, board=other.name)
 
 
 def _build_board_name(member: models.MemberOrganisation) -> str:
@@ -260,12 +215,7 @@ def _build_board_name(member: models.MemberOrganisation) -> str:
 
 
 def set_member_board(
-    session: Session,
-    *,
-    actor: Actor | None,
-    member_id: int,
-    board_id: int | None = None,
-    registrar_email: str = "",
+    session: Session, *, actor: Actor | None, member_id: int, board_id: int | None = None, registrar_email: str = ""
 ) -> None:
     """Give a kommun or region its notice board: one that exists already, or else a new one."""
     member = queries.get_row(session, models.MemberOrganisation, member_id)
@@ -331,9 +281,7 @@ def add_newcomer(
     session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues, same_as: str = ""
 ) -> models.Seat:
     """Add a person with a seat; raises as ``add_seat`` and ``find_or_create_person`` do."""
-    person_id = find_or_create_person(
-        session, actor=actor, facts=facts, answer=same_as, is_typed=True
-    )
+    person_id = find_or_create_person(session, actor=actor, facts=facts, answer=same_as, is_typed=True)
     return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
 
 
@@ -378,9 +326,7 @@ def list_used_seat_holders(session: Session, seat_ids: Sequence[int]) -> list[st
     Actions by somebody who has another office seat are attributed to that seat.
     """
     office = queries.list_office_seats(session, clock.today())
-    other_office_ids = {
-        office_seat.person_id for office_seat in office if office_seat.id not in seat_ids
-    }
+    other_office_ids = {office_seat.person_id for office_seat in office if office_seat.id not in seat_ids}
     seats = (seat for seat_id in seat_ids if (seat := session.get(models.Seat, seat_id)))
     needed = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
     return [seat.person.name for seat in needed if _is_seat_used(session, seat)]
@@ -456,29 +402,14 @@ def add_paragraph_pattern(
     """
     domain.check_pattern("pattern", pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
-        raise DomainError(
-            "association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR
-        )
-    body, stored = (
-        queries.get_body(session, body_id),
-        queries.get_charter(session).paragraph_patterns,
-    )
+        raise DomainError("association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR)
+    body, stored = (queries.get_body(session, body_id), queries.get_charter(session).paragraph_patterns)
     if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
-        raise DomainError(
-            "association.pattern_exists", field="from_year", body=body.name, year=from_year
-        )
+        raise DomainError("association.pattern_exists", field="from_year", body=body.name, year=from_year)
     new_pattern = domain.BodyPattern(body_id, from_year, pattern)
-    if affected_series := domain.list_reformatted_series(
-        stored, [*stored, new_pattern], list_numbered_series(session)
-    ):
+    if affected_series := domain.list_reformatted_series(stored, [*stored, new_pattern], list_numbered_series(session)):
         year = affected_series[-1][1]
-        raise DomainError(
-            "association.numbers_given",
-            field="from_year",
-            body=body.name,
-            year=year,
-            first=year + 1,
-        )
+        raise DomainError("association.numbers_given", field="from_year", body=body.name, year=year, first=year + 1)
     row = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
     session.add(row)
     sentence = f"lade till {_describe_pattern(row)} för {body.name}"
@@ -493,14 +424,9 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
         DomainError: ``association.pattern_in_use``.
     """
     row = queries.get_row(session, models.ParagraphPattern, pattern_id)
-    body, stored = (
-        queries.get_body(session, row.body_id),
-        queries.get_charter(session).paragraph_patterns,
-    )
+    body, stored = (queries.get_body(session, row.body_id), queries.get_charter(session).paragraph_patterns)
     remaining = [pattern for pattern in stored if pattern.id != row.id]
-    if affected_series := domain.list_reformatted_series(
-        stored, remaining, list_numbered_series(session)
-    ):
+    if affected_series := domain.list_reformatted_series(stored, remaining, list_numbered_series(session)):
         raise DomainError("association.pattern_in_use", body=body.name, year=affected_series[0][1])
     sentence = f"tog bort {_describe_pattern(row)} för {body.name}"
     facts = {"body_id": body.id, "pattern": row.pattern}
@@ -546,9 +472,7 @@ def list_number_series(session: Session, year: int) -> list[NumberSeries]:
     return sorted(all_series, key=lambda series: list(Numbered).index(series.numbered))
 
 
-def set_next_numbers(
-    session: Session, *, actor: Actor, next_numbers: Sequence[tuple[NumberSeries, int]]
-) -> None:
+def set_next_numbers(session: Session, *, actor: Actor, next_numbers: Sequence[tuple[NumberSeries, int]]) -> None:
     """Set the next number of each series; it may be lowered if unused (rule NUM).
 
     Raises:
@@ -622,40 +546,24 @@ def set_up(
     # Stored rather than the default, so that an upgrade opens no association's papers to links.
     session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
     if appeal_court:
-        session.merge(
-            models.Setting(name="appeal_court", value=appeal_court, changed_at=clock.now())
-        )
+        session.merge(models.Setting(name="appeal_court", value=appeal_court, changed_at=clock.now()))
     for name, party_type in members:
         add_member(session, actor=actor, name=name, party_type=party_type)
     add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)
-    add_notice_board(
-        session,
-        actor=actor,
-        name="Digital anslagstavla",
-        place="Förbundets webbplats",
-        digital=True,
-    )
+    add_notice_board(session, actor=actor, name="Digital anslagstavla", place="Förbundets webbplats", digital=True)
     values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
     add_seat(session, actor=actor, values=values)
     numbers_by_kind, series = next_numbers or {}, list_number_series(session, clock.today().year)
-    series_numbers = [
-        (entry, numbers_by_kind[entry.numbered])
-        for entry in series
-        if entry.numbered in numbers_by_kind
-    ]
+    series_numbers = [(entry, numbers_by_kind[entry.numbered]) for entry in series if entry.numbered in numbers_by_kind]
     set_next_numbers(session, actor=actor, next_numbers=series_numbers)
     return association
 
 
 def _normalize_facts(facts: AssociationFacts) -> AssociationFacts:
-    return replace(
-        facts, organisation_number=normalize_organisation_number(facts.organisation_number)
-    )
+    return replace(facts, organisation_number=normalize_organisation_number(facts.organisation_number))
 
 
-def edit_association(
-    session: Session, *, actor: Actor, version: int, facts: AssociationFacts
-) -> None:
+def edit_association(session: Session, *, actor: Actor, version: int, facts: AssociationFacts) -> None:
     """Change the association's facts.
 
     Raises:
@@ -666,9 +574,7 @@ def edit_association(
     association = queries.get_association(session)
     changes = editing.save(session, association, asdict(facts), version=version, labels=_LABELS)
     if changes is not None:
-        _record_audit(
-            session, actor, association, "edit", "ändrade förbundets uppgifter", **changes
-        )
+        _record_audit(session, actor, association, "edit", "ändrade förbundets uppgifter", **changes)
 
 
 def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:

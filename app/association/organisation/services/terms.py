@@ -18,15 +18,11 @@ from app.kernel.database import db
 
 
 def _end_seat(session: Session, actor: Actor, seat_id: int, last_day: date) -> None:
-    values = db.from_row(
-        SeatValues, queries.get_row(session, models.Seat, seat_id), valid_to=last_day
-    )
+    values = db.from_row(SeatValues, queries.get_row(session, models.Seat, seat_id), valid_to=last_day)
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
-def edit_seat_with_committees(
-    session: Session, *, actor: Actor, seat_id: int, values: SeatValues
-) -> None:
+def edit_seat_with_committees(session: Session, *, actor: Actor, seat_id: int, values: SeatValues) -> None:
     """Change a board seat, and end its holder's committee seats on their last day in the board."""
     person_id = queries.get_row(session, models.Seat, seat_id).person_id
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
@@ -55,11 +51,7 @@ def list_places(session: Session) -> list[Place]:
     outgoing = terms.select_outgoing(seats, today)
     first_day = terms.suggest_first_day(outgoing, queries.get_charter(session), today)
     # Somebody who only serves out the old term is no successor.
-    coming = [
-        seat
-        for seat in seats
-        if seat.valid_from > today and (seat.valid_to or date.max) >= first_day
-    ]
+    coming = [seat for seat in seats if seat.valid_from > today and (seat.valid_to or date.max) >= first_day]
     places = []
     for holder, successor in terms.pair_successors(outgoing, coming):
         seat = db.or_404(holder or successor)
@@ -69,10 +61,7 @@ def list_places(session: Session) -> list[Place]:
     for member_id, role in terms.list_vacancies(members, [*outgoing, *coming]):
         places.append(Place(f"{role}{member_id}", member_id, members[member_id], role))
     order: dict[int | None, int] = {member_id: n for n, member_id in enumerate(members)}
-    return sorted(
-        places,
-        key=lambda place: (order.get(place.member_id, len(order)), place.role is Role.SUBSTITUTE),
-    )
+    return sorted(places, key=lambda place: (order.get(place.member_id, len(order)), place.role is Role.SUBSTITUTE))
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,9 +135,7 @@ def _appoint(
     try:
         if isinstance(person, PersonFacts):
             answer = appointment.same_as
-            person = matching.find_or_create_person(
-                session, actor=actor, facts=person, answer=answer, is_typed=True
-            )
+            person = matching.find_or_create_person(session, actor=actor, facts=person, answer=answer, is_typed=True)
         values = SeatValues(
             person,
             appointment.role,
@@ -178,9 +165,7 @@ def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> Non
             raise DomainError("association.term_role_twice", field="role", name=name, role=role)
 
 
-def _build_term_change(
-    session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date
-) -> TermChange:
+def _build_term_change(session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date) -> TermChange:
     """Sort the board into leaving, continuing and joining; list other seats to review."""
     seats = queries.list_body_seats(session, body_id=board_id)
     incoming = [seat for seat in seats if (seat.valid_to or date.max) >= first_day]
@@ -201,8 +186,6 @@ def _build_term_change(
         joining=[seat for seat in incoming if seat.person_id not in outgoing_ids],
         other_seats=other_seats,
         suggested_ids={
-            seat.id
-            for seat in other_seats
-            if seat.person_id in leaving_ids and seat.body_id in committee_ids
+            seat.id for seat in other_seats if seat.person_id in leaving_ids and seat.body_id in committee_ids
         },
     )

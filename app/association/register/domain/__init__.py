@@ -48,11 +48,7 @@ DIRECTION_WORDS = {
     RecordDirection.OUT: "Utgående",
     RecordDirection.INTERNAL: "Upprättad",
 }
-COUNTERPART_WORDS = {
-    RecordDirection.IN: "Från",
-    RecordDirection.OUT: "Till",
-    RecordDirection.INTERNAL: "Av",
-}
+COUNTERPART_WORDS = {RecordDirection.IN: "Från", RecordDirection.OUT: "Till", RecordDirection.INTERNAL: "Av"}
 
 RECORD_FIELD_WORDS = {
     "direction": "typ",
@@ -76,8 +72,7 @@ SENTENCES = {
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
     "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
     "registry.dated_in_future": (
-        "Datumet {day} ligger i framtiden. Ange den dag då handlingen kom in, skickades "
-        "eller upprättades."
+        "Datumet {day} ligger i framtiden. Ange den dag då handlingen kom in, skickades eller upprättades."
     ),
     "registry.provision_missing": (
         "Ange vilken bestämmelse som sekretessen stöder sig på, "
@@ -93,9 +88,7 @@ SENTENCES = {
         "Mönstret ska innehålla {{år}} och {{nummer}} en gång var, "
         "till exempel {{år}}/{{nummer:4}} eller SF-{{år}}-{{nummer}}."
     ),
-    "registry.pattern_signs": (
-        "Mönstret får bara innehålla bokstäver, siffror, mellanslag och tecknen / - . :"
-    ),
+    "registry.pattern_signs": ("Mönstret får bara innehålla bokstäver, siffror, mellanslag och tecknen / - . :"),
 }
 
 # Rule O9: a pattern is letters and signs around the year and the serial; no other fields.
@@ -135,13 +128,9 @@ def format_case_number(pattern: str, *, year: int, serial: int) -> str:
 def parse_case_number(pattern: str, number: str) -> tuple[int, int] | None:
     """Parse a case number into (year, serial); None if it does not match the pattern."""
     has_short_year = f"{{year:{_SHORT_YEAR}}}" in pattern
-    groups = {
-        "year": rf"(?P<year>\d{{{2 if has_short_year else 4}}})",
-        "serial": r"(?P<serial>\d+)",
-    }
+    groups = {"year": rf"(?P<year>\d{{{2 if has_short_year else 4}}})", "serial": r"(?P<serial>\d+)"}
     regex = "".join(
-        re.escape(text) + groups.get(name or "", "")
-        for text, name, _, _ in string.Formatter().parse(pattern)
+        re.escape(text) + groups.get(name or "", "") for text, name, _, _ in string.Formatter().parse(pattern)
     )
     match = re.fullmatch(regex, number)
     return (int(match["year"]) + _CENTURY * has_short_year, int(match["serial"])) if match else None
@@ -161,9 +150,7 @@ class ForeignNumber(NamedTuple):
 
 
 _TWO_NUMBERS = re.compile(r"([^\W\d]*[ .:/-]?)(\d{1,6})( ?[/:. -] ?)(\d{1,6})([ /-]?[^\W\d]*)")
-_CLASSIFICATION_SUFFIX = re.compile(
-    r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$"
-)  # of a diarieplan: 2025/1-042
+_CLASSIFICATION_SUFFIX = re.compile(r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$")  # of a diarieplan: 2025/1-042
 _YEARS, _CENTURY = range(1990, 2100), 2000
 
 
@@ -188,9 +175,7 @@ def parse_foreign_number(number: str, near_year: int) -> ForeignNumber | None:
             digits = f":0{len(serial)}d" if serial.startswith("0") else ""
             short = f":{_SHORT_YEAR}" if len(year) == len("25") else ""
             pattern = before + order.format(between, digits, short) + after
-            candidates.append(
-                (len(year) != len("2025"), ForeignNumber(full_year, int(serial), pattern))
-            )
+            candidates.append((len(year) != len("2025"), ForeignNumber(full_year, int(serial), pattern)))
     candidates.sort(key=lambda candidate: (candidate[0], abs(candidate[1].year - near_year)))
     return candidates[0][1] if candidates else None
 
@@ -207,11 +192,7 @@ def normalize_search_text(pattern: str, text: str) -> str:
     year_and_serial = parse_case_number(pattern, number)
     if year_and_serial is None and (loose_match := _LOOSE_NUMBER.fullmatch(number)):
         year_and_serial = int(loose_match["year"]), int(loose_match["serial"])
-    return (
-        format_case_number(pattern, year=year_and_serial[0], serial=year_and_serial[1])
-        if year_and_serial
-        else query
-    )
+    return format_case_number(pattern, year=year_and_serial[0], serial=year_and_serial[1]) if year_and_serial else query
 
 
 @dataclass(frozen=True, slots=True)

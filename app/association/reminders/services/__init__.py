@@ -37,11 +37,7 @@ from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.organisation.queries import get_hidden_features
 from app.association.reminders import queries
-from app.association.reminders.domain import (
-    DEFAULT_DAY_OFFSETS,
-    Key,
-    ReminderPlan,
-)
+from app.association.reminders.domain import DEFAULT_DAY_OFFSETS, Key, ReminderPlan
 from app.association.reminders.models import Reminder, StoppedReminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -139,9 +135,7 @@ def _load_states(session: Session, *, is_urgent: bool) -> list[AwaitedState]:
     return [
         AwaitedState(
             pending,
-            ReminderPlan(
-                pending.days, pending.since, pending.due_on, last.get(pending.key), is_urgent
-            ),
+            ReminderPlan(pending.days, pending.since, pending.due_on, last.get(pending.key), is_urgent),
             pending.key in stopped,
         )
         for pending in sorted(pending_items, key=lambda pending: pending.sort_key)
@@ -181,9 +175,7 @@ def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> in
         DomainError: ``reminder.over`` when none is awaited any more, ``.sent_today``,
             ``.no_address``.
     """
-    unsent = [
-        state.awaited for state in _get_awaited_states(session, keys) if state.last != clock.today()
-    ]
+    unsent = [state.awaited for state in _get_awaited_states(session, keys) if state.last != clock.today()]
     if not unsent:
         raise DomainError("reminder.sent_today")
     email_count = sum(send_reminder(session, actor, pending) for pending in unsent)
@@ -207,9 +199,7 @@ def queue_reminder_email(
     names_by_email = {email.lower(): name for name, email in reminder.people if email}
     sender = get_sender_name(session)
     for address, name in names_by_email.items():
-        link = reminder.page and issue_link_by_address(
-            session, actor=actor, email=address, target=reminder.page
-        )
+        link = reminder.page and issue_link_by_address(session, actor=actor, email=address, target=reminder.page)
         email = reminder.email.with_paragraphs(reminder.personal.get(address, ""), link)
         queue_rendered(
             session,
@@ -231,9 +221,7 @@ def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> in
     """
     today = clock.today()
     email = pending.build_email(today)
-    recipient_names = queue_reminder_email(
-        session, email, pending.filed_under or pending.subject, actor=actor
-    )
+    recipient_names = queue_reminder_email(session, email, pending.filed_under or pending.subject, actor=actor)
     if not recipient_names:
         return 0
     if not queries.was_reminded_on(session, pending.key, today):
@@ -250,18 +238,14 @@ def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> in
         )
     if pending.on_reminded:
         pending.on_reminded(clock.now())
-    _record_audit(
-        session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}"
-    )
+    _record_audit(session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}")
     return len(recipient_names)
 
 
 _record_audit = audit_log.Recorder("reminder")
 
 
-def set_reminders_stopped(
-    session: Session, *, actor: Actor, keys: Sequence[Key], should_stop: bool
-) -> None:
+def set_reminders_stopped(session: Session, *, actor: Actor, keys: Sequence[Key], should_stop: bool) -> None:
     """Stop or resume automatic reminders about these items. Idempotent.
 
     Raises:
@@ -271,19 +255,7 @@ def set_reminders_stopped(
         pending, subject_key = state.awaited, state.awaited.key._asdict()
         if should_stop and not state.stopped:
             session.add(StoppedReminder(**subject_key, stopped_at=clock.now()))
-            _record_audit(
-                session,
-                actor,
-                pending.subject,
-                "stopped",
-                f"stoppade påminnelser om {pending.thing}",
-            )
+            _record_audit(session, actor, pending.subject, "stopped", f"stoppade påminnelser om {pending.thing}")
         elif state.stopped and not should_stop:
             session.execute(delete(StoppedReminder).filter_by(**subject_key))
-            _record_audit(
-                session,
-                actor,
-                pending.subject,
-                "resumed",
-                f"lät påminnelser om {pending.thing} gå igen",
-            )
+            _record_audit(session, actor, pending.subject, "resumed", f"lät påminnelser om {pending.thing} gå igen")

@@ -31,21 +31,13 @@ def send_arrival_digest(session: Session) -> None:
     """
     now = clock.now()
     arrivals = queries.lock_arrivals(session)
-    if (
-        not arrivals
-        or not is_office_hours(now)
-        or not is_digest_due([arrival.came_at for arrival in arrivals], now)
-    ):
+    if not arrivals or not is_office_hours(now) or not is_digest_due([arrival.came_at for arrival in arrivals], now):
         return
     if organisation.get_charter(session).arrivals_by_mail:
         association = organisation.get_association(session).name
-        email = render_email(
-            "association/reminders/email/arrivals.txt", association=association, arrivals=arrivals
-        )
+        email = render_email("association/reminders/email/arrivals.txt", association=association, arrivals=arrivals)
         office = organisation.list_office_seats(session, now.date())
-        for address, name in {
-            seat.email.lower(): seat.name for seat in office if seat.email
-        }.items():
+        for address, name in {seat.email.lower(): seat.name for seat in office if seat.email}.items():
             queue_rendered(
                 session,
                 email,

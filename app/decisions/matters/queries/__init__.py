@@ -45,9 +45,7 @@ def list_applied(session: Session, case_id: int) -> Sequence[SignedRuling]:
     """List the rulings that have been applied to a case, the one in effect last."""
     applied = SignedRuling.applied_at.is_not(None)
     return session.scalars(
-        select(SignedRuling)
-        .where(SignedRuling.case_id == case_id, applied)
-        .order_by(SignedRuling.id)
+        select(SignedRuling).where(SignedRuling.case_id == case_id, applied).order_by(SignedRuling.id)
     ).all()
 
 
@@ -78,11 +76,7 @@ def list_locked_meetings(session: Session) -> Sequence[int]:
 def is_imported(session: Session, meeting_id: int) -> bool:
     return (
         session.scalar(
-            select(
-                exists().where(
-                    AuditEntry.action == "minutes.import", AuditEntry.subject_id == meeting_id
-                )
-            )
+            select(exists().where(AuditEntry.action == "minutes.import", AuditEntry.subject_id == meeting_id))
         )
         is True
     )

@@ -24,11 +24,7 @@ class Pending(NamedTuple):
 
 def find_pending(session: Session) -> Pending:
     """Check in one query for open findings and unconfirmed rulings; usually there are none."""
-    return db.memoize(
-        session,
-        "pending rulings",
-        lambda: Pending(*db.fetch_rows(session, _select_pending()).one()),
-    )
+    return db.memoize(session, "pending rulings", lambda: Pending(*db.fetch_rows(session, _select_pending()).one()))
 
 
 @db.prepared
@@ -76,14 +72,8 @@ def count_rulings_in_listed_cases(session: Session) -> int:
 
 def list_altered_assignments(session: Session) -> list[tuple[AuditEntry, int]]:
     """List release 2's log entries of removed or reworded assignments, with the § id."""
-    reworded = and_(
-        AuditEntry.action == "commission.reworded",
-        AuditEntry.subject_type == Commission.__tablename__,
-    )
-    removed = and_(
-        AuditEntry.action == "commission.not_given",
-        AuditEntry.subject_type == Paragraph.__tablename__,
-    )
+    reworded = and_(AuditEntry.action == "commission.reworded", AuditEntry.subject_type == Commission.__tablename__)
+    removed = and_(AuditEntry.action == "commission.not_given", AuditEntry.subject_type == Paragraph.__tablename__)
     paragraph_id = func.coalesce(Commission.paragraph_id, AuditEntry.subject_id)
     rows = session.execute(
         select(AuditEntry, paragraph_id.label("paragraph_id"))
@@ -112,8 +102,8 @@ def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any
     if paragraph_id is None:
         return None
     paragraph = minutes.get_paragraph(session, paragraph_id)
-    version = minutes.find_current_version(
-        session, paragraph.meeting_id, paragraph_id
-    ) or minutes.find_current_version(session, paragraph.meeting_id)
+    version = minutes.find_current_version(session, paragraph.meeting_id, paragraph_id) or minutes.find_current_version(
+        session, paragraph.meeting_id
+    )
     rows = version.data["paragrafer"] if version else ()
     return next((row for row in rows if row["tal"] == paragraph.number), None)

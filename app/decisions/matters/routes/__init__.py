@@ -44,9 +44,7 @@ def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
             return url_for("meetings.agenda", day=meeting.day)
         if meeting.state not in WRITING_STATES:
             return url_for("minutes.read", day=meeting.day)
-        return url_for(
-            "minutes.edit", day=meeting.day, oppen=paragraph.position, _anchor="ruling_verdict"
-        )
+        return url_for("minutes.edit", day=meeting.day, oppen=paragraph.position, _anchor="ruling_verdict")
     signed = [
         candidate
         for candidate in queries.list_signed(session, matter.case_id)
@@ -61,9 +59,7 @@ def _build_signed_url(session: Session, signed: DecisionRecorded) -> str | None:
     paragraph = minutes.get_paragraph(session, signed.paragraph_id)
     meeting = agenda_queries.get_meeting(session, paragraph.meeting_id)
     if meeting.state in ATTESTED:
-        return url_for(
-            "minutes.read", day=meeting.day, _anchor=label_to_anchor(signed.paragraph_label)
-        )
+        return url_for("minutes.read", day=meeting.day, _anchor=label_to_anchor(signed.paragraph_label))
     return url_for("minutes.immediate", day=meeting.day, number=paragraph.number)
 
 
@@ -100,16 +96,12 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         signed_url=_build_signed_url(session, signed),
         corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
         in_effect=in_effect,
-        history=[
-            row for row in queries.list_applied(session, case_id) if row.record_id == record_id
-        ],
+        history=[row for row in queries.list_applied(session, case_id) if row.record_id == record_id],
         waiting=unconfirmed,
         stated=stated,
         obstacle=stating.describe_obstacle(matter, signed),
         may_state=actor.may(STATE_RULING),
-        may_confirm=unconfirmed
-        and actor.may(CONFIRM_RULING)
-        and unconfirmed.stated_by_id != actor.person_id,
+        may_confirm=unconfirmed and actor.may(CONFIRM_RULING) and unconfirmed.stated_by_id != actor.person_id,
     )
 
 
@@ -123,17 +115,13 @@ def _load_signed_matter(case_id: int, record_id: int) -> tuple[Matter, DecisionR
     return matter, signed
 
 
-def _state_ruling_from_form(
-    session: Session, form: StateRulingForm, signed: DecisionRecorded
-) -> None:
+def _state_ruling_from_form(session: Session, form: StateRulingForm, signed: DecisionRecorded) -> None:
     if not form.ruling.is_answered:
         raise DomainError("decision.no_verdict", field="ruling_verdict")
     actor, stated = require_actor(), form.ruling.read(form)
     if stated is not None:
         form.ruling.check(form, stated, actor)
-    stating.state_ruling(
-        session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated
-    )
+    stating.state_ruling(session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated)
 
 
 @pages.post("/<int:record_id>/bekrafta")

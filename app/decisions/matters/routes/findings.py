@@ -74,14 +74,9 @@ def review(key: str) -> ViewResponse:
     form.shown.data = " ".join(row.key for row in open_rows)
     matter = find_matter(session, first.case_id)
     candidates = list_signed(session, matter.case_id) if matter else []
-    signed = next(
-        (candidate for candidate in candidates if candidate.paragraph_id == first.paragraph_id),
-        None,
-    )
+    signed = next((candidate for candidate in candidates if candidate.paragraph_id == first.paragraph_id), None)
     effects = matter.list_effects() if matter else []
-    paragraph_effects = [
-        candidate for candidate in effects if signed and candidate.record_id == signed.record_id
-    ]
+    paragraph_effects = [candidate for candidate in effects if signed and candidate.record_id == signed.record_id]
     paragraph = queries.find_paragraph(session, first)
     return form.render(
         "decisions/matters/finding.html",
@@ -93,17 +88,14 @@ def review(key: str) -> ViewResponse:
         paragraph=paragraph,
         frozen=queries.find_frozen_row(session, first.paragraph_id),
         corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
-        paragraph_url=paragraph
-        and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
+        paragraph_url=paragraph and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(paragraph_effects or effects), None),
         obstacle=stating.describe_obstacle(matter, signed) if matter and signed else "",
         assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],
     )
 
 
-def _build_url(
-    session: Session, meeting_id: int, number: int | None, signed: DecisionRecorded | None
-) -> str:
+def _build_url(session: Session, meeting_id: int, number: int | None, signed: DecisionRecorded | None) -> str:
     meeting = agenda_queries.get_meeting(session, meeting_id)
     if meeting.state in WRITING_STATES and number:
         return url_for("minutes.immediate", day=meeting.day, number=number)

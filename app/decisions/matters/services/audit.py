@@ -51,13 +51,7 @@ class Finding:
 def list_findings(session: Session) -> list[Finding]:
     """Check every decision, and list what the office has not closed. Read-only."""
     violations = [
-        Doubt(
-            FindingKind.VIOLATION,
-            violation.invariant,
-            violation.sentence,
-            violation.case_id,
-            violation.paragraph_id,
-        )
+        Doubt(FindingKind.VIOLATION, violation.invariant, violation.sentence, violation.case_id, violation.paragraph_id)
         for violation in list_violations(session)
     ]
     blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
@@ -68,13 +62,8 @@ def list_findings(session: Session) -> list[Finding]:
     ]
     closed = queries.list_closed_keys(session)
     by_key = {_compute_key(doubt): doubt for doubt in (*violations, *doubts)}
-    findings = [
-        _build_finding(session, key, doubt) for key, doubt in by_key.items() if key not in closed
-    ]
-    return sorted(
-        findings,
-        key=lambda finding: (finding.case_id or 0, finding.paragraph_id or 0, finding.invariant),
-    )
+    findings = [_build_finding(session, key, doubt) for key, doubt in by_key.items() if key not in closed]
+    return sorted(findings, key=lambda finding: (finding.case_id or 0, finding.paragraph_id or 0, finding.invariant))
 
 
 def _compute_key(doubt: Doubt) -> str:

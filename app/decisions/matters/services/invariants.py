@@ -45,10 +45,7 @@ def list_violations(session: Session) -> list[Violation]:
 def check_matter(matter: Matter) -> Iterator[Violation]:
     """Yield a matter's violations: its own, and those of its rulings and agendas."""
     signed = queries.list_signed(matter.session, matter.case_id)
-    carrying = next(
-        (paragraph for paragraph in signed if matter.find_ruling_in_effect(paragraph.record_id)),
-        None,
-    )
+    carrying = next((paragraph for paragraph in signed if matter.find_ruling_in_effect(paragraph.record_id)), None)
     paragraph_id = carrying.paragraph_id if carrying else None
     for invariant, sentence in matter.list_violations():
         yield Violation(invariant, sentence, matter.case_id, paragraph_id)
@@ -69,9 +66,7 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
     if expected and not expected.has_same_effect(matter.find_ruling_in_effect(signed.record_id)):
         yield Violation("I1", "Det beslut som gäller är ett annat än det som justerades.", *where)
     if not matter.is_decided_by(signed.body_id):
-        sentence = (
-            f"Beslutet grundas på en paragraf från {signed.body_name}, som bara bereder ärendet."
-        )
+        sentence = f"Beslutet grundas på en paragraf från {signed.body_name}, som bara bereder ärendet."
         yield Violation("I3", sentence, *where)
     if lifecycle.has_later_ruling(matter, signed):
         yield Violation("I3", "Ärendet har avgjorts igen i en senare paragraf.", *where)
@@ -79,18 +74,12 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
 
 def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
     """Check that the latest signed ruling is applied, or awaits two people (I3)."""
-    settling = [
-        paragraph
-        for paragraph in signed
-        if paragraph.ruling and not paragraph.ruling.verdict.postpones
-    ]
+    settling = [paragraph for paragraph in signed if paragraph.ruling and not paragraph.ruling.verdict.postpones]
     rows = queries.list_applied(matter.session, matter.case_id)
     awaiting = matter.find_awaiting()
     handled_ids = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
     for paragraph in settling[-1:]:
-        if paragraph.record_id not in handled_ids and not matter.find_ruling_in_effect(
-            paragraph.record_id
-        ):
+        if paragraph.record_id not in handled_ids and not matter.find_ruling_in_effect(paragraph.record_id):
             sentence = "Paragrafens beslut är justerat men har inte fått verkan."
             yield Violation("I3", sentence, matter.case_id, paragraph.paragraph_id)
 
@@ -131,11 +120,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             continue
         for invariant, sentence in _check_paragraph(facts, paragraph):
             yield Violation(invariant, sentence, *where)
-        keys = {
-            clause.key
-            for clause in paragraph.draft.clauses
-            if clause.source is ClauseSource.ASSIGNMENT
-        }
+        keys = {clause.key for clause in paragraph.draft.clauses if clause.source is ClauseSource.ASSIGNMENT}
         # Imported without its side effects
         is_imported = queries.is_imported(session, facts.meeting_id)
         if keys - {row.clause_key for row in rows} and not is_imported:

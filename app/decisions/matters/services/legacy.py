@@ -16,10 +16,7 @@ from app.association.register.domain.wording import word_as_release_2
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
-from app.decisions.matters.queries.findings import (
-    list_altered_assignments,
-    list_reported_at_meetings,
-)
+from app.decisions.matters.queries.findings import list_altered_assignments, list_reported_at_meetings
 from app.decisions.matters.services.matter import Effect, Matter, find_matter
 from app.kernel.text.swedish import format_day
 from app.meetings.corrections import queries as corrections
@@ -64,9 +61,7 @@ def _check_assignments(session: Session) -> Iterator[Doubt]:
         for commission in assignments.list_commissions(session)
         if not commission.clause_key
     }
-    for paragraph_id, rows in corrections.map_corrections_by_paragraph(
-        session, case_ids_by_paragraph
-    ).items():
+    for paragraph_id, rows in corrections.map_corrections_by_paragraph(session, case_ids_by_paragraph).items():
         for row in rows:
             sentence = f"Rättelse {row.number} ändrar paragrafen, men inte dess uppdrag."
             where = (case_ids_by_paragraph[paragraph_id], paragraph_id)
@@ -81,11 +76,7 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
     charter = organisation.get_charter(session)
     for assignment, paragraph, meeting in list_reported_at_meetings(session):
         day = meeting.held_on
-        name = format_label(
-            charter.get_paragraph_pattern(meeting.body_id, day.year),
-            paragraph.number or 0,
-            day.year,
-        )
+        name = format_label(charter.get_paragraph_pattern(meeting.body_id, day.year), paragraph.number or 0, day.year)
         is_cited = assignment.report == f"Redovisat på sammanträdet den {format_day(day)}, {name}."
         if is_cited and not set(_without_immediate(paragraph.texts)) <= _TAKING_NOTE:
             sentence = (
@@ -113,20 +104,14 @@ def _check_matter(matter: Matter) -> Iterator[Doubt]:
             yield from _check_paragraph(matter, effect, paragraph)
         elif paragraph is None and effect.kept_clauses:
             yield from _check_wording(effect, effect.kept_clauses, matter.case_id, None)
-    unruled = [
-        candidate
-        for candidate in signed
-        if candidate.text_only and candidate.record_id not in ruled
-    ]
+    unruled = [candidate for candidate in signed if candidate.text_only and candidate.record_id not in ruled]
     awaiting = matter.find_awaiting()
     if awaiting and awaiting.record_id in by_record:
         yield from _check_awaiting(matter, by_record[awaiting.record_id], unruled)
     if effects and not effects[0].ruling.verdict.postpones and effects[0].record_id in by_record:
         later = signed[signed.index(by_record[effects[0].record_id]) + 1 :]
         for candidate in later:
-            if candidate in unruled and not (
-                awaiting and awaiting.record_id == candidate.record_id
-            ):
+            if candidate in unruled and not (awaiting and awaiting.record_id == candidate.record_id):
                 yield from _check_later(matter, candidate)
 
 
@@ -136,18 +121,13 @@ def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -
     where = (matter.case_id, paragraph_id)
     yield from _check_wording(effect, signed.clauses, *where)
     if minutes.has_deliberation(session, paragraph_id):
-        sentence = (
-            "Paragrafen har yrkanden eller en omröstning. Kontrollera att det som vann är det "
-            "beslut som gäller."
-        )
+        sentence = "Paragrafen har yrkanden eller en omröstning. Kontrollera att det som vann är det beslut som gäller."
         yield Doubt(FindingKind.DELIBERATION, "I4", sentence, *where)
     is_set_aside = minutes.get_paragraph(session, paragraph_id).outcome in _SETTING_ASIDE
     if is_set_aside and not effect.ruling.verdict.postpones:
         sentence = "Enligt paragrafens utfall avgjordes inte hela ärendet, men ett beslut gäller."
         yield Doubt(FindingKind.OTHER_OUTCOME, "I4", sentence, *where)
-    for row in corrections.map_corrections_by_paragraph(session, [paragraph_id]).get(
-        paragraph_id, ()
-    ):
+    for row in corrections.map_corrections_by_paragraph(session, [paragraph_id]).get(paragraph_id, ()):
         sentence = f"Rättelse {row.number} ändrar paragrafen, men inte det beslut som gäller."
         yield Doubt(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
     if not matter.is_decided_by(signed.body_id):
@@ -155,9 +135,7 @@ def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -
         yield Doubt(FindingKind.OTHER_BODY, "I3", sentence, *where)
 
 
-def _check_wording(
-    effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None
-) -> Iterator[Doubt]:
+def _check_wording(effect: Effect, clauses: Sequence[str], case_id: int, paragraph_id: int | None) -> Iterator[Doubt]:
     """Yield doubts if the clauses differ from the ruling's, or one person entered it."""
     where = (case_id, paragraph_id, effect.record_id)
     if _without_immediate(clauses) not in _list_wordings(effect.ruling):
@@ -182,13 +160,9 @@ def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
     return tuple(text for text in clauses if text != endings.IMMEDIATE_CLAUSE)
 
 
-def _check_awaiting(
-    matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]
-) -> Iterator[Doubt]:
+def _check_awaiting(matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]) -> Iterator[Doubt]:
     """Yield a doubt when another body's § may have blocked the deciding body's."""
-    for other in [
-        candidate for candidate in unruled if not matter.is_decided_by(candidate.body_id)
-    ][-1:]:
+    for other in [candidate for candidate in unruled if not matter.is_decided_by(candidate.body_id)][-1:]:
         sentence = (
             f"Paragrafen är justerad men har inte fått verkan. Ärendet har också varit uppe i "
             f"{other.body_name}, som bara bereder."
@@ -206,7 +180,6 @@ def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
     )
     if matter.is_decided_by(signed.body_id) and not only_takes_note:
         sentence = (
-            "Paragrafen kom efter att ärendet var avgjort och har inte fått verkan. Kontrollera om "
-            "den ändrar beslutet."
+            "Paragrafen kom efter att ärendet var avgjort och har inte fått verkan. Kontrollera om den ändrar beslutet."
         )
         yield Doubt(FindingKind.LATER_PARAGRAPH, "I3", sentence, matter.case_id, paragraph_id)

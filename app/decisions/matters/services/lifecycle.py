@@ -39,9 +39,7 @@ def list_deciding(matter: Matter) -> list[minutes.Treatment]:
     ]
 
 
-def place_on_agenda(
-    matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter
-) -> None:
+def place_on_agenda(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter) -> None:
     """Put a matter on an agenda; if that body decides it, take it off other agendas.
 
     On the deciding body's agenda it leaves that body's other agendas. Another body only prepares:
@@ -58,11 +56,7 @@ def place_on_agenda(
         prepared = replace(proposal, ruling=None, clauses=advice)
         agenda_services.put_case_on_agenda(session, actor, meeting_id, prepared)
         return
-    begun = [
-        treatment
-        for treatment in list_deciding(matter)
-        if treatment.meeting.state not in AGENDA_OPEN
-    ]
+    begun = [treatment for treatment in list_deciding(matter) if treatment.meeting.state not in AGENDA_OPEN]
     if any(treatment.ruling or matter.stage is MatterStage.ON_AGENDA for treatment in begun):
         raise DomainError("matter.meeting_begun")
     agenda_services.put_case_on_agenda(session, actor, meeting_id, proposal)
@@ -71,9 +65,7 @@ def place_on_agenda(
         for treatment in minutes.list_open_treatments(session, matter.case_id)
         if treatment.ruling is None and not matter.is_decided_by(treatment.meeting.body_id)
     ]
-    agenda_services.take_case_off_agenda(
-        session, actor, matter.case_id, keep_meeting_ids=[meeting_id, *preparing]
-    )
+    agenda_services.take_case_off_agenda(session, actor, matter.case_id, keep_meeting_ids=[meeting_id, *preparing])
     sync_agenda_stage(session, actor, matter.case_id)
 
 
@@ -96,9 +88,7 @@ def sync_agenda_stage(session: Session, actor: Actor | None, case_id: int) -> No
         return
     is_placed = matter.stage is MatterStage.ON_AGENDA
     deciding = list_deciding(matter)
-    placed = [treatment for treatment in deciding if treatment.is_proposed] or (
-        deciding if is_placed else []
-    )
+    placed = [treatment for treatment in deciding if treatment.is_proposed] or (deciding if is_placed else [])
     if placed:
         matter.on_placed(actor, placed[0].meeting.held_on)
     elif is_placed:
@@ -114,10 +104,7 @@ def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
         matter.is_decided_by(treatment.meeting.body_id)
         and (
             (treatment.ruling is not None and not treatment.ruling.verdict.postpones)
-            or (
-                treatment.paragraph
-                and matter.find_ruling_in_effect(treatment.paragraph.record_id or 0)
-            )
+            or (treatment.paragraph and matter.find_ruling_in_effect(treatment.paragraph.record_id or 0))
         )
         for treatment in later
     )
@@ -132,9 +119,7 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
     if matter is None:
         return
     matter.lock()
-    if any(
-        row.record_id == signed.record_id for row in queries.list_applied(session, signed.case_id)
-    ):
+    if any(row.record_id == signed.record_id for row in queries.list_applied(session, signed.case_id)):
         return
     ruling = signed.ruling or _match_legacy_ruling(matter, signed)
     counts = _is_decisive(matter, signed, ruling)
@@ -148,9 +133,7 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
         record_audit(session, None, case, "awaits_ruling", sentence, why=format_error(obstacle))
         return
     row = build_signed_ruling(signed, Origin.MINUTES, ruling, signed.clauses)
-    apply_ruling(
-        matter, None, row, signed, cause=format_citation(signed)
-    )  # No actor: the last signature triggered it
+    apply_ruling(matter, None, row, signed, cause=format_citation(signed))  # No actor: the last signature triggered it
 
 
 def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError | None:
@@ -172,9 +155,7 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
     if has_later_ruling(matter, signed):
         return False
     if ruling is None:
-        return (
-            signed.text_only and matter.stage in PENDING and not _is_open_elsewhere(matter, signed)
-        )
+        return signed.text_only and matter.stage in PENDING and not _is_open_elsewhere(matter, signed)
     if not ruling.verdict.postpones:
         return True
     is_current = ruling.version in {"", matter.version}
@@ -184,8 +165,7 @@ def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling 
 def _is_open_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
     """Tell whether another open item or § has the matter for a decision."""
     return any(
-        treatment.ruling
-        and (treatment.paragraph is None or treatment.paragraph.id != signed.paragraph_id)
+        treatment.ruling and (treatment.paragraph is None or treatment.paragraph.id != signed.paragraph_id)
         for treatment in list_deciding(matter)
     )
 
@@ -247,9 +227,7 @@ def apply_ruling(
         session.delete(overtaken)
 
 
-def on_corrected(
-    session: Session, actor: Actor, paragraph_id: int, ruling: MatterRuling, cause: str
-) -> None:
+def on_corrected(session: Session, actor: Actor, paragraph_id: int, ruling: MatterRuling, cause: str) -> None:
     """Apply the ruling of a signed rättelse; the §'s other att-satser are kept."""
     case_id = minutes.get_paragraph(session, paragraph_id).case_id
     matter = find_matter(session, case_id)
@@ -266,17 +244,10 @@ def on_corrected(
         raise DomainError("matter.later_ruling")
     matter.check_ruling(ruling)
     rows = [
-        applied
-        for applied in queries.list_applied(session, matter.case_id)
-        if applied.record_id == signed.record_id
+        applied for applied in queries.list_applied(session, matter.case_id) if applied.record_id == signed.record_id
     ]
-    replaced = {
-        *before.clauses,
-        *(text for applied in rows if applied.content for text in applied.content["clauses"]),
-    }
-    others = [
-        text for text in (rows[-1].clauses if rows else signed.clauses) if text not in replaced
-    ]
+    replaced = {*before.clauses, *(text for applied in rows if applied.content for text in applied.content["clauses"])}
+    others = [text for text in (rows[-1].clauses if rows else signed.clauses) if text not in replaced]
     row = build_signed_ruling(signed, Origin.CORRECTION, ruling, [*ruling.clauses, *others])
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
     apply_ruling(matter, actor, row, signed, cause=cause)

@@ -10,13 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import (
-    MatterRuling,
-    MatterStage,
-    TermField,
-    Terms,
-    Verdict,
-)
+from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -111,15 +105,11 @@ class Matter(ABC):
         """
 
     @abstractmethod
-    def on_adopted(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Put into effect a ruling that settles the matter."""
 
     @abstractmethod
-    def on_returned(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Handle the matter being tabled or referred back."""
 
     def on_revised(
@@ -149,14 +139,7 @@ class Matter(ABC):
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
         """Find the ruling whose clauses begin these; None if already decided."""
         rulings = [] if self.stage is MatterStage.DECIDED else self.list_worded_rulings()
-        return next(
-            (
-                ruling
-                for ruling in rulings
-                if tuple(clauses[: len(ruling.clauses)]) == ruling.clauses
-            ),
-            None,
-        )
+        return next((ruling for ruling in rulings if tuple(clauses[: len(ruling.clauses)]) == ruling.clauses), None)
 
     @abstractmethod
     def await_ruling(self, signed: DecisionRecorded | None) -> None:

@@ -55,9 +55,7 @@ def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
     return ""
 
 
-def _check_stated_ruling(
-    matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None
-) -> None:
+def _check_stated_ruling(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> None:
     """Refuse a ruling that is invalid, changes nothing, or is for a § that is not open."""
     check_open(matter, signed)
     in_effect = matter.find_ruling_in_effect(signed.record_id)
@@ -98,9 +96,7 @@ def state_ruling(
     return row
 
 
-def confirm_ruling(
-    session: Session, *, actor: Actor, case_id: int, record_id: int, ruling_id: int
-) -> None:
+def confirm_ruling(session: Session, *, actor: Actor, case_id: int, record_id: int, ruling_id: int) -> None:
     """Confirm another person's stated ruling, and put it into effect.
 
     Raises:
@@ -109,12 +105,7 @@ def confirm_ruling(
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
     row = next(
-        (
-            candidate
-            for candidate in queries.list_unconfirmed(session, record_id)
-            if candidate.id == ruling_id
-        ),
-        None,
+        (candidate for candidate in queries.list_unconfirmed(session, record_id) if candidate.id == ruling_id), None
     )
     if row is None:
         raise DomainError("matter.changed")
@@ -124,9 +115,7 @@ def confirm_ruling(
     row.confirmed_by_id, row.confirmed_by = actor.person_id, actor.name
     cause = f"Rättad registrering av {lifecycle.format_citation(signed)}"
     lifecycle.apply_ruling(matter, actor, row, signed, cause=cause)
-    sentence = (
-        f"bekräftade det som {row.stated_by} har angett om {lifecycle.format_citation(signed)}"
-    )
+    sentence = f"bekräftade det som {row.stated_by} har angett om {lifecycle.format_citation(signed)}"
     case = register_queries.get_case(session, case_id)
     lifecycle.record_audit(session, actor, case, "confirmed", sentence, ruling=row.content)
     lifecycle.sync_agenda_stage(session, actor, case_id)

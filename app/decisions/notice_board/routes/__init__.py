@@ -19,14 +19,7 @@ from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
 from app.kernel.core import clock, days
-from app.kernel.core.actor import (
-    Actor,
-    Permission,
-    has_meeting_seat,
-    is_auditor,
-    is_office,
-    permission,
-)
+from app.kernel.core.actor import Actor, Permission, has_meeting_seat, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.core.settings import has_public_address, settings
@@ -50,9 +43,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 # See where and how long a meeting's minutes are announced, and the proofs.
-READ_POSTINGS = permission(
-    "publication.read", is_office, (has_meeting_seat, in_its_body), is_auditor
-)
+READ_POSTINGS = permission("publication.read", is_office, (has_meeting_seat, in_its_body), is_auditor)
 # Register manual posting and removal, and repost a broken notice.
 POST_NOTICES = permission("publication.post", is_office)
 
@@ -78,10 +69,7 @@ class ShownForm(Form):
     answer = RadioField(
         "Visades anslaget under den tiden?",
         [InputRequired("Svara på om anslaget visades.")],
-        choices={
-            SHOWN: "Ja, anslagstavlan gick att läsa",
-            HIDDEN: "Nej, sätt upp anslaget på nytt i dag",
-        },
+        choices={SHOWN: "Ja, anslagstavlan gick att läsa", HIDDEN: "Nej, sätt upp anslaget på nytt i dag"},
     )
 
 
@@ -99,9 +87,7 @@ def _get_attested_meeting(day: date, needed: Permission) -> tuple[Meeting, list[
     versions = queries.list_attested_versions(session, meeting.id)
     if not versions:
         raise NotFound
-    return meeting, [
-        minutes_services.build_attested_minutes(session, version) for version in versions
-    ]
+    return meeting, [minutes_services.build_attested_minutes(session, version) for version in versions]
 
 
 @pages.get("")
@@ -162,9 +148,7 @@ def _build_form_name(board_id: int | str, paragraph_id: int | None) -> str:
 def put_up_anew(day: date, posting_id: int) -> ViewResponse:
     """Repost a broken notice, which starts a new appeal period."""
     form = PostingForm(prefix=f"anslag-{posting_id}-")
-    service = partial(
-        services.repost_notice, posting_id=posting_id, posted_on=_get_day_or_today(form.posted_on)
-    )
+    service = partial(services.repost_notice, posting_id=posting_id, posted_on=_get_day_or_today(form.posted_on))
     message = "Anslaget är uppsatt på nytt, med en ny överklagandetid."
     return _run_action(day, form, f"anslag-{posting_id}", service, message)
 
@@ -175,9 +159,7 @@ def was_shown(day: date, posting_id: int) -> ViewResponse:
     """Take the office's answer to whether a notice was shown all the time (rule K20)."""
     form = ShownForm(prefix=f"visades-{posting_id}-")
     was_displayed = form.answer.data == SHOWN
-    service = partial(
-        services.resolve_display_gaps, posting_id=posting_id, was_displayed=was_displayed
-    )
+    service = partial(services.resolve_display_gaps, posting_id=posting_id, was_displayed=was_displayed)
     message = (
         "Det är registrerat att anslaget visades. Överklagandetiden gäller."
         if was_displayed
@@ -193,9 +175,7 @@ def taken_down(day: date, posting_id: int) -> ViewResponse:
     form = TakenDownForm(prefix=f"ned-{posting_id}-")
     down_on = _get_day_or_today(form.taken_down_on)
     service = partial(services.register_taken_down, posting_id=posting_id, taken_down_on=down_on)
-    return _run_action(
-        day, form, f"ned-{posting_id}", service, "Det är registrerat att anslaget är nedtaget."
-    )
+    return _run_action(day, form, f"ned-{posting_id}", service, "Det är registrerat att anslaget är nedtaget.")
 
 
 @pages.post(f"{_ONE}/brutet")
@@ -211,14 +191,10 @@ def _get_day_or_today(field: Any) -> date:
     return field.data or clock.today()
 
 
-def _run_action(
-    day: date, form: Form, form_name: str, service: Callable[..., object], message: str
-) -> ViewResponse:
+def _run_action(day: date, form: Form, form_name: str, service: Callable[..., object], message: str) -> ViewResponse:
     """Run a service for a form on the page; redirect, or show the page again with errors."""
     meeting, attested = _get_attested_meeting(day, POST_NOTICES)
-    if form.validate_on_submit() and form.run_service(
-        service, actor=require_actor(), meeting_id=meeting.id
-    ):
+    if form.validate_on_submit() and form.run_service(service, actor=require_actor(), meeting_id=meeting.id):
         return flash_and_redirect(message, "publication.board", day=day)
     return _render_board(meeting, attested, {form_name: form})
 
@@ -253,26 +229,17 @@ def closing_file(day: date, posting_id: int) -> ViewResponse:
 
 def _render_proof(day: date, posting_id: int, attribute: str) -> ViewResponse:
     meeting, posting, file = _get_proof_or_404(day, posting_id, attribute)
-    context = {
-        "meeting": meeting,
-        "posting": posting,
-        "d": file.data,
-        "closing": attribute != "proof",
-    }
+    context = {"meeting": meeting, "posting": posting, "d": file.data, "closing": attribute != "proof"}
     return render_template("decisions/notice_board/proof.html", **context)
 
 
-def _get_proof_or_404(
-    day: date, posting_id: int, attribute: str
-) -> tuple[Meeting, Posting, FileVersion]:
+def _get_proof_or_404(day: date, posting_id: int, attribute: str) -> tuple[Meeting, Posting, FileVersion]:
     meeting, _ = _get_attested_meeting(day, READ_POSTINGS)
     posting = queries.get_posting(db.session(), meeting_id=meeting.id, posting_id=posting_id)
     return meeting, posting, db.or_404(getattr(posting, attribute))
 
 
-def _render_board(
-    meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]
-) -> ViewResponse:
+def _render_board(meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]) -> ViewResponse:
     invalid_form = next((form for form in forms.values() if form.summary_errors), None)
     page = render_template(
         "decisions/notice_board/board.html",
@@ -298,8 +265,7 @@ def _build_version_group(minutes: AttestedMinutes, forms: dict[str, Form]) -> di
         "without_board": queries.list_members_without_board(session, minutes.version_id),
         "notice_text": notifications.format_notice(session, minutes),
         "requests": {
-            address: (message.created_at, outbox.get_status(message))
-            for address, message in requests.items()
+            address: (message.created_at, outbox.get_status(message)) for address, message in requests.items()
         },
         "for_all": _get_or_create_form(forms, PostingForm, _build_form_name(_ALL, paragraph_id))
         if is_office_user
@@ -335,18 +301,12 @@ def _build_posting_row(posting: Posting, forms: dict[str, Form], *, office: bool
         "kind": "late" if (is_broken or gaps) and not is_down else _get_state_mark(posting),
         "word": "Visades anslaget hela tiden?" if gaps else _describe_state(posting),
         "unseen": domain.describe_pauses(gaps),
-        "was_shown": _get_or_create_form(forms, ShownForm, f"visades-{posting.id}")
-        if gaps and office
-        else None,
+        "was_shown": _get_or_create_form(forms, ShownForm, f"visades-{posting.id}") if gaps and office else None,
         "new_last_day": domain.last_day_to_appeal(clock.today()),
         "seen": display.sentence if display else "",
         "pauses": _format_pause_rows(display) if display else [],
-        "anew": _get_or_create_form(forms, PostingForm, f"anslag-{posting.id}")
-        if can_repost
-        else None,
-        "down": _get_or_create_form(forms, TakenDownForm, f"ned-{posting.id}")
-        if is_manual and is_over
-        else None,
+        "anew": _get_or_create_form(forms, PostingForm, f"anslag-{posting.id}") if can_repost else None,
+        "down": _get_or_create_form(forms, TakenDownForm, f"ned-{posting.id}") if is_manual and is_over else None,
         "may_break": is_manual,
     }
 
@@ -354,11 +314,7 @@ def _build_posting_row(posting: Posting, forms: dict[str, Form], *, office: bool
 def _format_pause_rows(display: domain.DisplayRecord) -> list[list[str]]:
     """Return the longer times when the notice was not seen, as rows (rule K20)."""
     return [
-        [
-            ui.date_and_time(pause.begins),
-            ui.date_and_time(pause.ends),
-            domain.format_duration(pause.length),
-        ]
+        [ui.date_and_time(pause.begins), ui.date_and_time(pause.ends), domain.format_duration(pause.length)]
         for pause in display.notable
     ]
 
@@ -385,11 +341,7 @@ def _build_missing_row(
     board: NoticeBoard, paragraph_id: int | None, forms: dict[str, Form], *, office: bool
 ) -> dict[str, Any]:
     name = _build_form_name(board.id, paragraph_id)
-    return {
-        "board": board,
-        "id": name,
-        "form": _get_or_create_form(forms, PostingForm, name) if office else None,
-    }
+    return {"board": board, "id": name, "form": _get_or_create_form(forms, PostingForm, name) if office else None}
 
 
 def _get_or_create_form(forms: dict[str, Form], form_class: type[Form], name: str) -> Form:
@@ -407,9 +359,7 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
         return Panel()
     href = url_for("publication.board", day=meeting.day)
     postings, periods = queries.load_postings_with_periods(session, meeting.id)
-    waiting = (
-        _list_waiting_boards(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
-    )
+    waiting = _list_waiting_boards(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
     gaps_by_posting = services.map_unanswered_gaps(session, postings)
     unstarted = any(not (period.last_day or period.restarts) for period in periods.values())
     no_board = PanelLack("Anslagstavla saknas, så överklagandetiden har inte börjat", href)
@@ -418,10 +368,7 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
         heading="Anslag",
         links=tuple(
             _build_posting_link(
-                posting,
-                href,
-                periods[posting.minutes_version_id],
-                has_gaps=posting.id in gaps_by_posting,
+                posting, href, periods[posting.minutes_version_id], has_gaps=posting.id in gaps_by_posting
             )
             for posting in postings
         ),
@@ -434,8 +381,7 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
                 "late",
             )
             for posting in postings
-            if posting.id in gaps_by_posting
-            or (posting.broken_at is not None and posting.taken_down_at is None)
+            if posting.id in gaps_by_posting or (posting.broken_at is not None and posting.taken_down_at is None)
         )
         + tuple(_build_lack(session, row, href) for row in waiting)
         + ((no_board,) if lacks_board else ()),
@@ -451,9 +397,7 @@ def _describe_next_step(waiting: Sequence[queries.WaitingBoard]) -> str:
     return f"Protokollet är justerat. {verb} anslaget på {names}."
 
 
-def _list_waiting_boards(
-    session: Session, meeting: Meeting, postings: Sequence[Posting]
-) -> list[queries.WaitingBoard]:
+def _list_waiting_boards(session: Session, meeting: Meeting, postings: Sequence[Posting]) -> list[queries.WaitingBoard]:
     """Return the boards that the notice of this meeting's minutes is not on yet (rule F7)."""
     immediate = any(posting.minutes_version.paragraph_id is not None for posting in postings)
     if meeting.state is not MeetingState.ATTESTED and not immediate:
@@ -464,9 +408,7 @@ def _list_waiting_boards(
 
 def _build_lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
     is_late = clock.today() > domain.compute_posting_deadline(row.attested_on)
-    subject = (
-        "Anslaget" if row.number is None else f"Anslaget om {_format_paragraph_label(session, row)}"
-    )
+    subject = "Anslaget" if row.number is None else f"Anslaget om {_format_paragraph_label(session, row)}"
     text = f"{subject} är inte uppsatt på {row.board_name}"
     return PanelLack(text, href, "late" if is_late else "missing")
 
@@ -477,24 +419,14 @@ def _format_paragraph_label(session: Session, row: queries.WaitingBoard) -> str:
     return terms.format_label(pattern, row.number or 0, row.held_on.year)
 
 
-def _build_posting_link(
-    posting: Posting, href: str, period: domain.AppealPeriod, *, has_gaps: bool
-) -> PanelLink:
+def _build_posting_link(posting: Posting, href: str, period: domain.AppealPeriod, *, has_gaps: bool) -> PanelLink:
     last_day = period.day_on_notice(posting.last_day, reachable=posting.reachable)
     appeal = "Överklagandetiden har inte börjat"
     if last_day is not None:
         appeal = f"Sista dag för överklagande {ui.short_date(last_day)}"
     is_down = posting.taken_down_at is not None
     is_broken = posting.broken_at is not None
-    state = (
-        "Nedtaget"
-        if is_down
-        else "Obesvarat"
-        if has_gaps
-        else "Avbrutet"
-        if is_broken
-        else "Anslaget"
-    )
+    state = "Nedtaget" if is_down else "Obesvarat" if has_gaps else "Avbrutet" if is_broken else "Anslaget"
     return PanelLink(
         posting.notice_board.name,
         href,
@@ -514,11 +446,7 @@ def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         *_iter_unreachable_tasks(),
         *(_build_put_up_task(session, row) for row in queries.list_waiting_boards(session, today)),
         *filter(
-            None,
-            (
-                _build_posting_task(posting, gaps_by_posting.get(posting.id, ()), today)
-                for posting in postings
-            ),
+            None, (_build_posting_task(posting, gaps_by_posting.get(posting.id, ()), today) for posting in postings)
         ),
     ]
     # The members' boards share one task for the same minutes; keep the one due first.
@@ -535,9 +463,7 @@ def _build_posting_task(posting: Posting, gaps: Sequence[domain.Pause], today: d
     where = f"{posting.notice_board.name} för protokollet från den {ui.long_date(day)}"
     if gaps:
         text = f"Svara på om anslaget visades på {where}"
-        return Task(
-            text, href, clock.local_date(gaps[0].ends), f"inte sett {domain.describe_pauses(gaps)}"
-        )
+        return Task(text, href, clock.local_date(gaps[0].ends), f"inte sett {domain.describe_pauses(gaps)}")
     if posting.broken_at is not None:
         text = f"Anslaget måste sättas upp på nytt på {where}"
         return Task(text, href, clock.local_date(posting.broken_at), "överklagandetiden är bruten")
@@ -563,11 +489,7 @@ def _build_put_up_task(session: Session, row: queries.WaitingBoard) -> Task:
     subject = "protokollet"
     if row.number is not None:
         subject = f"den omedelbart justerade {_format_paragraph_label(session, row)}"
-    action = (
-        "Registrera medlemmarnas anslag"
-        if row.at_member
-        else f"Sätt upp anslaget på {row.board_name}"
-    )
+    action = "Registrera medlemmarnas anslag" if row.at_member else f"Sätt upp anslaget på {row.board_name}"
     return Task(
         f"{action} för {subject} från den {ui.long_date(row.held_on)}",
         url_for("publication.board", day=row.held_on),

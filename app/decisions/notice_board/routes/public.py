@@ -11,16 +11,7 @@ from datetime import UTC, date, datetime, timedelta
 from typing import Any, cast
 from uuid import NAMESPACE_URL, uuid5
 
-from flask import (
-    Blueprint,
-    Flask,
-    current_app,
-    make_response,
-    redirect,
-    render_template,
-    request,
-    url_for,
-)
+from flask import Blueprint, Flask, current_app, make_response, redirect, render_template, request, url_for
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
@@ -64,25 +55,16 @@ def list_notice_facts(posting: queries.NoticeRow) -> list[tuple[str, str]]:
         ("Organ", posting.body_name),
         ("Sammanträdesdatum", " till ".join(days)),
         ("Paragraf" if posting.immediate else "Paragrafer", posting.paragraphs),
-        (
-            "Paragrafen justerad" if posting.immediate else "Protokollet justerat",
-            ui.full_date(posting.attested_on),
-        ),
+        ("Paragrafen justerad" if posting.immediate else "Protokollet justerat", ui.full_date(posting.attested_on)),
         ("Anslaget sätts upp", ui.full_date(posting.posted_on)),
-        (
-            "Sista dag för överklagande",
-            ui.full_date(last_day) if last_day else domain.LAST_DAY_PENDING,
-        ),
+        ("Sista dag för överklagande", ui.full_date(last_day) if last_day else domain.LAST_DAY_PENDING),
         ("Anslaget tas ned", ui.full_date(posting.take_down_on)),
         ("Protokollet förvaras hos", posting.kept_at),
     ]
 
 
 # What the public reads of a notice that was not shown all the time (rule K20).
-_BROKEN = (
-    "Anslaget har inte visats hela tiden. Det sätts upp på nytt, och då börjar en ny "
-    "överklagandetid."
-)
+_BROKEN = "Anslaget har inte visats hela tiden. Det sätts upp på nytt, och då börjar en ny överklagandetid."
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,9 +92,7 @@ def _build_notice_entry(notice: queries.NoticeRow, organisation_number: str) -> 
     )
 
 
-def _build_meeting_entry(
-    meeting: queries.MeetingNotice, organisation_number: str, page: str
-) -> FeedEntry:
+def _build_meeting_entry(meeting: queries.MeetingNotice, organisation_number: str, page: str) -> FeedEntry:
     published = _format_timestamp(meeting.summoned_at or domain.start_of_day(clock.today()))
     time_and_place = f"Kl. {ui.clock_time(meeting.starts_at)}, {meeting.place}"
     prefix = "Inställt: " if meeting.cancelled else ""
@@ -178,9 +158,7 @@ def start_watcher(app: Flask, listening: socket.socket | None = None, delay: flo
     if app.extensions.get(_WATCHER) == os.getpid():
         return
     app.extensions[_WATCHER] = os.getpid()
-    threading.Thread(
-        target=_watch_forever, args=(app, listening, delay), name="board", daemon=True
-    ).start()
+    threading.Thread(target=_watch_forever, args=(app, listening, delay), name="board", daemon=True).start()
 
 
 def _watch_forever(app: Flask, listening: socket.socket | None, delay: float) -> None:
@@ -206,9 +184,7 @@ def index() -> ViewResponse:
     links = _map_published_links(session, [notice.id for notice in notices])
     page = render_template(
         "decisions/notice_board/notice_board.html",
-        notices=[
-            {**_build_notice_context(notice), "reading": links.get(notice.id)} for notice in notices
-        ],
+        notices=[{**_build_notice_context(notice), "reading": links.get(notice.id)} for notice in notices],
         meetings=queries.list_coming_meetings(session, today),
         appeal=organisation.get_charter(session).how_to_appeal,
     )
@@ -231,9 +207,7 @@ def feed() -> ViewResponse:
     association = organisation.get_association(session)
     number, page = association.organisation_number, _build_absolute_url("notices.index")
     meetings = queries.list_coming_meetings(session, today)
-    moments = filter(
-        None, [*(meeting.told_at for meeting in meetings), queries.find_last_change_time(session)]
-    )
+    moments = filter(None, [*(meeting.told_at for meeting in meetings), queries.find_last_change_time(session)])
     context = {
         "id": _build_feed_id(number),
         "title": f"Anslagstavla, {association.name}",
@@ -242,10 +216,7 @@ def feed() -> ViewResponse:
         "page": page,
         "updated": _format_timestamp(max(moments, default=domain.start_of_day(today))),
         "entries": [
-            *(
-                _build_notice_entry(notice, number)
-                for notice in queries.list_public_notices(session, today)
-            ),
+            *(_build_notice_entry(notice, number) for notice in queries.list_public_notices(session, today)),
             *(_build_meeting_entry(meeting, number, page) for meeting in meetings),
         ],
     }

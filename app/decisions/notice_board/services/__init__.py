@@ -17,11 +17,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
-from app.decisions.notice_board.services.proving import (
-    create_closing_proof,
-    create_posting_proof,
-    get_posted_minutes,
-)
+from app.decisions.notice_board.services.proving import create_closing_proof, create_posting_proof, get_posted_minutes
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -42,12 +38,7 @@ if TYPE_CHECKING:
 
 
 def _record_on_meeting(
-    session: Session,
-    actor: Actor | None,
-    meeting_id: int,
-    action: str,
-    sentence: str,
-    **details: Any,
+    session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **details: Any
 ) -> None:
     meeting = agenda_queries.get_meeting(session, meeting_id)
     audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **details)
@@ -83,9 +74,7 @@ def _store_required_notices(session: Session, minutes: AttestedMinutes) -> None:
         return
     session.add_all(
         RequiredNotice(
-            minutes_version_id=minutes.version_id,
-            member_organisation_id=member.id,
-            attested_on=minutes.attested_on,
+            minutes_version_id=minutes.version_id, member_organisation_id=member.id, attested_on=minutes.attested_on
         )
         for member in organisation.list_members_with_board_duty(session, minutes.attested_on)
     )
@@ -93,12 +82,7 @@ def _store_required_notices(session: Session, minutes: AttestedMinutes) -> None:
 
 
 def send_to_registrar(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting_id: int,
-    board_id: int,
-    paragraph_id: int | None = None,
+    session: Session, *, actor: Actor | None, meeting_id: int, board_id: int, paragraph_id: int | None = None
 ) -> None:
     """Send the notice to the registrar of a board, for the first time or again (rule F7).
 
@@ -106,22 +90,15 @@ def send_to_registrar(
         DomainError: ``posting.no_registrar``, ``posting.no_such_board``, ``attest.not_done``.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    minutes, board = (
-        get_attested_minutes(session, meeting_id, paragraph_id),
-        _get_active_board(session, board_id),
-    )
+    minutes, board = (get_attested_minutes(session, meeting_id, paragraph_id), _get_active_board(session, board_id))
     if not board.registrar_email:
         raise DomainError("posting.no_registrar", board=board.name)
     _request_posting(session, actor, minutes, board)
 
 
-def _request_posting(
-    session: Session, actor: Actor | None, minutes: AttestedMinutes, board: NoticeBoard
-) -> None:
+def _request_posting(session: Session, actor: Actor | None, minutes: AttestedMinutes, board: NoticeBoard) -> None:
     due = max(domain.compute_posting_deadline(minutes.attested_on), clock.today())
-    notifications.queue_request(
-        session, minutes, board_name=board.name, recipient=board.registrar_email, due=due
-    )
+    notifications.queue_request(session, minutes, board_name=board.name, recipient=board.registrar_email, due=due)
     sentence = f"begärde anslag om {minutes.paragraphs} på {board.name} hos {board.registrar_email}"
     _record_on_meeting(session, actor, minutes.meeting_id, "requested", sentence)
 
@@ -133,18 +110,14 @@ def _get_active_board(session: Session, board_id: int) -> NoticeBoard:
     raise DomainError("posting.no_such_board")
 
 
-def get_attested_minutes(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> AttestedMinutes:
+def get_attested_minutes(session: Session, meeting_id: int, paragraph_id: int | None = None) -> AttestedMinutes:
     """Return the fully signed minutes, or one § attested at once (rule IMM).
 
     Raises:
         DomainError: ``attest.not_done`` before that.
     """
     versions = queries.list_attested_versions(session, meeting_id)
-    version = next(
-        (candidate for candidate in versions if candidate.paragraph_id == paragraph_id), None
-    )
+    version = next((candidate for candidate in versions if candidate.paragraph_id == paragraph_id), None)
     if version is None:
         raise DomainError("attest.not_done")
     return minutes_services.build_attested_minutes(session, version)
@@ -224,9 +197,7 @@ def repost_notice(
     _check_posting_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
     create_closing_proof(session, actor, broken, minutes, down_on=clock.today())
-    posting = _post_with_proof(
-        session, actor, minutes, broken.notice_board, posted_on, is_repost=True
-    )
+    posting = _post_with_proof(session, actor, minutes, broken.notice_board, posted_on, is_repost=True)
     _advance_if_fully_posted(session, actor, minutes)
     return posting
 
@@ -255,18 +226,14 @@ def reinstate_posting(session: Session, *, actor: Actor | None, posting: Posting
     session.flush()
     columns = (column.key for column in inspect(Posting).columns)
     reset_columns = {"id", "broken_at", "taken_down_at"}
-    copy = Posting(
-        **{name: getattr(posting, name) for name in columns if name not in reset_columns}
-    )
+    copy = Posting(**{name: getattr(posting, name) for name in columns if name not in reset_columns})
     session.add(copy)
     session.flush()
     sentence = (
         f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
         f"för överklagande är {copy.last_day.isoformat()}"
     )
-    _record_on_meeting(
-        session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=copy.id
-    )
+    _record_on_meeting(session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=copy.id)
     return copy
 
 
@@ -280,10 +247,7 @@ def describe_announcement(session: Session, version_id: int) -> str:
         if period.last_day is None:
             return ""
         last_day_text = format_day(max(posting.posted_on for posting in postings))
-        return (
-            "Justeringen har tillkännagetts hos varje kommun och region, senast den "
-            f"{last_day_text}."
-        )
+        return f"Justeringen har tillkännagetts hos varje kommun och region, senast den {last_day_text}."
     first_day = min(posting.posted_on for posting in postings)
     return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first_day)}."
 
@@ -356,9 +320,7 @@ def _add_posting(
     return posting
 
 
-def _advance_if_fully_posted(
-    session: Session, actor: Actor | None, minutes: AttestedMinutes
-) -> None:
+def _advance_if_fully_posted(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
     """Move an attested meeting to POSTED once every required board has its notice."""
     session.flush()
     meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
@@ -369,9 +331,7 @@ def _advance_if_fully_posted(
         return
     if queries.get_appeal_period(session, postings[0].minutes_version_id).last_day is not None:
         sentence = "registrerade att justeringen är anslagen på alla anslagstavlor"
-        transition_meeting(
-            session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence
-        )
+        transition_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
 
 
 Pauses = tuple[domain.Pause, ...]
@@ -386,14 +346,8 @@ def map_unanswered_gaps(session: Session, postings: Sequence[Posting]) -> dict[i
     watched = [row for row in postings if row.notice_board.digital and row.reachable]
     active = [posting for posting in watched if posting.taken_down_at is None]
     broken_ids = [candidate.id for candidate in active if candidate.broken_at is not None]
-    auto_marked_ids = (
-        queries.filter_auto_marked_broken(session, broken_ids) if broken_ids else set()
-    )
-    candidates = [
-        candidate
-        for candidate in active
-        if candidate.broken_at is None or candidate.id in auto_marked_ids
-    ]
+    auto_marked_ids = queries.filter_auto_marked_broken(session, broken_ids) if broken_ids else set()
+    candidates = [candidate for candidate in active if candidate.broken_at is None or candidate.id in auto_marked_ids]
     if not candidates or not clock_jumps.is_steady():
         return {}
     gaps = _map_display_gaps(session, candidates)
@@ -410,17 +364,10 @@ def _map_display_gaps(session: Session, postings: Sequence[Posting]) -> dict[int
 
     def find_gaps(candidate: Posting) -> Pauses:
         until = min(clock.now(), domain.start_of_day(candidate.take_down_on))
-        return domain.find_display_gaps(
-            spans, vouched, posted_at=candidate.posted_at, until=until, tolerance=tolerance
-        )
+        return domain.find_display_gaps(spans, vouched, posted_at=candidate.posted_at, until=until, tolerance=tolerance)
 
-    if any(
-        find_gaps(posting) for posting in postings
-    ):  # rare, so the audit log is only queried then
-        vouched += [
-            domain.Pause(row.begins, row.ends)
-            for row in queries.list_vouched_periods(session, since)
-        ]
+    if any(find_gaps(posting) for posting in postings):  # rare, so the audit log is only queried then
+        vouched += [domain.Pause(row.begins, row.ends) for row in queries.list_vouched_periods(session, since)]
     return {posting.id: gaps for posting in postings if (gaps := find_gaps(posting))}
 
 
@@ -445,9 +392,7 @@ def resolve_display_gaps(
     if posting.broken_at is None:
         mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)
     today = clock.today()
-    repost_notice(
-        session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today
-    )
+    repost_notice(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today)
 
 
 def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
@@ -477,9 +422,7 @@ def take_down_due_notices(session: Session) -> None:
     due = [
         posting
         for posting in queries.list_active_postings(session)
-        if posting.notice_board.digital
-        and posting.broken_at is None
-        and posting.take_down_on <= today
+        if posting.notice_board.digital and posting.broken_at is None and posting.take_down_on <= today
     ]
     if not due or not clock_jumps.is_steady():
         return
@@ -498,12 +441,7 @@ def take_down_due_notices(session: Session) -> None:
 
 
 def register_taken_down(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting_id: int,
-    posting_id: int,
-    taken_down_on: date,
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, taken_down_on: date
 ) -> None:
     """Register a physical notice as down (K19), make its proof, maybe finish the meeting.
 
@@ -522,14 +460,9 @@ def register_taken_down(
     if taken_down_on > clock.today():
         raise DomainError("posting.in_future", field="taken_down_on")
     posting.taken_down_at = clock.now()
-    sentence = (
-        f"registrerade att anslaget på {posting.notice_board.name} togs ned "
-        f"{taken_down_on.isoformat()}"
-    )
+    sentence = f"registrerade att anslaget på {posting.notice_board.name} togs ned {taken_down_on.isoformat()}"
     _record_on_meeting(session, actor, meeting_id, "taken_down", sentence)
-    create_closing_proof(
-        session, actor, posting, get_posted_minutes(session, posting), down_on=taken_down_on
-    )
+    create_closing_proof(session, actor, posting, get_posted_minutes(session, posting), down_on=taken_down_on)
     finish_when_all_are_down(session, actor, meeting_id)
 
 
@@ -546,9 +479,7 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
         return
     if all(posting.taken_down_at is not None and posting.broken_at is None for posting in newest):
         sentence = "avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget"
-        transition_meeting(
-            session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence
-        )
+        transition_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
 
 
 read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook()
@@ -563,17 +494,13 @@ def verify_postings(session: Session) -> list[Verification]:
     logged = queries.map_logged_postings(session)
     postings = queries.list_all_postings(session)
     findings = [
-        Finding(
-            f"posting {posting.id}",
-            f"Anslaget om {posting.paragraphs} från {posting.meeting_on}: {problem}",
-        )
+        Finding(f"posting {posting.id}", f"Anslaget om {posting.paragraphs} från {posting.meeting_on}: {problem}")
         for posting in postings
         for problem in _iter_posting_problems(posting, logged.get(posting.id))
     ]
     missing_ids = sorted(set(logged) - {posting.id for posting in postings})
     findings += [
-        Finding(f"posting {posting_id}", "Anslaget finns i loggen men har tagits bort.")
-        for posting_id in missing_ids
+        Finding(f"posting {posting_id}", "Anslaget finns i loggen men har tagits bort.") for posting_id in missing_ids
     ]
     return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
@@ -589,11 +516,7 @@ def _iter_posting_problems(posting: Posting, log_sentence: str | None) -> Iterat
     if posting.posted_on > clock.local_date(posting.posted_at):
         yield "dagen för anslaget ligger efter den dag då det registrerades."
     taken_down_at = posting.taken_down_at
-    if (
-        taken_down_at
-        and not posting.broken_at
-        and taken_down_at < domain.start_of_day(posting.take_down_on)
-    ):
+    if taken_down_at and not posting.broken_at and taken_down_at < domain.start_of_day(posting.take_down_on):
         yield f"det togs ned före den {posting.take_down_on.isoformat()}."
     if log_sentence is None:
         yield "det finns inte i loggen."

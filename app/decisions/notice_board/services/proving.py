@@ -60,9 +60,7 @@ def load_display_record(session: Session, posting: Posting) -> domain.DisplayRec
     """Return how a digital notice has been displayed so far; None for other boards."""
     if not posting.notice_board.digital or not posting.reachable:
         return None
-    until = min(
-        posting.broken_at or clock.now(), clock.now(), domain.start_of_day(posting.take_down_on)
-    )
+    until = min(posting.broken_at or clock.now(), clock.now(), domain.start_of_day(posting.take_down_on))
     spans = queries.list_watch_spans(session, posting.posted_at)
     return domain.compute_display_record(spans, posted_at=posting.posted_at, until=until)
 
@@ -74,12 +72,7 @@ def find_appeal_deadline(session: Session, posting: Posting) -> date | None:
 
 
 def create_posting_proof(
-    session: Session,
-    actor: Actor | None,
-    posting: Posting,
-    minutes: AttestedMinutes,
-    *,
-    is_repost: bool,
+    session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes, *, is_repost: bool
 ) -> None:
     """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
     context = build_proof_context(
@@ -106,12 +99,7 @@ def create_posting_proof(
 
 
 def create_closing_proof(
-    session: Session,
-    actor: Actor | None,
-    posting: Posting,
-    minutes: AttestedMinutes,
-    *,
-    down_on: date,
+    session: Session, actor: Actor | None, posting: Posting, minutes: AttestedMinutes, *, down_on: date
 ) -> None:
     """Make the proof of how long the notice was up and that it was shown, and register it (K20).
 
@@ -162,9 +150,7 @@ def _resolve_certifier(session: Session, actor: Actor | None) -> tuple[str, str]
     if actor and office_roles:
         return actor.name, ROLE_WORDS[office_roles[0]]
     office = organisation.list_office_seats(session, clock.today())
-    return next(
-        ((seat.name, seat.role_word) for seat in office if seat.role is Role.DIRECTOR), ("", "")
-    )
+    return next(((seat.name, seat.role_word) for seat in office if seat.role is Role.DIRECTOR), ("", ""))
 
 
 def render_proof(session: Session, day: date, _paragraph: int | None) -> files.RenderedFile:
@@ -210,18 +196,12 @@ def probe_public_url(base_url: str, posting_ids: Sequence[int]) -> ProbeResult:
             return _classify_page(response.read(MAX_PAGE_BYTES), posting_ids)
     except HTTPError as error:
         error.close()
-        return (
-            ProbeResult.HIDDEN
-            if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR
-            else ProbeResult.UNKNOWN
-        )
+        return ProbeResult.HIDDEN if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR else ProbeResult.UNKNOWN
     except (OSError, ValueError, HTTPException):
         return ProbeResult.UNKNOWN
 
 
-def probe_local_socket(
-    listening: socket.socket, base_url: str, posting_ids: Sequence[int]
-) -> ProbeResult:
+def probe_local_socket(listening: socket.socket, base_url: str, posting_ids: Sequence[int]) -> ProbeResult:
     """Fetch the board through the server's own socket, and check for the notices."""
     connection = _LocalConnection(listening)
     headers = {"User-Agent": OWN_USER_AGENT, "Host": urlsplit(base_url).netloc or "localhost"}
@@ -233,11 +213,7 @@ def probe_local_socket(
         return ProbeResult.UNKNOWN
     finally:
         connection.close()
-    return (
-        _classify_page(page, posting_ids)
-        if response.status == HTTPStatus.OK
-        else ProbeResult.HIDDEN
-    )
+    return _classify_page(page, posting_ids) if response.status == HTTPStatus.OK else ProbeResult.HIDDEN
 
 
 class _LocalConnection(HTTPConnection):
@@ -279,21 +255,11 @@ def queue_warning_when_unseen(session: Session) -> None:
     posted_at = min(active.posted_at for active in notices)
     since = max(last_watch.last_seen_at, posted_at) if last_watch else posted_at
     posting_id = notices[-1].id
-    earlier_warnings = outbox.messages_about(
-        session, subject_type=WARNING_SUBJECT_TYPE, subject_id=posting_id
-    )
-    if now - since < _WARN_AFTER or any(
-        message.created_at >= since for message in earlier_warnings
-    ):
+    earlier_warnings = outbox.messages_about(session, subject_type=WARNING_SUBJECT_TYPE, subject_id=posting_id)
+    if now - since < _WARN_AFTER or any(message.created_at >= since for message in earlier_warnings):
         return
-    people = {
-        seat.email: seat.name
-        for seat in organisation.list_office_seats(session, today)
-        if seat.email
-    }
-    email = render_email(
-        "decisions/notice_board/email/board_unreachable.txt", since=since, link=get_board_url()
-    )
+    people = {seat.email: seat.name for seat in organisation.list_office_seats(session, today) if seat.email}
+    email = render_email("decisions/notice_board/email/board_unreachable.txt", since=since, link=get_board_url())
     sender = organisation.get_association(session).name
     for address, name in people.items():
         queue_rendered(
@@ -356,9 +322,7 @@ def check_board(state: Window, listening: socket.socket | None = None) -> None:
     When the public address cannot be asked from here, what the server itself shows counts.
     """
     with db.new_session(read_only=True) as session:
-        expected = [
-            row.id for row in queries.list_public_notices(session, clock.today()) if row.reachable
-        ]
+        expected = [row.id for row in queries.list_public_notices(session, clock.today()) if row.reachable]
     if not expected:
         state.record_probe(failed=False)
         return

@@ -72,12 +72,10 @@ SENTENCES: Mapping[str, str] = {
     "stället, till exempel en period, eller maska det.",
     "disclosure.no_reason": "Skriv varför uppgiften kan stå kvar.",
     "disclosure.no_trial": "Skriv hur sekretessen har prövats och vad prövningen ledde till.",
-    "disclosure.no_provision": "Skriv den bestämmelse som uppgiften är hemlig enligt, till exempel "
-    "26 kap. 1 § OSL.",
+    "disclosure.no_provision": "Skriv den bestämmelse som uppgiften är hemlig enligt, till exempel 26 kap. 1 § OSL.",
     "disclosure.holds_number": "Skriv inget personnummer här.",
     "disclosure.holds_masked": "Skriv inte den uppgift som ska maskas. Texten visas i loggen.",
-    "disclosure.not_there": "Texten finns inte på det stället. Skriv den exakt som den står i "
-    "protokollet.",
+    "disclosure.not_there": "Texten finns inte på det stället. Skriv den exakt som den står i protokollet.",
     "disclosure.too_short": "Skriv minst två tecken.",
     "disclosure.undecided": "Protokollet kan inte publiceras: {left}",
     "disclosure.number_left": "Protokollet kan inte publiceras: det som skulle visas innehåller "
@@ -191,12 +189,7 @@ _FRONT = (
 _PERSON = ("namn", "roll", "organisation", "titel", "paragrafer", "ersatter")
 _PEOPLE = ("beslutande", "ej_tjanstgorande", "ovriga", "franvarande")
 # Nothing else of a § is ever published: what is new in the frozen data has to be let in here.
-PARAGRAPH_WORDS = (
-    "forslag_inledning",
-    "beslut_inledning",
-    "reservationer_rubrik",
-    "omedelbart_justerad",
-)
+PARAGRAPH_WORDS = ("forslag_inledning", "beslut_inledning", "reservationer_rubrik", "omedelbart_justerad")
 PARAGRAPH_LISTS = (
     "narvaro",
     "jav",
@@ -255,10 +248,7 @@ def build_public_snapshot(
     return {
         **{name: frozen.get(name, "") for name in _FRONT},
         "forbund": {"namn": frozen["forbund"]["namn"]},
-        **{
-            name: [_select_person_fields(person) for person in frozen.get(name, ())]
-            for name in _PEOPLE
-        },
+        **{name: [_select_person_fields(person) for person in frozen.get(name, ())] for name in _PEOPLE},
         "justerat": [describe_signature(*signature) for signature in signed],
         "paragrafer": [
             _select_paragraph_fields(paragraph, corrections_by_number.get(paragraph["tal"], ()))
@@ -328,9 +318,7 @@ def build_anchor(label: str) -> str:
 def build_search_text(paragraph: Mapping[str, Any]) -> str:
     """Return the text of a § for the search, a line each, without the words before every list."""
     return "\n".join(
-        text
-        for path, text in iter_texts(paragraph)
-        if path not in PARAGRAPH_WORDS and not path.endswith(".lank")
+        text for path, text in iter_texts(paragraph) if path not in PARAGRAPH_WORDS and not path.endswith(".lank")
     )
 
 
@@ -391,9 +379,7 @@ class Formality(NamedTuple):
 
 def list_substantive_clauses(paragraph: Mapping[str, Any], formality: Formality) -> list[str]:
     """Return a §'s att-satser; none if it is procedural or only takes note."""
-    clauses = [
-        clause["text"] if isinstance(clause, Mapping) else clause for clause in paragraph["beslut"]
-    ]
+    clauses = [clause["text"] if isinstance(clause, Mapping) else clause for clause in paragraph["beslut"]]
     if formality.is_immediate:
         clauses = clauses[:-1]  # the declaration is always printed last
     only_takes_note = formality.takes_note and len(clauses) == 1

@@ -10,15 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from app.decisions.public_minutes import domain
-from app.decisions.public_minutes.domain import (
-    Data,
-    Decision,
-    Kind,
-    MarkedName,
-    Passage,
-    SecrecyFinding,
-    Verdict,
-)
+from app.decisions.public_minutes.domain import Data, Decision, Kind, MarkedName, Passage, SecrecyFinding, Verdict
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import compile_names, personal_number_spans
 
@@ -38,8 +30,7 @@ _THOUSANDS = re.compile(r"0\d\d(?:[ \u00a0]\d{3})+", re.ASCII)  # the rest of 1 
 _NATIONAL = range(8, 11)  # digits of a Swedish number, its leading zero included
 _CLOSED = re.compile(r"\b(?:stängda|lyckta) dörrar\b", re.IGNORECASE)
 _SECRET = re.compile(
-    r"\bOSL\b|\b(?:sekretess|tystnadsplikt|konfidentiell|offentlighets- och sekretess)\w*",
-    re.IGNORECASE,
+    r"\bOSL\b|\b(?:sekretess|tystnadsplikt|konfidentiell|offentlighets- och sekretess)\w*", re.IGNORECASE
 )
 
 
@@ -67,9 +58,7 @@ def list_findings(
     )
 
 
-def list_remaining_personal_numbers(
-    snapshot: Mapping[str, Any], decisions: Iterable[Decision] = ()
-) -> list[str]:
+def list_remaining_personal_numbers(snapshot: Mapping[str, Any], decisions: Iterable[Decision] = ()) -> list[str]:
     """List where something still looks like a personnummer: "§ 63, Bakgrund" (rule GDPR).
 
     Matches that one of the ``decisions`` declares not to be a personnummer are not counted.
@@ -97,25 +86,17 @@ def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list
     by_key = {}
     for marked in names:
         pattern = compile_names([marked.name])
-        ground = _describe_register_mark(
-            marked.case_number, {marked.case_number: [marked.provision]}
-        )
+        ground = _describe_register_mark(marked.case_number, {marked.case_number: [marked.provision]})
         for path, text in domain.iter_texts(snapshot):
             place = Passage(path).place
             if place is None or snapshot["paragrafer"][place]["dnr"] != marked.case_number:
                 for match in pattern.finditer(text):
-                    finding = _build_finding(
-                        snapshot, path, text, Kind.CONFIDENTIALITY, match.span()
-                    )
-                    by_key[finding.key] = replace(
-                        finding, grounds=(ground,), provision=marked.provision
-                    )
+                    finding = _build_finding(snapshot, path, text, Kind.CONFIDENTIALITY, match.span())
+                    by_key[finding.key] = replace(finding, grounds=(ground,), provision=marked.provision)
     return list(by_key.values())
 
 
-def _build_finding(
-    snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span
-) -> SecrecyFinding:
+def _build_finding(snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span) -> SecrecyFinding:
     start, end = span
     return SecrecyFinding(
         f"{kind}:{path}:{start}-{end}",
@@ -134,10 +115,7 @@ def find_sensitive_spans(text: str) -> list[tuple[Kind, Span]]:
     for kind, candidates in (
         (Kind.PERSONAL_NUMBER, personal_number_spans(text)),
         (Kind.EMAIL, [match.span() for match in _EMAIL.finditer(text)]),
-        (
-            Kind.TELEPHONE,
-            [match.span() for match in _TELEPHONE.finditer(text) if _is_telephone(match)],
-        ),
+        (Kind.TELEPHONE, [match.span() for match in _TELEPHONE.finditer(text) if _is_telephone(match)]),
     ):
         matches += [(kind, span) for span in candidates if not _overlaps(span, matches)]
     return sorted(matches, key=lambda entry: entry[1])
@@ -157,24 +135,18 @@ def _is_telephone(match: re.Match[str]) -> bool:
     return len(national) in _NATIONAL
 
 
-def _iter_confidential_findings(
-    snapshot: Mapping[str, Any], marks: Marks
-) -> Iterator[SecrecyFinding]:
+def _iter_confidential_findings(snapshot: Mapping[str, Any], marks: Marks) -> Iterator[SecrecyFinding]:
     """Yield each § that may be secret, by closed doors, wording or the register (rule O3)."""
     if snapshot["dnr"] in marks:
         front = _describe_register_mark(snapshot["dnr"], marks)
         yield _build_confidential_finding("dnr", "Första sidan", [front], marks[snapshot["dnr"]])
     for place, paragraph in enumerate(snapshot["paragrafer"]):
-        registered = (
-            [_describe_register_mark(paragraph["dnr"], marks)] if paragraph["dnr"] in marks else []
-        )
+        registered = [_describe_register_mark(paragraph["dnr"], marks)] if paragraph["dnr"] in marks else []
         grounds = [*registered, *dict.fromkeys(_iter_secrecy_grounds(paragraph))]
         if grounds:
             provisions = marks.get(paragraph["dnr"], ())
             path = f"paragrafer.{place}"
-            yield _build_confidential_finding(
-                path, domain.describe_path(snapshot, path), grounds, provisions
-            )
+            yield _build_confidential_finding(path, domain.describe_path(snapshot, path), grounds, provisions)
 
 
 def _build_confidential_finding(
@@ -208,31 +180,22 @@ def _iter_secrecy_grounds(paragraph: Mapping[str, Any]) -> Iterator[str]:
             yield f"Texten nämner ”{secret[0]}” ({domain.FIELD_WORDS[part].lower()})."
 
 
-_NO_REASON = {
-    Kind.CONFIDENTIALITY: "disclosure.no_trial",
-    Kind.PERSONAL_NUMBER: "disclosure.no_other_number",
-}
+_NO_REASON = {Kind.CONFIDENTIALITY: "disclosure.no_trial", Kind.PERSONAL_NUMBER: "disclosure.no_other_number"}
 _SHORTEST = 2  # letters that may be masked by hand
 
 
 def map_decisions_in_force(decisions: Iterable[Decision]) -> dict[str, Decision]:
     """Return the decision that holds about each key: the latest, unless it was undone."""
     latest = {decision.key: decision for decision in decisions}
-    return {
-        key: decision for key, decision in latest.items() if decision.verdict is not Verdict.UNDONE
-    }
+    return {key: decision for key, decision in latest.items() if decision.verdict is not Verdict.UNDONE}
 
 
-def list_undecided(
-    findings: Iterable[SecrecyFinding], decisions: Mapping[str, Decision]
-) -> list[SecrecyFinding]:
+def list_undecided(findings: Iterable[SecrecyFinding], decisions: Mapping[str, Decision]) -> list[SecrecyFinding]:
     """Return the findings that nobody has decided about."""
     return [finding for finding in findings if finding.key not in decisions]
 
 
-def check_verdict(
-    finding: SecrecyFinding, verdict: Verdict, *, reason: str = "", provision: str = ""
-) -> None:
+def check_verdict(finding: SecrecyFinding, verdict: Verdict, *, reason: str = "", provision: str = "") -> None:
     """Require a reason or provision as needed, and no leak in them (rules GDPR, O3).
 
     Raises:
@@ -266,9 +229,7 @@ def check_no_leak(masked_text: str, **words: str) -> None:
             raise DomainError("disclosure.holds_masked", field=field)
 
 
-def find_occurrences(
-    snapshot: Mapping[str, Any], *, place: int | None, part: str, text: str
-) -> list[Passage]:
+def find_occurrences(snapshot: Mapping[str, Any], *, place: int | None, part: str, text: str) -> list[Passage]:
     """Find every occurrence of a text in a § or on the front page; raise if none.
 
     ``part`` is a field of it, or nothing for all of them.
@@ -285,9 +246,7 @@ def find_occurrences(
     return passages
 
 
-def _search_passages(
-    snapshot: Mapping[str, Any], place: int | None, part: str, text: str
-) -> list[Passage]:
+def _search_passages(snapshot: Mapping[str, Any], place: int | None, part: str, text: str) -> list[Passage]:
     # Any whitespace matches, including non-breaking spaces
     pattern = r"\s+".join(map(re.escape, text.split()))
     return [
@@ -298,9 +257,7 @@ def _search_passages(
     ]
 
 
-def _iter_correction_masks(
-    snapshot: Mapping[str, Any], masks: Iterable[Decision]
-) -> Iterator[Decision]:
+def _iter_correction_masks(snapshot: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
     """Yield the same masks in the rättelser of their §§, which quote them and come later."""
     texts = dict(domain.iter_texts(snapshot))
     for mask in masks:
@@ -341,9 +298,7 @@ def _mask_text_at(node: Any, path: str, decisions: Sequence[Decision]) -> None:
 def _merge_masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
     """Return (start, end, replacement) spans; overlapping ones merge under the first label."""
     masks: list[tuple[int, int, str]] = []
-    for decision in sorted(
-        decisions, key=lambda candidate: (candidate.passage.start, -candidate.passage.end)
-    ):
+    for decision in sorted(decisions, key=lambda candidate: (candidate.passage.start, -candidate.passage.end)):
         start, end = decision.passage.start, decision.passage.end
         if masks and start < masks[-1][1]:
             masks[-1] = (masks[-1][0], max(masks[-1][1], end), masks[-1][2])
@@ -364,9 +319,7 @@ def _shift_style(masks: Sequence[tuple[int, int, str]], style: Data) -> Data:
                 return start + offset + (len(word) if edge == style["till"] else 0)
         return edge + offset
 
-    if "lank" in style and any(
-        style["fran"] < end and start < style["till"] for start, end, _ in masks
-    ):
+    if "lank" in style and any(style["fran"] < end and start < style["till"] for start, end, _ in masks):
         style = {**style, "lank": ""}  # The URL may reveal the masked text
     return {**style, "fran": shift(style["fran"]), "till": shift(style["till"])}
 
@@ -380,9 +333,7 @@ def _mask_paragraph(paragraph: Data, decision: Decision) -> None:
 
 
 def check_publishable(
-    snapshot: Mapping[str, Any],
-    findings: Sequence[SecrecyFinding],
-    decisions: Mapping[str, Decision],
+    snapshot: Mapping[str, Any], findings: Sequence[SecrecyFinding], decisions: Mapping[str, Decision]
 ) -> None:
     """Refuse to publish with undecided findings or a visible personnummer (rule GDPR).
 
@@ -393,9 +344,7 @@ def check_publishable(
     """
     pending = list_undecided(findings, decisions)
     if pending:
-        summary = ", ".join(
-            f"{domain.KIND_WORDS[finding.kind]} i {finding.where}" for finding in pending[:5]
-        )
+        summary = ", ".join(f"{domain.KIND_WORDS[finding.kind]} i {finding.where}" for finding in pending[:5])
         more = f" och {len(pending) - 5} till" if len(pending) > 5 else ""  # noqa: PLR2004
         raise DomainError("disclosure.undecided", left=f"avgör först {summary}{more}.")
     places = list_remaining_personal_numbers(snapshot, decisions.values())
@@ -405,9 +354,7 @@ def check_publishable(
 
 def list_mask_explanations(snapshot: Mapping[str, Any]) -> list[str]:
     """Return why things are masked, each explanation once, in the order they come."""
-    labels = dict.fromkeys(
-        label for _, text in domain.iter_texts(snapshot) for label in domain.MASK.findall(text)
-    )
+    labels = dict.fromkeys(label for _, text in domain.iter_texts(snapshot) for label in domain.MASK.findall(text))
     return list(dict.fromkeys(domain.explain_mask(label) for label in labels))
 
 

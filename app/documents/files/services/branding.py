@@ -20,9 +20,7 @@ from app.documents.files.services.templates import (
 from app.documents.files.services.versions import read_content, store
 from app.documents.kinds import ANSOKAN, PROTOKOLL, DocumentKind
 from app.documents.letterhead import cleaning, images, uploads
-from app.documents.word import (
-    Value,
-)
+from app.documents.word import Value
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
@@ -57,9 +55,7 @@ def read_active_template(rows: AssetRows, kind: DocumentKind) -> bytes:
     return read_custom_template(rows, kind) or read_delivered_template(kind)
 
 
-def read_branded_template(
-    rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]
-) -> bytes:
+def read_branded_template(rows: AssetRows, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
     """Return the active template with the office's logotype and letterhead applied."""
     association = context.get("forbund")
     name = str(association.get("namn") or "") if isinstance(association, Mapping) else ""
@@ -69,9 +65,7 @@ def read_branded_template(
 
 
 def _load_branding(rows: AssetRows, association_name: str) -> letterhead.Branding:
-    return letterhead.Branding(
-        association_name, *(_read_upload(rows, asset) for asset in _ASSET_LABELS)
-    )
+    return letterhead.Branding(association_name, *(_read_upload(rows, asset) for asset in _ASSET_LABELS))
 
 
 def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
@@ -90,13 +84,9 @@ def upload_branding(session: Session, *, actor: Actor, files: Mapping[str, Uploa
                 # These two share only the header's fields, the ones that every document has.
                 for kind in (PROTOKOLL, ANSOKAN):
                     _validate_with_branding(
-                        kind,
-                        read_delivered_template(kind),
-                        letterhead.Branding("", letterhead=cleaned),
+                        kind, read_delivered_template(kind), letterhead.Branding("", letterhead=cleaned)
                     )
-        _store_upload(
-            session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata
-        )
+        _store_upload(session, actor, asset, _ASSET_LABELS[asset], (filename, cleaned), media_type, metadata)
 
 
 def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
@@ -110,13 +100,9 @@ def upload_template(session: Session, *, actor: Actor, kind: DocumentKind, file:
         cleaned = uploads.clean_template(uploaded)
         _validate_with_branding(kind, cleaned, letterhead.Branding(""))
         letterhead.apply_branding(
-            cleaned,
-            read_delivered_template(kind),
-            _load_branding(queries.get_current_stationery(session), ""),
+            cleaned, read_delivered_template(kind), _load_branding(queries.get_current_stationery(session), "")
         )
-    _store_upload(
-        session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX
-    )
+    _store_upload(session, actor, kind.name, _template_label(kind), (filename, cleaned), domain.DOCX)
 
 
 def remove_branding(session: Session, *, actor: Actor, asset: str) -> None:
@@ -127,9 +113,7 @@ def remove_branding(session: Session, *, actor: Actor, asset: str) -> None:
 
 def reset_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
     """Go back to the delivered template; one in the folder is ignored until it changes."""
-    ignored_sha256 = (
-        hashlib.sha256(read_disk_template(kind)).hexdigest() if find_folder_template(kind) else ""
-    )
+    ignored_sha256 = hashlib.sha256(read_disk_template(kind)).hexdigest() if find_folder_template(kind) else ""
     session.add(row := Stationery(name=kind.name, passed_over=ignored_sha256))
     _record_audit(session, actor, row, "stationery_removed", f"tog bort {_template_label(kind)}")
 
@@ -150,9 +134,7 @@ def _template_label(kind: DocumentKind) -> str:
 
 def _validate_with_branding(kind: DocumentKind, docx: bytes, branding: letterhead.Branding) -> None:
     """Raise UnusableFileError if the template has errors once the branding is applied."""
-    if faults := list_template_errors(
-        kind, letterhead.apply_branding(docx, read_delivered_template(kind), branding)
-    ):
+    if faults := list_template_errors(kind, letterhead.apply_branding(docx, read_delivered_template(kind), branding)):
         raise uploads.UnusableFileError(*faults)
 
 

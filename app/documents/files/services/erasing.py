@@ -26,24 +26,18 @@ def blank_file(session: Session, act: Erasure, version: FileVersion) -> None:
         version.document.title = domain.ERASED_TITLE
 
 
-def redact_document(
-    session: Session, act: Erasure, version: FileVersion, data: Mapping[str, Any]
-) -> None:
+def redact_document(session: Session, act: Erasure, version: FileVersion, data: Mapping[str, Any]) -> None:
     """Replace a generated document's data; re-render it unless erased or edited by hand."""
     if version.is_erased or version.edited_by_hand:
         erasure.overwrite(session, act, version, data=dict(data))
         return
     kind = KINDS[version.document.kind]
-    content = render_document(
-        session, kind, data, kind.properties(data, version.created_at)
-    ).content
+    content = render_document(session, kind, data, kind.properties(data, version.created_at)).content
     _replace_content(session, act, version, content, data=dict(data))
     log_stored(session, None, version, kind.name)
 
 
-def _replace_content(
-    session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any
-) -> None:
+def _replace_content(session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any) -> None:
     """Overwrite a version's file, queue the old one for removal, and blank its log."""
     erasure.release_file(session, version.sha256)
     sha256 = get_storage().put(content)

@@ -19,14 +19,7 @@ _UPLOAD_KINDS = ("bilaga", "underlag")
 
 
 def store_applicant_upload(
-    session: Session,
-    *,
-    actor: Actor,
-    kind: str,
-    title: str,
-    filename: str,
-    media_type: str,
-    content: bytes,
+    session: Session, *, actor: Actor, kind: str, title: str, filename: str, media_type: str, content: bytes
 ) -> FileVersion:
     """Store an application's or payment request's file; enforce quotas unless office.
 
@@ -38,13 +31,7 @@ def store_applicant_upload(
     if not is_office(actor, None):
         _check_limits(session, actor, len(content))
     version = store(
-        session,
-        actor=actor,
-        kind=kind,
-        title=title,
-        filename=filename,
-        media_type=media_type,
-        content=content,
+        session, actor=actor, kind=kind, title=title, filename=filename, media_type=media_type, content=content
     )
     erasure.release_file_on_rollback(session, version.sha256)
     return version

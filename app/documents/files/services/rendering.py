@@ -9,20 +9,10 @@ from sqlalchemy.orm import Session
 from app.documents.files import domain, queries
 from app.documents.files.models import FileVersion
 from app.documents.files.services.branding import read_branded_template, read_custom_template
-from app.documents.files.services.templates import (
-    load_sample,
-    read_delivered_template,
-)
+from app.documents.files.services.templates import load_sample, read_delivered_template
 from app.documents.files.services.versions import store
 from app.documents.kinds import DocumentKind
-from app.documents.word import (
-    Properties,
-    Rendered,
-    Value,
-    find_missing_texts,
-    iter_texts,
-    render,
-)
+from app.documents.word import Properties, Rendered, Value, find_missing_texts, iter_texts, render
 from app.documents.word.validation import list_omitted_fields
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -35,17 +25,12 @@ _EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that preview
 def render_example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
     """Render the kind's sample data with the association's own name and current look."""
     context = load_sample(kind) | {"forbund": dict(association)}
-    properties = Properties(
-        f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT
-    )
+    properties = Properties(f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLE_CREATED_AT)
     return render_document(session, kind, context, properties).content
 
 
 def render_document(
-    session: Session,
-    kind: DocumentKind,
-    context: Mapping[str, Value],
-    properties: Properties | None = None,
+    session: Session, kind: DocumentKind, context: Mapping[str, Value], properties: Properties | None = None
 ) -> Rendered:
     """Render the kind's template; the same data and look give the same bytes.
 
@@ -54,9 +39,7 @@ def render_document(
     """
     properties = properties or kind.properties(context, clock.now())
     docx = read_branded_template(queries.get_current_stationery(session), kind, context)
-    return render(
-        docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture
-    )
+    return render(docx, context, properties=properties, vocabulary=kind.vocabulary, read_picture=_read_picture)
 
 
 def _read_picture(sha256: str) -> bytes:
@@ -99,21 +82,16 @@ def list_omitted_texts(
     if read_custom_template(queries.get_current_stationery(session), kind) is None:
         return []
     properties = kind.properties(context, clock.now())
-    standard = render(
-        read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary
-    )
+    standard = render(read_delivered_template(kind), context, properties=properties, vocabulary=kind.vocabulary)
     custom = render_document(session, kind, context, properties)
-    return find_missing_texts(
-        iter_texts(among), document=custom.content, reference=standard.content
-    )
+    return find_missing_texts(iter_texts(among), document=custom.content, reference=standard.content)
 
 
 def is_field_omitted(session: Session, kind: DocumentKind, path: str) -> bool:
     """Tell whether the office's own template lacks a field that the delivered one prints."""
     custom = read_custom_template(queries.get_current_stationery(session), kind)
     return custom is not None and any(
-        f"{path}.".startswith(f"{omitted}.")
-        for omitted in list_omitted_fields(custom, read_delivered_template(kind))
+        f"{path}.".startswith(f"{omitted}.") for omitted in list_omitted_fields(custom, read_delivered_template(kind))
     )
 
 
@@ -134,9 +112,7 @@ def register_renderer(kind_name: str, renderer: Renderer) -> None:
     _renderers[kind_name] = renderer
 
 
-def render_for_meeting(
-    session: Session, kind_name: str, *, day: date, paragraph: int | None = None
-) -> RenderedFile:
+def render_for_meeting(session: Session, kind_name: str, *, day: date, paragraph: int | None = None) -> RenderedFile:
     """Render a document for the meeting on a day, without storing it.
 
     Raises:

@@ -9,10 +9,7 @@ from pathlib import Path
 from app.config import ROOT
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.letterhead import checksums
-from app.documents.word import (
-    Value,
-    validate_template,
-)
+from app.documents.word import Value, validate_template
 from app.documents.word.validation import list_omitted_fields
 from app.kernel.core.settings import get_home
 from app.kernel.database.storage import fsync_directory, make_directory, write_file
@@ -102,8 +99,7 @@ def list_template_warnings(kind: DocumentKind) -> list[str]:
     if not find_folder_template(kind):
         return []
     return [
-        f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. "
-        f"{kind.vocabulary.paths[path].help}"
+        f"fältet ”{path}” finns i standardmallen men saknas här och skrivs inte ut. {kind.vocabulary.paths[path].help}"
         for path in list_omitted_fields(read_disk_template(kind), read_delivered_template(kind))
         if path not in kind.restating
     ]

@@ -92,9 +92,7 @@ def open_content(file_version: StoredFile) -> BinaryIO:
 def verify_files(session: Session) -> list[Verification]:
     """Check that every stored file is intact and is the one that the audit log names."""
     rows = queries.list_checksums(session)
-    faults = {
-        sha256: describe_file_damage(sha256) for sha256 in sorted({row.sha256 for row in rows})
-    }
+    faults = {sha256: describe_file_damage(sha256) for sha256 in sorted({row.sha256 for row in rows})}
     findings = tuple(finding for row in rows for finding in _file_findings(row, faults[row.sha256]))
     return [Verification(f"{len(rows)} filversioner i {len(faults)} filer", findings)]
 

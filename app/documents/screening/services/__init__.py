@@ -50,6 +50,4 @@ def approve_findings(
             decided_by=actor.name if actor else audit_log.SYSTEM_NAME,
         )
         session.add(approval)
-        audit_log.Recorder("release")(
-            session, actor, approval, "let_out", f"{message}: {approval.reason}"
-        )
+        audit_log.Recorder("release")(session, actor, approval, "let_out", f"{message}: {approval.reason}")

@@ -80,10 +80,7 @@ def _scan_pdf(content: bytes) -> Iterator[FileFinding]:
 
 
 def _is_note(annotation: Any) -> bool:
-    return (
-        str(annotation.get("/Subtype")) in _NOTE_SUBTYPES
-        and str(annotation.get("/Contents", "")) != ""
-    )
+    return str(annotation.get("/Subtype")) in _NOTE_SUBTYPES and str(annotation.get("/Contents", "")) != ""
 
 
 def _scan_office(content: bytes) -> Iterator[FileFinding]:
@@ -127,9 +124,7 @@ def _is_shared_string_index(element: etree._Element) -> bool:
     return etree.QName(element).localname == "v" and parent is not None and parent.get("t") == "s"
 
 
-def _scan_hidden(
-    name: str, root: etree._Element, elements: list[etree._Element]
-) -> Iterator[FileFinding]:
+def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[FileFinding]:
     """Yield hidden sheets, rows, columns and slides, and speaker notes."""
     if root.get("show") == "0":
         yield SensitiveKind.HIDDEN, "", "en bild som inte visas"
@@ -151,9 +146,7 @@ def _scan_plain_text(content: bytes) -> Iterator[FileFinding]:
 
 _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
     PDF: _scan_pdf,
-    **dict.fromkeys(
-        (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office
-    ),
+    **dict.fromkeys((domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office),
     **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
 }
 

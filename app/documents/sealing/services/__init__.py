@@ -159,17 +159,10 @@ def _check_key_file(file: Path) -> CheckResult:
     day = clock.local_date(expires_at)
     if expires_at <= clock.now():
         message = f"Certifikatet slutade gälla {day}: inget kan förseglas."
-        return CheckResult(
-            HEALTH_COMPONENT, HealthState.STOPPED, message, "Skaffa ett nytt certifikat."
-        )
+        return CheckResult(HEALTH_COMPONENT, HealthState.STOPPED, message, "Skaffa ett nytt certifikat.")
     message = f"Certifikatet gäller till och med {day}."
     if expires_at - clock.now() < _EXPIRY_WARNING:
-        return CheckResult(
-            HEALTH_COMPONENT,
-            HealthState.WARNING,
-            message,
-            "Skaffa ett nytt certifikat före den dagen.",
-        )
+        return CheckResult(HEALTH_COMPONENT, HealthState.WARNING, message, "Skaffa ett nytt certifikat före den dagen.")
     return CheckResult(HEALTH_COMPONENT, HealthState.OK, message)
 
 
@@ -212,16 +205,8 @@ def verify_pdfs(session: Session) -> list[Verification]:
     """Audit all generated PDFs: their bytes, their seals and their source documents."""
     pdfs = queries.list_finished(session)
     sealed_count = sum(pdf.sealed for pdf in pdfs)
-    findings = tuple(
-        Finding(f"pdf_export {pdf.id}", message)
-        for pdf in pdfs
-        for message in _iter_pdf_faults(pdf)
-    )
-    return [
-        Verification(
-            f"{len(pdfs)} PDF-filer för arkivet, varav {sealed_count} med sigill", findings
-        )
-    ]
+    findings = tuple(Finding(f"pdf_export {pdf.id}", message) for pdf in pdfs for message in _iter_pdf_faults(pdf))
+    return [Verification(f"{len(pdfs)} PDF-filer för arkivet, varav {sealed_count} med sigill", findings)]
 
 
 def _iter_pdf_faults(pdf: queries.FinishedPdf) -> Iterator[str]:

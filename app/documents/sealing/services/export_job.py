@@ -64,9 +64,7 @@ def _load_key(name: str) -> SealKey:
 
 def _seal_and_verify(content: bytes, key: SealKey) -> bytes:
     """Seal the PDF, then verify it as a recipient would before it is stored."""
-    sealed_pdf = pades.seal(
-        content, key=key, moment=clock.now(), timestamp_url=settings().seal.timestamp_url
-    )
+    sealed_pdf = pades.seal(content, key=key, moment=clock.now(), timestamp_url=settings().seal.timestamp_url)
     check = check_seal(sealed_pdf)
     if not check.valid:
         log.error("Ett nytt sigill höll inte: %s", check.fault)

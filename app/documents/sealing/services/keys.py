@@ -90,17 +90,13 @@ def _load_or_create(file: Path, create: Callable[[], _KeyPair]) -> _KeyPair:
     return _load_key_pair(file)
 
 
-def _write_temp_file(
-    file: Path, key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate
-) -> Path:
+def _write_temp_file(file: Path, key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate) -> Path:
     """Write a key and certificate to an owner-only temporary file next to ``file``."""
     handle, name = tempfile.mkstemp(dir=file.parent)
     with os.fdopen(handle, "wb") as stream:
         stream.write(
             key.private_bytes(
-                serialization.Encoding.PEM,
-                serialization.PrivateFormat.PKCS8,
-                serialization.NoEncryption(),
+                serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
             )
         )
         stream.write(certificate.public_bytes(serialization.Encoding.PEM))
@@ -151,11 +147,7 @@ def _new_seal(
     valid_from = now - timedelta(days=1)  # clocks of those who check may be a little slow
     certificate = (
         _certificate_builder(
-            _x509_name(name, f"{name}, sigill"),
-            authority.subject,
-            key,
-            valid_from,
-            valid_from + _SEAL_VALIDITY,
+            _x509_name(name, f"{name}, sigill"), authority.subject, key, valid_from, valid_from + _SEAL_VALIDITY
         )
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_key_usage(authority=False), critical=True)
@@ -166,11 +158,7 @@ def _new_seal(
 
 
 def _certificate_builder(
-    subject: x509.Name,
-    issuer: x509.Name,
-    key: ec.EllipticCurvePrivateKey,
-    since: datetime,
-    until: datetime,
+    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePrivateKey, since: datetime, until: datetime
 ) -> x509.CertificateBuilder:
     return (
         x509.CertificateBuilder()

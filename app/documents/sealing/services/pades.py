@@ -84,9 +84,7 @@ R = TypeVar("R")
 logging.getLogger("pyhanko.sign.validation").setLevel(logging.CRITICAL)
 
 # Issuers differ in which of these two usages they give an organisation's seal key.
-_KEY_USAGE = KeyUsageConstraints(
-    key_usage={"digital_signature", "non_repudiation"}, match_all_key_usages=False
-)
+_KEY_USAGE = KeyUsageConstraints(key_usage={"digital_signature", "non_repudiation"}, match_all_key_usages=False)
 
 
 class _MetadataPreservingWriter(IncrementalPdfFileWriter):
@@ -146,9 +144,7 @@ def build_signer(key: SealKey) -> SimpleSigner:
     store = SimpleCertificateStore()  # type: ignore[no-untyped-call]
     store.register_multiple([to_asn1(certificate) for certificate in key.others])
     private_der = key.key.private_bytes(
-        serialization.Encoding.DER,
-        serialization.PrivateFormat.PKCS8,
-        serialization.NoEncryption(),
+        serialization.Encoding.DER, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
     return SimpleSigner(
         signing_cert=to_asn1(key.certificate),
@@ -181,18 +177,14 @@ def verify(content: bytes, *, roots: tuple[x509.Certificate, ...], holder: str =
         return SealCheck(valid=False, fault="Filen går inte att läsa som en hel PDF.")
 
 
-def _verify_signature(
-    signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], holder: str
-) -> SealCheck:
+def _verify_signature(signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], holder: str) -> SealCheck:
     signature.compute_integrity_info(skip_diff=True)  # type: ignore[no-untyped-call]
     covers_file = signature.coverage is SignatureCoverageLevel.ENTIRE_FILE
     signer = get_holder(x509.load_der_x509_certificate(signature.signer_cert.dump()))
     sealed_at = _signing_time(signature)
 
     def verdict(fault: str) -> SealCheck:
-        return SealCheck(
-            valid=not fault, signer=signer, at=sealed_at, whole=covers_file, fault=fault
-        )
+        return SealCheck(valid=not fault, signer=signer, at=sealed_at, whole=covers_file, fault=fault)
 
     if any(signature.pkcs7_content[peek(signature.pkcs7_content) :]):
         return verdict("Något har lagts till i sigillet efter att filen förseglades.")
@@ -202,9 +194,7 @@ def _verify_signature(
         status = _validate_signature(signature, roots, sealed_at)
     except (SignatureValidationError, ValueError):
         return verdict("Sigillet är skadat.")
-    return verdict(
-        _describe_fault(status, covers_file=covers_file, is_own_seal=holder in {"", signer})
-    )
+    return verdict(_describe_fault(status, covers_file=covers_file, is_own_seal=holder in {"", signer}))
 
 
 def _signing_time(signature: EmbeddedPdfSignature) -> datetime | None:
@@ -220,13 +210,9 @@ def _signing_time(signature: EmbeddedPdfSignature) -> datetime | None:
 def _validate_signature(
     signature: EmbeddedPdfSignature, roots: tuple[x509.Certificate, ...], at: datetime
 ) -> PdfSignatureStatus:
-    context = ValidationContext(
-        trust_roots=[to_asn1(root) for root in roots], allow_fetching=False, moment=at
-    )
+    context = ValidationContext(trust_roots=[to_asn1(root) for root in roots], allow_fetching=False, moment=at)
     return _run_in_thread(
-        lambda: validate_pdf_signature(
-            signature, context, key_usage_settings=_KEY_USAGE, skip_diff=True
-        )
+        lambda: validate_pdf_signature(signature, context, key_usage_settings=_KEY_USAGE, skip_diff=True)
     )
 
 

@@ -10,14 +10,7 @@ from dataclasses import dataclass, field
 from itertools import accumulate, combinations, product
 from operator import mul
 
-from app.finance.books.domain.balance_sheets import (
-    Columns,
-    Entry,
-    OtherRow,
-    Sheet,
-    get_cell,
-    parse_amount,
-)
+from app.finance.books.domain.balance_sheets import Columns, Entry, OtherRow, Sheet, get_cell, parse_amount
 from app.finance.books.domain.parsed import ParsedFile, is_balance_account
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import unread
@@ -42,11 +35,7 @@ class Leftovers:
 def list_leftovers(sheet: Sheet, sums: Collection[Entry], parsed: ParsedFile) -> Leftovers:
     """Classify the sheet's unused cells as skipped rows, headings or unread content."""
     leftovers = Leftovers(
-        [
-            f"{entry.account} {entry.name} ({format_kronor(entry.closing)})"
-            for entry in sheet.entries
-            if entry in sums
-        ]
+        [f"{entry.account} {entry.name} ({format_kronor(entry.closing)})" for entry in sheet.entries if entry in sums]
     )
     is_sum = _build_sum_row_predicate([entry for entry in sheet.entries if entry not in sums])
     titles = {_strip_digits(row) for row in sheet.others if row.columns is None}
@@ -83,13 +72,8 @@ def _parse_amount_or_none(cell: str) -> int | None:
 
 
 def _list_closing_amount_cells(row: OtherRow) -> list[str]:
-    cells = (
-        get_cell(row.cells, column_index)
-        for column_index in (row.columns.closing if row.columns else ())
-    )
-    return [
-        cell for cell in cells if re.search(r"\d", cell) and _parse_amount_or_none(cell) is not None
-    ]
+    cells = (get_cell(row.cells, column_index) for column_index in (row.columns.closing if row.columns else ()))
+    return [cell for cell in cells if re.search(r"\d", cell) and _parse_amount_or_none(cell) is not None]
 
 
 def _build_sum_row_predicate(accounts: Sequence[Entry]) -> Callable[[OtherRow], bool]:
@@ -103,9 +87,7 @@ def _build_sum_row_predicate(accounts: Sequence[Entry]) -> Callable[[OtherRow], 
     totals = {
         abs(total)
         for group in (is_balance_account, lambda account: account[0])
-        for total in sum_by_key(
-            (group(entry.account), entry.closing) for entry in accounts
-        ).values()
+        for total in sum_by_key((group(entry.account), entry.closing) for entry in accounts).values()
     }
 
     def is_sum(row: OtherRow) -> bool:
@@ -116,11 +98,7 @@ def _build_sum_row_predicate(accounts: Sequence[Entry]) -> Callable[[OtherRow], 
         ]
         ore = sum(side if sign > 0 else -abs(side) for sign, side in sides)
         running_total = running_totals[bisect_left(row_numbers, row.number)]
-        return (
-            abs(ore) in totals
-            or running_total - ore in reached_totals
-            or running_total + ore in reached_totals
-        )
+        return abs(ore) in totals or running_total - ore in reached_totals or running_total + ore in reached_totals
 
     return is_sum
 
@@ -136,9 +114,7 @@ def _list_used_column_indexes(columns: Columns, parsed: ParsedFile) -> set[int |
     }
 
 
-def _describe_unused_columns(
-    entries: Sequence[Entry], sums: Collection[Entry], parsed: ParsedFile
-) -> Iterator[str]:
+def _describe_unused_columns(entries: Sequence[Entry], sums: Collection[Entry], parsed: ParsedFile) -> Iterator[str]:
     """Yield a warning per unread column with text, or amounts that cannot be derived."""
     columns = entries[0].columns
     used_indexes = _list_used_column_indexes(columns, parsed)
@@ -148,9 +124,7 @@ def _describe_unused_columns(
             is_name = column_index == columns.account + 1 and cell == entry.name
             if cell and column_index not in used_indexes and not is_name:
                 unused_cells_by_column.setdefault(column_index, []).append((entry, cell))
-    derived_indexes = _find_derived_columns(
-        [entry for entry in entries if entry not in sums], unused_cells_by_column
-    )
+    derived_indexes = _find_derived_columns([entry for entry in entries if entry not in sums], unused_cells_by_column)
     for column_index, filled_cells in sorted(unused_cells_by_column.items()):
         cells = [
             cell
@@ -166,9 +140,7 @@ def _find_derived_columns(accounts: Sequence[Entry], unused_indexes: Collection[
     """Return the columns that add up to the closing balance, such as opening plus change."""
     amounts: dict[int, list[int]] = {-1: [entry.opening for entry in accounts]}
     for column_index in sorted(unused_indexes):
-        column = [
-            _parse_amount_or_none(get_cell(entry.cells, column_index)) or 0 for entry in accounts
-        ]
+        column = [_parse_amount_or_none(get_cell(entry.cells, column_index)) or 0 for entry in accounts]
         if any(column) and len(amounts) <= _MAX_COLUMNS:
             amounts[column_index] = column
     closing = [entry.closing for entry in accounts]
@@ -176,11 +148,7 @@ def _find_derived_columns(accounts: Sequence[Entry], unused_indexes: Collection[
     for count in range(1, _MAX_TERMS + 1):
         for column_indexes in combinations(amounts, count):
             for signs in product((1, -1), repeat=count):
-                rows = zip(
-                    closing,
-                    *(amounts[column_index] for column_index in column_indexes),
-                    strict=True,
-                )
+                rows = zip(closing, *(amounts[column_index] for column_index in column_indexes), strict=True)
                 if all(sum(map(mul, signs, terms)) == ore for ore, *terms in rows):
                     derived.update(column_indexes)
     return derived

@@ -124,9 +124,7 @@ def parse_sheets(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
     return parsed
 
 
-def _choose_sum_rows(
-    empty_file: ParsedFile, sheets: Sequence[Sheet]
-) -> tuple[ParsedFile, set[Entry]]:
+def _choose_sum_rows(empty_file: ParsedFile, sheets: Sequence[Sheet]) -> tuple[ParsedFile, set[Entry]]:
     """Parse with the first set of sum rows that balances, or else with the likeliest set.
 
     Returns the parsed file and the rows that were excluded as sums.
@@ -144,18 +142,12 @@ def _choose_sum_rows(
     return likeliest, named_sums
 
 
-def _parse_without_sum_rows(
-    empty_file: ParsedFile, sheets: Sequence[Sheet], sums: set[Entry]
-) -> ParsedFile:
+def _parse_without_sum_rows(empty_file: ParsedFile, sheets: Sequence[Sheet], sums: set[Entry]) -> ParsedFile:
     """Return a copy of the file filled from all rows but ``sums``, with signs corrected."""
     parsed = deepcopy(empty_file)
-    _fill_balances(
-        parsed, [entry for sheet in sheets for entry in sheet.entries if entry not in sums]
-    )
+    _fill_balances(parsed, [entry for sheet in sheets for entry in sheet.entries if entry not in sums])
     for year in parsed.years.values():
-        parsed.remarks += [
-            remark for remark in _normalize_signs(year) if remark not in parsed.remarks
-        ]
+        parsed.remarks += [remark for remark in _normalize_signs(year) if remark not in parsed.remarks]
     return parsed
 
 
@@ -170,8 +162,7 @@ def _fill_from_title(parsed: ParsedFile, title_rows: list[str]) -> None:
     text = _SHORT_MONTHS.sub(_format_month_range_as_dates, _SHORT_DAYS.sub(r"20\1 - 20\2", text))
     text = _NAMED_MONTH.sub(_format_named_month_as_iso, text)
     days = list(_find_dates(text)) or [
-        date(int(year), int(month), 1) + relativedelta(day=31)
-        for year, month in _MONTH.findall(text)
+        date(int(year), int(month), 1) + relativedelta(day=31) for year, month in _MONTH.findall(text)
     ]
     # The title may give date ranges for the year, the period and last year.
     end_dates = days[1::2] or days or [date(int(year), 12, 31) for year in YEAR.findall(text)]
@@ -188,9 +179,7 @@ def _format_named_month_as_iso(match: re.Match[str]) -> str:
 
 
 def _format_month_range_as_dates(months: re.Match[str]) -> str:
-    first, last = (
-        date(2000 + int(year_month[:2]), int(year_month[2:]), 1) for year_month in months.groups()
-    )
+    first, last = (date(2000 + int(year_month[:2]), int(year_month[2:]), 1) for year_month in months.groups())
     return f"{first} - {last + relativedelta(day=31)}"
 
 
@@ -204,33 +193,21 @@ def _fill_balances(parsed: ParsedFile, entries: list[Entry]) -> None:
     """Add the entries' amounts, names and objects to the file; reject duplicate rows."""
     current_year, previous_year = parsed.years.setdefault(0, Balances()), Balances()
     first_rows: dict[tuple[str, str], int] = {}
-    object_totals = sum_by_key(
-        (entry.account, entry.closing if entry.apart.strip("|") else 0) for entry in entries
-    )
+    object_totals = sum_by_key((entry.account, entry.closing if entry.apart.strip("|") else 0) for entry in entries)
     for entry in entries:
-        if (
-            first_row := first_rows.setdefault((entry.account, entry.apart), entry.row)
-        ) != entry.row:
+        if (first_row := first_rows.setdefault((entry.account, entry.apart), entry.row)) != entry.row:
             raise DomainError("books.twice", account=entry.account, first=first_row, row=entry.row)
         parsed.names.setdefault(entry.account, entry.name)
-        if (
-            not entry.apart.strip("|")
-            and entry.closing
-            and entry.closing == object_totals[entry.account]
-        ):
+        if not entry.apart.strip("|") and entry.closing and entry.closing == object_totals[entry.account]:
             continue  # the sum of its objects, which have rows of their own
-        current_year.opening[entry.account] = (
-            current_year.opening.get(entry.account, 0) + entry.opening
-        )
+        current_year.opening[entry.account] = current_year.opening.get(entry.account, 0) + entry.opening
         for year, ore in ((current_year, entry.closing), (previous_year, entry.last)):
             amounts = year.closing if is_balance_account(entry.account) else year.results
             amounts[entry.account] = amounts.get(entry.account, 0) + ore
             if entry.object and ore and not is_balance_account(entry.account):
                 name = entry.object.lstrip("0123456789")
                 code, name = entry.object.removesuffix(name), name.lstrip(" -")
-                part = year.parts.setdefault(
-                    key := object_key(_PROJECT_DIMENSION, code or name), {}
-                )
+                part = year.parts.setdefault(key := object_key(_PROJECT_DIMENSION, code or name), {})
                 part[entry.account] = part.get(entry.account, 0) + ore
                 parsed.names[key] = name
     current_year.opening = {account: ore for account, ore in current_year.opening.items() if ore}
@@ -256,9 +233,6 @@ def _normalize_signs(year: Balances) -> Iterator[str]:
             {account: -ore if account[0] == "2" else ore for account, ore in amounts.items()}
             for amounts in (year.opening, year.closing)
         )
-        if (
-            classify_balance(Balances(None, None, opening, closing, year.results))
-            is not YearBalance.BROKEN
-        ):
+        if classify_balance(Balances(None, None, opening, closing, year.results)) is not YearBalance.BROKEN:
             year.opening, year.closing = opening, closing
             yield "Listan har skulder och eget kapital med plus. Klubba har vänt tecknen."

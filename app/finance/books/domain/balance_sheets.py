@@ -37,9 +37,7 @@ _HEADINGS = [
     )
 ]
 _CLOSING_KINDS = ("closing", "closing so far", "balance", "amount", "year")
-_ACCOUNT = re.compile(
-    r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL
-)
+_ACCOUNT = re.compile(r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL)
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 # As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
 _COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{4,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
@@ -84,9 +82,7 @@ def _detect_columns(headings: Sequence[str]) -> Columns | None:
         }
 
     opening = map_signs(indexes_by_kind.get("opening") or indexes_by_kind.get("opening later", []))
-    closing = next(
-        (indexes_by_kind[kind] for kind in _CLOSING_KINDS if kind in indexes_by_kind), []
-    )
+    closing = next((indexes_by_kind[kind] for kind in _CLOSING_KINDS if kind in indexes_by_kind), [])
     previous_year_indexes = indexes_by_kind.get("last", [])[-1:]
     years = {
         int(match[0]): column_index
@@ -99,13 +95,8 @@ def _detect_columns(headings: Sequence[str]) -> Columns | None:
             [years[year] for year in years if year == max(years) - 1],
         )
     if closing[1:] and sorted(map_signs(closing).values()) != [-1, 1]:
-        raise DomainError(
-            "books.two_columns",
-            columns=join_words(headings[column_index] for column_index in closing),
-        )
-    change_indexes = indexes_by_kind.get("sides") or (
-        indexes_by_kind.get("change", []) if opening else []
-    )
+        raise DomainError("books.two_columns", columns=join_words(headings[column_index] for column_index in closing))
+    change_indexes = indexes_by_kind.get("sides") or (indexes_by_kind.get("change", []) if opening else [])
     if not (closing or change_indexes):
         return None
     objects = [*indexes_by_kind.get("object", []), *indexes_by_kind.get("object later", [])]
@@ -126,9 +117,7 @@ def _merge_heading_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str]
     headings, group_heading = [], ""
     for column_index in range(max(len(upper), len(lower))):
         upper_cell, lower_cell = get_cell(upper, column_index), get_cell(lower, column_index)
-        group_heading = upper_cell or (
-            group_heading if _normalize_heading(lower_cell) == "kredit" else ""
-        )
+        group_heading = upper_cell or (group_heading if _normalize_heading(lower_cell) == "kredit" else "")
         headings.append(f"{group_heading} {lower_cell}".strip())
     return headings
 
@@ -144,9 +133,7 @@ def parse_amount(cell: str) -> int:
         return 0
     credit = _CREDIT.fullmatch(text)
     text = (credit[1] or credit[2]) if credit else text
-    plain = _THOUSANDS_GROUPS.sub(
-        lambda match: re.sub(r"\D", "", match[0]), text.removesuffix(" kr"), 1
-    )
+    plain = _THOUSANDS_GROUPS.sub(lambda match: re.sub(r"\D", "", match[0]), text.removesuffix(" kr"), 1)
     if _COMPUTED.fullmatch(plain):
         text = f"{Decimal(plain.replace(',', '.')):.4f}".removesuffix("00")
     ore = parsing.parse_ore(f"{text} kr" if text[-1].isdigit() else text)
@@ -188,18 +175,14 @@ def _parse_account_row(row_number: int, row: Sequence[str], columns: Columns) ->
             try:
                 ore = parse_amount(text := get_cell(row, column_index))
             except parsing.ParseError as error:
-                raise DomainError(
-                    "books.cell", row=row_number, account=account, text=text[:40], cause=error
-                ) from None
+                raise DomainError("books.cell", row=row_number, account=account, text=text[:40], cause=error) from None
             total += ore if sign > 0 else -abs(ore)
         return total
 
     opening, closing, last = map(sum_columns, (columns.opening, columns.closing, columns.last))
     split_key = "|".join(get_cell(row, place) for place in columns.apart)
     project = get_cell(row, columns.objects)
-    return Entry(
-        row_number, account, name, project, split_key, opening, closing, last, row, columns
-    )
+    return Entry(row_number, account, name, project, split_key, opening, closing, last, row, columns)
 
 
 @dataclass(frozen=True, slots=True)
@@ -241,11 +224,7 @@ def _classify_rows(rows: Rows, original_rows: Rows) -> Sheet | None:
             has_debit_heading = any(_normalize_heading(cell) == "debet" for cell in row)
             merged_row = _merge_heading_rows(previous_row, row)
             candidate_rows = (
-                (merged_row, row)
-                if has_debit_heading
-                else (row, merged_row)
-                if columns is None
-                else (row,)
+                (merged_row, row) if has_debit_heading else (row, merged_row) if columns is None else (row,)
             )
             headings = next(filter(None, map(_detect_columns, candidate_rows)), None)
             if not headings:

@@ -38,11 +38,7 @@ def format_exact_amount(ore: int) -> str:
 
 def exact_cell(ore: int | None, href: str = "") -> Cell:
     """Build a table cell showing kronor with two decimals, or a dash for None."""
-    return (
-        Cell("–")
-        if ore is None
-        else Cell(format_exact_amount(ore), ore, Unit.ORE, href if ore else "")
-    )
+    return Cell("–") if ore is None else Cell(format_exact_amount(ore), ore, Unit.ORE, href if ore else "")
 
 
 def _build_column_headings(first_heading: str, years: Sequence[BookOutcome]) -> tuple[str, ...]:
@@ -56,9 +52,7 @@ def build_statement_tables(
     amounts = [outcome.lines for outcome in years]
 
     def build_total_row(label: str, get_ore: Callable[[BookOutcome], int]) -> Row:
-        return Row(
-            label, label, tuple(kronor_cell(get_ore(outcome)) for outcome in years), RowWeight.SUM
-        )
+        return Row(label, label, tuple(kronor_cell(get_ore(outcome)) for outcome in years), RowWeight.SUM)
 
     def build_section_rows(*sections: StatementSection) -> Iterator[Row]:
         for section in sections:
@@ -70,8 +64,7 @@ def build_statement_tables(
                     line.name,
                     tuple(
                         kronor_cell(
-                            sign * ore.get(key, 0),
-                            accounts_url(outcome, line_url_slug(key)) if ore.get(key) else "",
+                            sign * ore.get(key, 0), accounts_url(outcome, line_url_slug(key)) if ore.get(key) else ""
                         )
                         for outcome, ore in zip(years, amounts, strict=True)
                     ),
@@ -80,9 +73,7 @@ def build_statement_tables(
                 if line.section is section and any(ore.get(key) for ore in amounts)
             ]
             if section is StatementSection.EQUITY:
-                line_rows.append(
-                    Row("result", _RESULT, tuple(kronor_cell(outcome.result) for outcome in years))
-                )
+                line_rows.append(Row("result", _RESULT, tuple(kronor_cell(outcome.result) for outcome in years)))
             yield from line_rows
             if line_rows[1:] or (line_rows and section in MAIN_SECTIONS):
                 sums = tuple(kronor_cell(sign * outcome.total(section)) for outcome in years)
@@ -100,22 +91,12 @@ def build_statement_tables(
     ]
     return [
         Table("result", "Resultat", _build_column_headings("Rad", years), tuple(result_rows)),
-        Table(
-            "balance",
-            "Balans",
-            _build_column_headings("Rad", years),
-            tuple(balance_rows),
-            ROUNDING_NOTE,
-        ),
+        Table("balance", "Balans", _build_column_headings("Rad", years), tuple(balance_rows), ROUNDING_NOTE),
     ]
 
 
 def build_accounts_table(
-    caption: str,
-    years: Sequence[BookOutcome],
-    include_post: Callable[[AccountPost], bool],
-    *,
-    equity: bool = False,
+    caption: str, years: Sequence[BookOutcome], include_post: Callable[[AccountPost], bool], *, equity: bool = False
 ) -> Table:
     """Build the table of the accounts that make up an amount.
 
@@ -134,18 +115,8 @@ def build_accounts_table(
         for year, ore_by_key in zip(years, amounts, strict=True):
             ore_by_key[""] = year.unmoved
 
-    rows = [
-        Row(key, name, tuple(exact_cell(ore_by_key[key]) for ore_by_key in amounts))
-        for key, name in names.items()
-    ]
-    rows.append(
-        Row(
-            "sum",
-            "Summa",
-            tuple(exact_cell(ore_by_key.total()) for ore_by_key in amounts),
-            RowWeight.SUM,
-        )
-    )
+    rows = [Row(key, name, tuple(exact_cell(ore_by_key[key]) for ore_by_key in amounts)) for key, name in names.items()]
+    rows.append(Row("sum", "Summa", tuple(exact_cell(ore_by_key.total()) for ore_by_key in amounts), RowWeight.SUM))
     return Table("accounts", caption, _build_column_headings("Konto", years), tuple(rows))
 
 
@@ -173,9 +144,7 @@ _AccountLineKey = tuple[str, str]  # An account and the key of a line that it is
 def _sum_booked_ore(outcome: BookOutcome | None) -> Counter[_AccountLineKey]:
     """Sum öre by account and line, with the booked sign (credit negative)."""
     posts = outcome.posts if outcome else ()
-    return sum_by_key(
-        ((post.account, post.line.key), post.line.section.sign * post.ore) for post in posts
-    )
+    return sum_by_key(((post.account, post.line.key), post.line.section.sign * post.ore) for post in posts)
 
 
 def build_balances_table(outcome: BookOutcome) -> Table:
@@ -190,10 +159,7 @@ def build_balances_table(outcome: BookOutcome) -> Table:
         cells = (
             Cell(post.line.name),
             exact_cell(opening[key] if has_opening else None),
-            exact_cell(
-                closing[key],
-                f"/bokforing/{outcome.year}/rader/{line_url_slug(key[1])}" if is_printed else "",
-            ),
+            exact_cell(closing[key], f"/bokforing/{outcome.year}/rader/{line_url_slug(key[1])}" if is_printed else ""),
         )
         rows.append(Row("-".join(key), post.account_label, cells))
     sums = (exact_cell(opening.total() if outcome.opening else None), exact_cell(closing.total()))

@@ -138,14 +138,7 @@ _CHART_HINTS_BY_NAME = (
     (r"moms", "165", "167"),
 )
 # Hints by balance, for unnamed accounts: (prefix, sign) -> 1 for Kommun-Bas, -1 for BAS.
-_CHART_HINTS_BY_BALANCE = {
-    ("39", -1): -1,
-    ("83", -1): -1,
-    ("84", 1): -1,
-    ("35", -1): 1,
-    ("84", -1): 1,
-    ("85", 1): 1,
-}
+_CHART_HINTS_BY_BALANCE = {("39", -1): -1, ("83", -1): -1, ("84", 1): -1, ("35", -1): 1, ("84", -1): 1, ("85", 1): 1}
 
 
 def detect_chart(parsed: ParsedFile) -> AccountChart:
@@ -161,10 +154,7 @@ def detect_chart(parsed: ParsedFile) -> AccountChart:
 
 def _vote_for_kommun_bas(parsed: ParsedFile, account: str) -> int:
     """Score an account: positive if it suggests Kommun-Bas, negative if it suggests BAS."""
-    name, sign = (
-        parsed.names.get(account, "").lower(),
-        1 if _get_latest_balance(parsed, account) > 0 else -1,
-    )
+    name, sign = (parsed.names.get(account, "").lower(), 1 if _get_latest_balance(parsed, account) > 0 else -1)
     return _CHART_HINTS_BY_BALANCE.get((account[:2], sign), 0) + sum(
         account.startswith(kommun_bas) - account.startswith(bas)
         for pattern, bas, kommun_bas in _CHART_HINTS_BY_NAME
@@ -195,54 +185,36 @@ def shares_most_accounts(parsed: ParsedFile, other: ParsedFile) -> bool:
 def guess_section(parsed: ParsedFile, chart: AccountChart, key: str) -> StatementSection | None:
     """Guess the statement section from an account's number, or from an object's accounts."""
     if dimension_of(key):
-        accounts = [
-            account for year in parsed.years.values() for account in year.parts.get(key, ())
-        ]
+        accounts = [account for year in parsed.years.values() for account in year.parts.get(key, ())]
         sections = {guess_section(parsed, chart, account) for account in accounts}
-        return (
-            StatementSection.INCOME
-            if sections == {StatementSection.INCOME}
-            else StatementSection.COST
-        )
+        return StatementSection.INCOME if sections == {StatementSection.INCOME} else StatementSection.COST
     line = _find_line_by_prefix(chart, key)
     return line.section if line else None
 
 
 def _find_line_by_prefix(chart: AccountChart, account: str) -> BookLine | None:
     line_by_prefix = _LINE_BY_PREFIX[chart]
-    line_keys = (
-        line_by_prefix[account[:size]] for size in (3, 2, 1) if account[:size] in line_by_prefix
-    )
+    line_keys = (line_by_prefix[account[:size]] for size in (3, 2, 1) if account[:size] in line_by_prefix)
     return _STANDARD_LINES.get(next(line_keys, ""))
 
 
-def list_allowed_lines(
-    parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]
-) -> list[BookLine]:
+def list_allowed_lines(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
     """Return the lines that an account or an object may be placed on (rule PLACE)."""
     if dimension_of(key):
-        return [
-            line
-            for line in lines.values()
-            if line.section in (StatementSection.INCOME, StatementSection.COST)
-        ]
+        return [line for line in lines.values() if line.section in (StatementSection.INCOME, StatementSection.COST)]
     is_on_balance_sheet = is_balance_account(key) or (
         key[0] not in "345678" and not any(key in year.results for year in parsed.years.values())
     )
     return [line for line in lines.values() if line.section.is_balance == is_on_balance_sheet]
 
 
-def suggest_line(
-    parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
-) -> str | None:
+def suggest_line(parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]) -> str | None:
     """Suggest the line key for an account or object; objects are matched by name only."""
     section, name = guess_section(parsed, chart, key), parsed.names.get(key, "").lower()
     if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
     if not dimension_of(key):
-        return find_line_by_name(name, section, lines) or _suggest_line_by_number(
-            parsed, chart, key
-        )
+        return find_line_by_name(name, section, lines) or _suggest_line_by_number(parsed, chart, key)
     is_state = section is StatementSection.INCOME and re.search(_NAME_PATTERNS["state"], name)
     return _find_line_by_own_or_member_name(name, _list_section_lines(section, lines)) or (
         "state" if is_state else None
@@ -272,59 +244,44 @@ class PlacementSuggestion(NamedTuple):
     @property
     def words(self) -> str:
         """The suggestion as a Swedish sentence."""
-        return (
-            f"{self.label} är kopplat till ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
-        )
+        return f"{self.label} är kopplat till ”{self.current.name}”. Förslag: ”{self.suggested.name}”."
 
 
 def suggest_detail_lines(
-    parsed: ParsedFile,
-    chart: AccountChart,
-    line_by_account: Mapping[str, str],
-    lines: Mapping[str, BookLine],
+    parsed: ParsedFile, chart: AccountChart, line_by_account: Mapping[str, str], lines: Mapping[str, BookLine]
 ) -> Iterator[PlacementSuggestion]:
     """Yield a suggestion for each account that seems to belong on a detail line."""
     for account, line in sorted(line_by_account.items()):
         if line not in DETAIL_KEYS and not dimension_of(account):
             suggested = suggest_line(parsed, chart, account, lines)
             if suggested in DETAIL_KEYS:
-                yield PlacementSuggestion(
-                    account, parsed.format_label(account), lines[line], lines[suggested]
-                )
+                yield PlacementSuggestion(account, parsed.format_label(account), lines[line], lines[suggested])
 
 
-def find_line_by_name(
-    name: str, section: StatementSection | None, lines: Mapping[str, BookLine]
-) -> str | None:
+def find_line_by_name(name: str, section: StatementSection | None, lines: Mapping[str, BookLine]) -> str | None:
     """Return the key of the line in a section that matches a lower-case name."""
     section_lines = _list_section_lines(section, lines)
     keys = {line.key for line in section_lines}
-    matching_keys = (
-        key for key, pattern in _NAME_PATTERNS.items() if key in keys and re.search(pattern, name)
-    )
+    matching_keys = (key for key, pattern in _NAME_PATTERNS.items() if key in keys and re.search(pattern, name))
     return _find_line_by_own_or_member_name(name, section_lines) or next(matching_keys, None)
 
 
-def _list_section_lines(
-    section: StatementSection | None, lines: Mapping[str, BookLine]
-) -> list[BookLine]:
+def _list_section_lines(section: StatementSection | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
     return [line for line in lines.values() if line.section is section]
 
 
 def _find_line_by_own_or_member_name(name: str, candidates: list[BookLine]) -> str | None:
     """Return the key of the only line that matches by its own name or its member's."""
     name = name.replace("strukturella", "strukturövergripande")  # bookkeepers write either
-    matching_keys = [
-        line.key for line in candidates if line.name.lower() == name
-    ] or _match_member_lines(name, candidates)
+    matching_keys = [line.key for line in candidates if line.name.lower() == name] or _match_member_lines(
+        name, candidates
+    )
     return matching_keys[0] if len(matching_keys) == 1 else None
 
 
 def _match_member_lines(name: str, candidates: list[BookLine]) -> list[str]:
     """Return the keys of the member lines that match a name, by member name or else kind."""
-    members = {
-        line.key: _word_stems(line.name) for line in candidates if is_member_line_key(line.key)
-    }
+    members = {line.key: _word_stems(line.name) for line in candidates if is_member_line_key(line.key)}
     name_stems = _word_stems(name)
     matching_keys = [key for key, stems in members.items() if (stems - _GENERIC_WORDS) & name_stems]
     if matching_keys or name_stems - _GENERIC_WORDS - {
@@ -345,32 +302,19 @@ def _word_stems(name: str) -> set[str]:
 
 def is_direction_in_name(parsed: ParsedFile, key: str) -> bool:
     """Return whether a key's name, or its accounts', says individ or struktur."""
-    accounts = [
-        key,
-        *(account for year in parsed.years.values() for account in year.parts.get(key, ())),
-    ]
-    return any(
-        re.search("(?i)individ|struktur", parsed.names.get(account, "")) for account in accounts
-    )
+    accounts = [key, *(account for year in parsed.years.values() for account in year.parts.get(key, ()))]
+    return any(re.search("(?i)individ|struktur", parsed.names.get(account, "")) for account in accounts)
 
 
 def suggest_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
     """Return the only initiative whose name matches the given name, wholly or in part."""
     name_stems = _word_stems(name)
-    stems_by_key = {
-        key: _word_stems(initiative_name) for key, initiative_name in initiatives.items()
-    }
-    matching_keys = [
-        key for key, initiative_stems in stems_by_key.items() if initiative_stems == name_stems
+    stems_by_key = {key: _word_stems(initiative_name) for key, initiative_name in initiatives.items()}
+    matching_keys = [key for key, initiative_stems in stems_by_key.items() if initiative_stems == name_stems]
+    matching_keys = matching_keys or [
+        key for key, initiative_stems in stems_by_key.items() if initiative_stems and initiative_stems < name_stems
     ]
     matching_keys = matching_keys or [
-        key
-        for key, initiative_stems in stems_by_key.items()
-        if initiative_stems and initiative_stems < name_stems
-    ]
-    matching_keys = matching_keys or [
-        key
-        for key, initiative_stems in stems_by_key.items()
-        if name_stems and name_stems < initiative_stems
+        key for key, initiative_stems in stems_by_key.items() if name_stems and name_stems < initiative_stems
     ]
     return matching_keys[0] if len(matching_keys) == 1 else None

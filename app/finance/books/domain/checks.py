@@ -61,11 +61,7 @@ def _find_balance_error(year: Balances) -> DomainError | None:
         return None
     if all(map(is_balance_account, year.amounts)):
         return DomainError("books.half", missing="resultatkonton", difference=difference)
-    sums = {
-        "opening": format_kronor(opening),
-        "closing": format_kronor(closing),
-        "results": format_kronor(results),
-    }
+    sums = {"opening": format_kronor(opening), "closing": format_kronor(closing), "results": format_kronor(results)}
     return DomainError("books.unbalanced", field=None, difference=difference, **sums)
 
 
@@ -86,9 +82,7 @@ def validate_file(parsed: ParsedFile) -> ParsedFile:
         raise DomainError("books.too_many", most="1 000", what="konton med belopp")
     if max(len(year.parts) for year in parsed.years.values()) > MAX_OBJECTS:
         raise DomainError("books.too_many", most=MAX_OBJECTS, what="objekt med belopp")
-    return replace(
-        parsed, remarks=[*parsed.remarks, *_build_remarks(current_year, parsed.years.get(-1))]
-    )
+    return replace(parsed, remarks=[*parsed.remarks, *_build_remarks(current_year, parsed.years.get(-1))])
 
 
 def _build_remarks(current_year: Balances, previous_year: Balances | None) -> Iterator[str]:
@@ -117,28 +111,17 @@ def trim_for_storage(parsed: ParsedFile) -> ParsedFile:
         raise DomainError("books.broken_year", starts_on=starts_on, ends_on=ends_on)
     previous_year = parsed.years.get(-1, Balances())
     trimmed = replace(
-        parsed,
-        years={0: current_year, -1: previous_year}
-        if is_comparable(previous_year)
-        else {0: current_year},
+        parsed, years={0: current_year, -1: previous_year} if is_comparable(previous_year) else {0: current_year}
     )
-    used_keys = {
-        *trimmed.list_keys_to_place(),
-        *(key for year in trimmed.years.values() for key in year.parts),
-    }
-    return replace(
-        trimmed, names={key: name for key, name in parsed.names.items() if key in used_keys}
-    )
+    used_keys = {*trimmed.list_keys_to_place(), *(key for year in trimmed.years.values() for key in year.parts)}
+    return replace(trimmed, names={key: name for key, name in parsed.names.items() if key in used_keys})
 
 
 def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
     """Return a warning if the books do not start on 1 January of their last year, else ""."""
     if starts_on in {None, date(ends_on.year, 1, 1)}:
         return ""
-    return (
-        f"Bokföringen gäller {starts_on}–{ends_on}, men redovisas som om den började den "
-        f"1 januari {ends_on.year}."
-    )
+    return f"Bokföringen gäller {starts_on}–{ends_on}, men redovisas som om den började den 1 januari {ends_on.year}."
 
 
 def list_period_warnings(parsed: ParsedFile, year_index: int, ends_on: date) -> Iterator[str]:
@@ -198,9 +181,7 @@ def require_valid_end_date(year: Balances, day: date, today: date) -> None:
     if year.ends_on:
         starts_on = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
         if not starts_on <= day <= year.ends_on:
-            raise DomainError(
-                "books.day_outside", field="ends_on", starts_on=starts_on, ends_on=year.ends_on
-            )
+            raise DomainError("books.day_outside", field="ends_on", starts_on=starts_on, ends_on=year.ends_on)
     if day.year < FIRST_YEAR:
         raise DomainError("books.day_early", field="ends_on", year=FIRST_YEAR)
     if day > today:
@@ -212,19 +193,13 @@ def require_consistent_key_figures(figures: KeyFigures) -> None:
 
     Printed reports often have a wrong sign.
     """
-    if (
-        figures.equity is not None
-        and figures.assets is not None
-        and figures.equity > figures.assets
-    ):
+    if figures.equity is not None and figures.assets is not None and figures.equity > figures.assets:
         excess = format_kronor(figures.equity - figures.assets)
         raise DomainError("books.equity_over_assets", field="equity", difference=excess)
     largest = max(ore or 0 for ore in (figures.income, figures.cost, figures.assets))
     if 0 < largest < _MIN_PLAUSIBLE_ORE:
         field = "income" if figures.income else "cost" if figures.cost else "assets"
-        raise DomainError(
-            "books.typed_thousands", field=field, typed=format_kronor(largest, unit=False)
-        )
+        raise DomainError("books.typed_thousands", field=field, typed=format_kronor(largest, unit=False))
     if figures.income and figures.cost and figures.result:
         operating_result = figures.income - figures.cost
         if abs(figures.result - operating_result) > figures.income // _FINANCIAL_ITEMS_DIVISOR:
@@ -266,12 +241,9 @@ def list_opening_gaps(
     Equity accounts are skipped, since the result is moved there between the years.
     """
     return [
-        OpeningGap(
-            key, names.get(key, ""), closing_balances.get(key, 0), opening_balances.get(key, 0)
-        )
+        OpeningGap(key, names.get(key, ""), closing_balances.get(key, 0), opening_balances.get(key, 0))
         for key in sorted(closing_balances.keys() | opening_balances.keys())
-        if key not in equity_accounts
-        and closing_balances.get(key, 0) != opening_balances.get(key, 0)
+        if key not in equity_accounts and closing_balances.get(key, 0) != opening_balances.get(key, 0)
     ]
 
 

@@ -41,12 +41,7 @@ CURRENT_ASSETS = (StatementSection.RECEIVABLES, StatementSection.PLACEMENTS, Sta
 ASSETS = (StatementSection.FIXED_ASSETS, *CURRENT_ASSETS)
 DEBTS = (StatementSection.PROVISIONS, StatementSection.LONG_DEBT, StatementSection.LIABILITIES)
 _COSTS = (StatementSection.COST, StatementSection.DEPRECIATION, StatementSection.FIN_COST)
-RESULTS = (
-    StatementSection.INCOME,
-    *_COSTS,
-    StatementSection.FIN_INCOME,
-    StatementSection.EXTRAORDINARY,
-)
+RESULTS = (StatementSection.INCOME, *_COSTS, StatementSection.FIN_INCOME, StatementSection.EXTRAORDINARY)
 
 SECTION_LABELS = {
     StatementSection.INCOME: "Verksamhetens intäkter",
@@ -77,8 +72,7 @@ MAIN_SECTIONS = (
 NOTE_SECTIONS = tuple(
     section
     for section in StatementSection
-    if section
-    not in {StatementSection.CLOSING, StatementSection.FIXED_ASSETS, StatementSection.CASH}
+    if section not in {StatementSection.CLOSING, StatementSection.FIXED_ASSETS, StatementSection.CASH}
 )
 
 
@@ -120,11 +114,7 @@ _LEADING_LINES = (
     BookLine("education", "Utbildningar och konferenser", StatementSection.COST),
     BookLine("customers", "Kundfordringar", StatementSection.RECEIVABLES),
     BookLine("vat", "Momsfordran", StatementSection.RECEIVABLES),
-    BookLine(
-        "accrued_income",
-        "Förutbetalda kostnader och upplupna intäkter",
-        StatementSection.RECEIVABLES,
-    ),
+    BookLine("accrued_income", "Förutbetalda kostnader och upplupna intäkter", StatementSection.RECEIVABLES),
     BookLine(EQUITY_BROUGHT, "Balanserat resultat", StatementSection.EQUITY),
     BookLine("suppliers", "Leverantörsskulder", StatementSection.LIABILITIES),
     BookLine("taxes", "Skatter, moms och avgifter", StatementSection.LIABILITIES),
@@ -168,9 +158,7 @@ _DETAILS = {
     StatementSection.PROVISIONS: {"pensions": "Avsättningar för pensioner"},
 }
 _DETAIL_LINES = tuple(
-    BookLine(key, name, section)
-    for section, names in _DETAILS.items()
-    for key, name in names.items()
+    BookLine(key, name, section) for section, names in _DETAILS.items() for key, name in names.items()
 )
 # Lines that the notes, the cash flow and the balanskravsutredning need apart from the totals. Books
 # that were placed before these lines existed may hold such amounts on other lines.
@@ -217,8 +205,7 @@ def all_lines(added_lines: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     """Return the standard lines and the added ones, by key, in print order."""
     order = list(StatementSection)
     sorted_lines = sorted(
-        [*_LEADING_LINES, *added_lines, *_DETAIL_LINES, *_TRAILING_LINES],
-        key=lambda line: order.index(line.section),
+        [*_LEADING_LINES, *added_lines, *_DETAIL_LINES, *_TRAILING_LINES], key=lambda line: order.index(line.section)
     )
     return {line.key: line for line in sorted_lines}
 

@@ -167,17 +167,11 @@ class BookMapping:
 
     def build_posts(self, balances: Balances) -> tuple[AccountPost, ...]:
         """Distribute a year's balances over the report lines, omitting unplaced accounts."""
-        objects = {
-            key: amounts
-            for key, amounts in balances.parts.items()
-            if dimension_of(key) == self.dimension
-        }
+        objects = {key: amounts for key, amounts in balances.parts.items() if dimension_of(key) == self.dimension}
         split_accounts = {account for amounts in objects.values() for account in amounts}
         posts: list[AccountPost] = []
         for account, ore in sorted(balances.amounts.items()):
-            posts += self._split_by_object(
-                account, ore, objects if account in split_accounts else {}
-            )
+            posts += self._split_by_object(account, ore, objects if account in split_accounts else {})
         return tuple(post for post in posts if post.ore)
 
     def _split_by_object(
@@ -195,19 +189,13 @@ class BookMapping:
             object_placement = self.places.get(key, _UNPLACED)
             object_line = self._choose_object_line(object_placement, line)
             activity = (
-                object_placement.activity
-                or account_placement.activity
-                or self.line_activities.get(object_line.key)
+                object_placement.activity or account_placement.activity or self.line_activities.get(object_line.key)
             )
             object_name = self.names.get(key) or key.partition(":")[2]
             ore -= object_ore
             yield AccountPost(account, name, object_line, sign * object_ore, activity, object_name)
         yield AccountPost(
-            account,
-            name,
-            line,
-            sign * ore,
-            account_placement.activity or self.line_activities.get(line.key),
+            account, name, line, sign * ore, account_placement.activity or self.line_activities.get(line.key)
         )
 
     def _choose_object_line(self, placement: LinePlacement, account_line: BookLine) -> BookLine:

@@ -44,9 +44,7 @@ class Balances:
     def amounts(self) -> dict[str, int]:
         """The final balance by account, including 0 for those whose objects cancel out."""
         split_accounts = {account: 0 for amounts in self.parts.values() for account in amounts}
-        return split_accounts | {
-            key: ore for key, ore in (self.closing | self.results).items() if ore
-        }
+        return split_accounts | {key: ore for key, ore in (self.closing | self.results).items() if ore}
 
 
 @dataclass(slots=True)
@@ -77,9 +75,7 @@ class ParsedFile:
 
     def list_keys_to_place(self, index: int = 0, dimension: str = "") -> list[str]:
         """Return the accounts with a balance in a year or the one before, then their objects."""
-        years = [
-            self.years[year_index] for year_index in (index, index - 1) if year_index in self.years
-        ]
+        years = [self.years[year_index] for year_index in (index, index - 1) if year_index in self.years]
         accounts = {key for year in years for key in year.amounts}
         accounts |= {key for year in years for key, ore in year.opening.items() if ore}
         objects = {key for year in years for key in year.parts if dimension_of(key) == dimension}
@@ -90,8 +86,7 @@ class ParsedFile:
         used = {dimension_of(key) for year in self.years.values() for key in year.parts}
         order = sorted(used, key=lambda dimension: (dimension != "6", dimension == "1", dimension))
         return {
-            dimension: self.dimensions.get(dimension)
-            or _RESERVED_DIMENSIONS.get(dimension, dimension)
+            dimension: self.dimensions.get(dimension) or _RESERVED_DIMENSIONS.get(dimension, dimension)
             for dimension in order
         }
 
@@ -117,25 +112,21 @@ class ParsedFile:
 
     def to_json(self) -> dict[str, Any]:
         """Serialize to a JSON-compatible dict."""
-        years = {
-            str(index): _serialize_dates(asdict(balances)) for index, balances in self.years.items()
-        }
+        years = {str(index): _serialize_dates(asdict(balances)) for index, balances in self.years.items()}
         return _serialize_dates(asdict(self)) | {"years": years}
 
     @classmethod
     def from_json(cls, stored: dict[str, Any]) -> Self:
         """Deserialize the output of ``to_json``."""
         years = {
-            int(index): Balances(**_deserialize_dates(year_fields))
-            for index, year_fields in stored["years"].items()
+            int(index): Balances(**_deserialize_dates(year_fields)) for index, year_fields in stored["years"].items()
         }
         return cls(**_deserialize_dates(stored) | {"years": years})
 
 
 def _serialize_dates(values: dict[str, Any]) -> dict[str, Any]:
     return {
-        key: str(field_value) if isinstance(field_value, date) else field_value
-        for key, field_value in values.items()
+        key: str(field_value) if isinstance(field_value, date) else field_value for key, field_value in values.items()
     }
 
 

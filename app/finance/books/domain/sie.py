@@ -9,35 +9,20 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.finance.books.domain.checks import MAX_OBJECTS
-from app.finance.books.domain.parsed import (
-    Balances,
-    ParsedFile,
-    dimension_of,
-    is_balance_account,
-    object_key,
-)
+from app.finance.books.domain.parsed import Balances, ParsedFile, dimension_of, is_balance_account, object_key
 from app.kernel.core.errors import DomainError
 from app.kernel.text import table_reader
 
 REPLACEMENT_CHARACTER = "\ufffd"
 _STARTS_WITH_LABEL = re.compile(r"[\s\ufeff]*#[A-Za-z]")
-_KNOWN_HEADER_LABEL = re.compile(
-    r"(?i)(?:^|[\r\n\ufeff])\s*#(?:FLAGGA|SIETYP|FORMAT|PROGRAM|RAR|KONTO)\b"
-)
+_KNOWN_HEADER_LABEL = re.compile(r"(?i)(?:^|[\r\n\ufeff])\s*#(?:FLAGGA|SIETYP|FORMAT|PROGRAM|RAR|KONTO)\b")
 _FIELD = re.compile(r'"((?:\\"|[^"])*)"?|([{}])|([^ \t{}"][^ \t{}]*)')
 _AMOUNT = re.compile(r"([-+]?)(?=[.,]?\d)(\d{0,13})(?:[.,](\d*))?", re.ASCII)
 # Records that say nothing that a report needs.
-_IGNORED_LABELS = re.compile(
-    r"#(?:FORMAT|PROSA|FTYP|FNR|BKOD|ADRESS|TAXAR|KTYP|ENHET|SRU|OIB|PBUDGET|[RB]TRANS)"
-)
+_IGNORED_LABELS = re.compile(r"#(?:FORMAT|PROSA|FTYP|FNR|BKOD|ADRESS|TAXAR|KTYP|ENHET|SRU|OIB|PBUDGET|[RB]TRANS)")
 _NAME_ATTRIBUTES = {"#FNAMN": "company", "#KPTYP": "chart"}
 _DATE_ATTRIBUTES = {"#GEN": "made_on", "#OMFATTN": "covers_to_on"}
-_PERSONAL_DIMENSIONS = {
-    "7",
-    "8",
-    "9",
-    "10",
-}  # the dimensions of employees, customers, suppliers and invoices
+_PERSONAL_DIMENSIONS = {"7", "8", "9", "10"}  # the dimensions of employees, customers, suppliers and invoices
 _SWEDISH_LETTERS = "åäöÅÄÖé"
 _MAX_LINES, _MAX_LINE_LENGTH = 1_000_000, 10_000
 _EXCERPT_LENGTH = 60  # characters of a faulty line
@@ -60,9 +45,7 @@ def decode_text(content: bytes) -> tuple[str, str]:
         with suppress(UnicodeDecodeError):
             content.decode()
             return table_reader.decode_text(content), "utf-8"
-    candidates = [
-        (content.decode(name, "replace"), name) for name in ("cp437", "cp1252", "mac_roman")
-    ]
+    candidates = [(content.decode(name, "replace"), name) for name in ("cp437", "cp1252", "mac_roman")]
     return max(candidates, key=lambda candidate: sum(map(candidate[0].count, _SWEDISH_LETTERS)))
 
 
@@ -82,11 +65,7 @@ class _Record:
 
     def get_name(self, position: int) -> str:
         """Return a name field; without quotation marks it runs to the end of the line."""
-        return (
-            self.get_field(position)
-            if self.quoted == position
-            else " ".join(self.fields[position:]).strip()
-        )
+        return self.get_field(position) if self.quoted == position else " ".join(self.fields[position:]).strip()
 
     def get_date(self, position: int) -> date | None:
         """Parse the field at a position as a date; None if it is not one."""
@@ -114,15 +93,11 @@ class _Record:
         """List the keys of the record's objects, skipping dimensions that identify people."""
         pairs = zip(self.objects[::2], self.objects[1::2], strict=False)
         return [
-            object_key(dimension, code)
-            for dimension, code in pairs
-            if code and dimension not in _PERSONAL_DIMENSIONS
+            object_key(dimension, code) for dimension, code in pairs if code and dimension not in _PERSONAL_DIMENSIONS
         ]
 
     def build_error(self) -> DomainError:
-        return DomainError(
-            "books.record", row=self.row, text=" ".join(self.line[:_EXCERPT_LENGTH].split())
-        )
+        return DomainError("books.record", row=self.row, text=" ".join(self.line[:_EXCERPT_LENGTH].split()))
 
 
 def _parse_record(row: int, line: str) -> _Record:
@@ -139,9 +114,7 @@ def _parse_record(row: int, line: str) -> _Record:
             first_quoted = len(fields) - 1
         target.append(bare or in_quotes.replace('\\"', '"'))
         checksum_parts.append(target[-1])
-    return _Record(
-        row, line, fields[0].upper(), fields[1:], objects, first_quoted, "".join(checksum_parts)
-    )
+    return _Record(row, line, fields[0].upper(), fields[1:], objects, first_quoted, "".join(checksum_parts))
 
 
 def parse_sie(content: bytes) -> ParsedFile:
@@ -151,9 +124,7 @@ def parse_sie(content: bytes) -> ParsedFile:
         DomainError: a line cannot be read, the file is cut off, or its checksum is wrong.
     """
     text, encoding = decode_text(content)
-    reader = _Reader(
-        ParsedFile("SIE 1", encoding=encoding), has_corrupt_letters=REPLACEMENT_CHARACTER in text
-    )
+    reader = _Reader(ParsedFile("SIE 1", encoding=encoding), has_corrupt_letters=REPLACEMENT_CHARACTER in text)
     text = text.replace("\r\n", "\n").replace("\r", "\n")
     if text.count("\n") > _MAX_LINES:
         raise DomainError("books.too_many", most="en miljon", what="rader")
@@ -243,9 +214,7 @@ class _Reader:
             self.chart.add(record.get_field(0))
             self.parsed.names[record.get_field(0)] = record.get_name(1)
         elif record.label == "#OBJEKT":
-            self.parsed.names[object_key(record.get_field(0), record.get_field(1))] = (
-                record.get_name(2)
-            )
+            self.parsed.names[object_key(record.get_field(0), record.get_field(1))] = record.get_name(2)
         else:
             name = record.get_name(1) if record.label == "#DIM" else record.get_field(1)
             self.parsed.dimensions[record.get_field(0)] = name
@@ -270,9 +239,9 @@ class _Reader:
             return
         source = "several" if keys[1:] else record.label
         for key in keys:
-            self.parts[source, record.get_year_index()][key][
-                record.get_field(account_position)
-            ] += record.get_ore(account_position + 2)
+            self.parts[source, record.get_year_index()][key][record.get_field(account_position)] += record.get_ore(
+                account_position + 2
+            )
 
     def read_voucher_record(self, record: _Record) -> None:
         """Count a #VER record, note which year it is in and track the latest date."""
@@ -286,9 +255,7 @@ class _Reader:
 
     def read_transaction_record(self, record: _Record) -> None:
         """Add a #TRANS amount to its objects and, for this year, to its account's total."""
-        ore = record.get_ore(
-            1 if record.get_field(1) else 2
-        )  # a few programs leave out an empty object list
+        ore = record.get_ore(1 if record.get_field(1) else 2)  # a few programs leave out an empty object list
         if not self.voucher_year:
             self.booked[record.get_field(0)] += ore
         for key in record.list_object_keys():
@@ -304,8 +271,7 @@ class _Reader:
                 raise record.build_error()
             stated = int(record.get_field(0)) % 2**32  # some write it with a sign
             computed_checksums = [
-                zlib.crc32(text.encode(encoding, "replace"))
-                for encoding in ("cp437", self.parsed.encoding)
+                zlib.crc32(text.encode(encoding, "replace")) for encoding in ("cp437", self.parsed.encoding)
             ]
             if stated in computed_checksums:
                 self.parsed.checksum = stated
@@ -338,16 +304,12 @@ class _Reader:
                 parts = {key: source[key] for key in source if dimension_of(key) == dimension}
                 if chosen_dimensions and len(chosen) + len(parts) > MAX_OBJECTS:
                     name = self.parsed.dimensions.get(dimension, dimension)
-                    self.parsed.remarks.append(
-                        f"Indelningen {name} har för många objekt och läses inte."
-                    )
+                    self.parsed.remarks.append(f"Indelningen {name} har för många objekt och läses inte.")
                 else:
                     chosen |= parts
         return chosen
 
-    def _iter_object_amount_sources(
-        self, index: int, year: Balances
-    ) -> Iterator[dict[str, dict[str, int]]]:
+    def _iter_object_amount_sources(self, index: int, year: Balances) -> Iterator[dict[str, dict[str, int]]]:
         """Yield the result amounts by object and account, once per kind of record."""
         for source in ("#PSALDO", "#OUB", "#TRANS", "several"):
             amounts_by_object = {
@@ -365,21 +327,14 @@ class _Reader:
         if self.destroyed:
             yield "Bokstäverna å, ä och ö är felkodade i filen. Beloppen påverkas inte."
         results = self.years[0].results
-        mismatched_accounts = [
-            account for account, ore in results.items() if ore != self.booked[account]
-        ]
-        dimensions_with_balances = set(
-            map(dimension_of, self.parts["#PSALDO", 0] | self.parts["#OUB", 0])
-        )
+        mismatched_accounts = [account for account, ore in results.items() if ore != self.booked[account]]
+        dimensions_with_balances = set(map(dimension_of, self.parts["#PSALDO", 0] | self.parts["#OUB", 0]))
         voucher_dimensions = set(map(dimension_of, self.parts["#TRANS", 0]))
         has_objects = any(map(dimension_of, self.parsed.names))
         if (
             mismatched_accounts
             and self.parsed.vouchers
-            and (
-                voucher_dimensions - dimensions_with_balances
-                or (has_objects and not dimensions_with_balances)
-            )
+            and (voucher_dimensions - dimensions_with_balances or (has_objects and not dimensions_with_balances))
         ):
             yield (
                 "Verifikationerna ger inte samma belopp som saldot på konto "

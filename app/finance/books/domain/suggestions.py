@@ -3,13 +3,7 @@
 from collections.abc import Mapping, Sequence
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.lines import (
-    FRAME_LINES,
-    STRUCTURAL,
-    BookLine,
-    StatementSection,
-    normalize_name,
-)
+from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection, normalize_name
 from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
@@ -19,11 +13,7 @@ _COST_CENTRES = "1"  # the dimension that SIE reserves for them
 
 
 def suggest_placement(
-    parsed: ParsedFile,
-    chart: AccountChart,
-    key: str,
-    lines: Mapping[str, BookLine],
-    activities: Sequence[Activity],
+    parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine], activities: Sequence[Activity]
 ) -> LinePlacement:
     """Suggest a report line and, for a cost, an activity for an account or object."""
     line = charts.suggest_line(parsed, chart, key, lines)
@@ -32,12 +22,9 @@ def suggest_placement(
     activity = _find_activity_by_name(parsed.names.get(key, ""), activities)
     if activity is None:
         is_ambiguous = any(
-            normalize_name(candidate.name) == normalize_name(parsed.names.get(key, ""))
-            for candidate in activities
+            normalize_name(candidate.name) == normalize_name(parsed.names.get(key, "")) for candidate in activities
         )
-        return LinePlacement(
-            line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines)
-        )
+        return LinePlacement(line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines))
     keeps_line = charts.is_direction_in_name(parsed, key)
     return LinePlacement(line if keeps_line else activity.direction.value, activity)
 
@@ -46,9 +33,7 @@ def _find_activity_by_name(name: str, activities: Sequence[Activity]) -> Activit
     """Return the activity with the closest name, preferring grants to own projects."""
     granted = {activity: activity.name for activity in activities if activity.is_funded}
     granted_names = set(granted.values())
-    projects = {
-        activity: activity.name for activity in activities if activity.name not in granted_names
-    }
+    projects = {activity: activity.name for activity in activities if activity.name not in granted_names}
     return charts.suggest_initiative(name, granted | projects)
 
 
@@ -64,10 +49,7 @@ def _suggest_project(
     if not dimension_of(key):
         return None
     name = suggest_project_name(parsed, key)
-    if charts.find_line_by_name(name.lower(), StatementSection.COST, lines) not in {
-        None,
-        *FRAME_LINES,
-    }:
+    if charts.find_line_by_name(name.lower(), StatementSection.COST, lines) not in {None, *FRAME_LINES}:
         return None
     cost_lines = {
         charts.suggest_line(parsed, chart, account, lines)

@@ -11,8 +11,7 @@ YEARS_AHEAD = 3
 
 
 SENTENCES = {
-    "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och "
-    "försök igen.",
+    "budget.changed": "Något har ändrats sedan sidan visades. Läs de aktuella uppgifterna och försök igen.",
     "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med det.",
     "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
     "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",
@@ -20,24 +19,16 @@ SENTENCES = {
     "budget.ore": "Skriv beloppet för {row} i hela kronor.",
     "budget.no_line": "Välj vilken rad i årsredovisningen som ”{row}” hör till.",
     "budget.many": "En budget kan ha högst {most} rader.",
-    "budget.held": (
-        "Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."
-    ),
+    "budget.held": ("Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."),
     "budget.no_meeting": "Välj ett sammanträde vars dagordning är öppen.",
     "budget.future": "Ange dagens datum eller ett tidigare.",
     "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",
     "budget.no_reference": "Skriv var budgeten beslutades, till exempel § 45.",
-    "budget.stands": (
-        "Bara den senaste versionen kan ångras, och bara när kansliet har registrerat beslutet."
-    ),
+    "budget.stands": ("Bara den senaste versionen kan ångras, och bara när kansliet har registrerat beslutet."),
     "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället.",
-    "budget.paste_nothing": (
-        "Inga belopp hittades. Kopiera raderna i Excel med namnet först och beloppen efter."
-    ),
+    "budget.paste_nothing": ("Inga belopp hittades. Kopiera raderna i Excel med namnet först och beloppen efter."),
     "budget.paste_years": "Rubrikraden nämner inte {year}. Kontrollera vilket år tabellen gäller.",
-    "budget.paste_columns": (
-        "Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."
-    ),
+    "budget.paste_columns": ("Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."),
     "budget.paste_amount": "Raden ”{row}”: {why}",
     "forecast.low": "Prognosen gäller hela året och kan inte vara lägre än det bokförda, {least}.",
     "forecast.why": "Skriv vad bedömningen bygger på.",
@@ -77,8 +68,7 @@ SENTENCES = {
     ),
     "consultation.no_text": "Skriv medlemmens synpunkter, eller välj ett annat svar.",
     "consultation.changed": (
-        "Svaret har ändrats sedan sidan visades. Läs det aktuella svaret, och skicka igen om du "
-        "vill ersätta det."
+        "Svaret har ändrats sedan sidan visades. Läs det aktuella svaret, och skicka igen om du vill ersätta det."
     ),
     "consultation.early": "Förslaget skickades ut {day}. Ange den dagen eller en senare.",
     "consultation.answered": "En medlem har redan svarat, så samrådet kan inte återkallas.",

@@ -18,36 +18,22 @@ from app.kernel.text.swedish import join_words
 def list_grant_warnings(plan: BudgetPlan, granted: Amounts) -> Iterator[tuple[int, str]]:
     """Yield (year, warning) for each mismatch between a budget version and the grants."""
     for year_offset, year in enumerate(plan.years):
-        if (
-            granted_total := sum(yearly_amounts[year_offset] for yearly_amounts in granted.values())
-        ) > plan.frame(year):
+        if (granted_total := sum(yearly_amounts[year_offset] for yearly_amounts in granted.values())) > plan.frame(
+            year
+        ):
             frame_text = f"men budgetens ram är {format_kronor(plan.frame(year))}"
-            yield (
-                year,
-                f"{format_kronor(granted_total)} är redan beviljat för {year}, {frame_text}.",
-            )
+            yield (year, f"{format_kronor(granted_total)} är redan beviljat för {year}, {frame_text}.")
     if plan.adopted:
         return
-    unreserved_items = (
-        item for item in plan.amounts if item.is_planned and item.name not in plan.reserved
-    )
+    unreserved_items = (item for item in plan.amounts if item.is_planned and item.name not in plan.reserved)
     if names := join_words(item.name for item in unreserved_items):
         hint = "Insatser utan ansökan kryssas i under Ändra beloppen."
         yield plan.year, f"Medlen till {names} räknas som tillgängliga för ansökningar. {hint}"
     for item, (ore, *_) in granted.items():
-        budgeted_ore = sum(
-            years[0] for budget_item, years in plan.amounts.items() if budget_item.is_same(item)
-        )
+        budgeted_ore = sum(years[0] for budget_item, years in plan.amounts.items() if budget_item.is_same(item))
         if budgeted_ore < ore:
-            budget_text = (
-                f"{format_kronor(budgeted_ore)} i budgeten"
-                if budgeted_ore
-                else "ingen egen rad i budgeten"
-            )
-            yield (
-                plan.year,
-                f"{item.name} har beviljats {format_kronor(ore)} för året, men har {budget_text}.",
-            )
+            budget_text = f"{format_kronor(budgeted_ore)} i budgeten" if budgeted_ore else "ingen egen rad i budgeten"
+            yield (plan.year, f"{item.name} har beviljats {format_kronor(ore)} för året, men har {budget_text}.")
 
 
 def describe_overspent_rows(rows: Iterable[LedgerRow]) -> Iterator[str]:
@@ -64,8 +50,7 @@ def build_revision_table(previous: BudgetPlan, revised: BudgetPlan) -> Table:
     rows = [
         Row(item.key, item.label(revised.lines), tuple(map(kronor_cell, (old, new, new - old))))
         for item in sort_items({*previous.amounts, *revised.amounts}, revised.lines)
-        if (old := previous.amounts.get(item, ZERO_AMOUNTS)[0])
-        != (new := revised.amounts.get(item, ZERO_AMOUNTS)[0])
+        if (old := previous.amounts.get(item, ZERO_AMOUNTS)[0]) != (new := revised.amounts.get(item, ZERO_AMOUNTS)[0])
     ]
     results = previous.result(), revised.result(), revised.result() - previous.result()
     rows.append(Row("resultat", "Resultat", tuple(map(kronor_cell, results)), RowWeight.SUM))
@@ -91,9 +76,7 @@ class Equity:
     def words(self) -> str:
         """The opening and closing equity, as two Swedish sentences."""
         verb = "beräknas enligt prognosen vara" if self.expected else "är"
-        closing_text = join_words(
-            f"{format_kronor(ore)} efter {year}" for year, ore in self._closing_by_year.items()
-        )
+        closing_text = join_words(f"{format_kronor(ore)} efter {year}" for year, ore in self._closing_by_year.items())
         return (
             f"Det egna kapitalet {verb} {format_whole_kronor(self.opening)} när "
             f"{self.plan.year} börjar. Med budgeten och planen blir det {closing_text}."
@@ -103,8 +86,4 @@ class Equity:
     def warning(self) -> str:
         """A warning that names the year when the equity runs out, or ""."""
         negative_years = [year for year, ore in self._closing_by_year.items() if ore < 0]
-        return (
-            f"Med den här budgeten tar det egna kapitalet slut {negative_years[0]}."
-            if negative_years
-            else ""
-        )
+        return f"Med den här budgeten tar det egna kapitalet slut {negative_years[0]}." if negative_years else ""

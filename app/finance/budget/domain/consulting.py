@@ -53,27 +53,20 @@ def summarize_answers(answers: Sequence[Answer | None]) -> str:
     """Describe in Swedish how many members have answered, and with which stances."""
     stances = [answer.stance for answer in answers if answer]
     counts_text = ", ".join(
-        f"{stances.count(stance)} {label.lower()}"
-        for stance, label in STANCE_LABELS.items()
-        if stance in stances
+        f"{stances.count(stance)} {label.lower()}" for stance, label in STANCE_LABELS.items() if stance in stances
     )
-    return (
-        f"{len(stances)} av {len(answers)} medlemmar har "
-        f"svarat{': ' if counts_text else ''}{counts_text}."
-    )
+    return f"{len(stances)} av {len(answers)} medlemmar har svarat{': ' if counts_text else ''}{counts_text}."
 
 
 def describe_budget_changes(sent_plan: BudgetPlan, current_plan: BudgetPlan) -> str:
     """Return a notice if the budget has changed since it was sent out, otherwise ""."""
     sent_amounts, current_amounts = (
-        {amount_key[:2]: ore for amount_key, ore in plan.amounts.items()}
-        for plan in (sent_plan, current_plan)
+        {amount_key[:2]: ore for amount_key, ore in plan.amounts.items()} for plan in (sent_plan, current_plan)
     )
     if sent_amounts == current_amounts:
         return ""
     results = [
-        f"{year} från {format_kronor(sent_plan.result(year))} till "
-        f"{format_kronor(current_plan.result(year))}"
+        f"{year} från {format_kronor(sent_plan.result(year))} till {format_kronor(current_plan.result(year))}"
         for year in current_plan.years
         if sent_plan.result(year) != current_plan.result(year)
     ]
@@ -93,11 +86,7 @@ def build_annex_chapters(
         Row(
             f"view-{index}",
             member,
-            (
-                Cell(STANCE_LABELS[answer.stance]),
-                Cell(str(answer.answered_on)),
-                Cell(answer.answered_by),
-            )
+            (Cell(STANCE_LABELS[answer.stance]), Cell(str(answer.answered_on)), Cell(answer.answered_by))
             if answer
             else (Cell("Har inte svarat"), Cell("–"), Cell("–")),
         )
@@ -108,9 +97,5 @@ def build_annex_chapters(
         f"{summarize_answers([answer for _, answer in views])} {change_notice}"
     ).strip()
     table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)
-    member_chapters = [
-        Chapter(member, (answer.text,), level=2)
-        for member, answer in views
-        if answer and answer.text
-    ]
+    member_chapters = [Chapter(member, (answer.text,), level=2) for member, answer in views if answer and answer.text]
     return [Chapter("Medlemssamråd", (lead, table)), *member_chapters]

@@ -10,22 +10,13 @@ from operator import mul
 from app.finance.books.domain import charts, outcome
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
 from app.finance.budget.domain import plan
-from app.finance.budget.domain.plan import (
-    LUMP_SUM_LINE,
-    MAX_ROWS,
-    YEAR_OFFSETS,
-    BudgetItem,
-    BudgetPlan,
-    fold_name,
-)
+from app.finance.budget.domain.plan import LUMP_SUM_LINE, MAX_ROWS, YEAR_OFFSETS, BudgetItem, BudgetPlan, fold_name
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.text import parsing, unread
 
 _YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
-_NON_BUDGET_HEADING = re.compile(
-    "(?i)utfall|prognos|bokslut"
-)  # a heading over columns that are not budget
+_NON_BUDGET_HEADING = re.compile("(?i)utfall|prognos|bokslut")  # a heading over columns that are not budget
 _UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
 _ROUNDING_DIVISOR = 500  # A sum of rounded rows may be off by 1/500 of itself.
 _MAX_LINES = 2 * MAX_ROWS  # with headings and sums
@@ -53,19 +44,11 @@ _LINE_ALIASES = {
 
 def _find_year_columns(cells: Sequence[str]) -> dict[int, int]:
     """Map each year to its column if the row is a header; a budget column wins a tie."""
-    matches = {
-        column: _YEAR.fullmatch(cell) for column, cell in enumerate(cells) if column and cell
-    }
+    matches = {column: _YEAR.fullmatch(cell) for column, cell in enumerate(cells) if column and cell}
     if any(not match and re.search(r"\d", cells[column]) for column, match in matches.items()):
         return {}
-    ordered_columns = sorted(
-        matches, key=lambda column: bool(re.search("(?i)budget|plan", cells[column]))
-    )
-    return {
-        2000 + int(match[1] or match[2]): column
-        for column in ordered_columns
-        if (match := matches[column])
-    }
+    ordered_columns = sorted(matches, key=lambda column: bool(re.search("(?i)budget|plan", cells[column])))
+    return {2000 + int(match[1] or match[2]): column for column in ordered_columns if (match := matches[column])}
 
 
 def _parse_cell_ore(label: str, text: str, unit: str) -> int:
@@ -122,9 +105,7 @@ def parse_pasted_table(rows: Sequence[Sequence[str]], year: int) -> PastedTable:
     headings = (" ".join(row[1:]) for row in rows if not _has_amount(row))
     if not table.columns and any(map(_NON_BUDGET_HEADING.search, headings)):
         raise DomainError("budget.paste_years", field="pasted", year=year)
-    unread_columns = [
-        unread.describe_column(name, cells) for (_, name), cells in table.spare.items()
-    ]
+    unread_columns = [unread.describe_column(name, cells) for (_, name), cells in table.spare.items()]
     return replace(
         _validate_blocks(table.blocks, table.result, table.unit),
         passed_over=table.passed_over,
@@ -153,13 +134,9 @@ class _Table:
 
     def read_row(self, row_number: int, cells: Sequence[str]) -> None:
         """Classify one pasted row as header, amounts, heading or unread, and store it."""
-        label_column = next(
-            (column for column, cell in enumerate(cells) if _LETTER.search(cell)), len(cells)
-        )
+        label_column = next((column for column, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
         label, years = fold_name(_get_cell(cells, label_column)), _find_year_columns(cells)
-        repeats_header = (
-            years.keys() == _find_year_columns(self.header).keys()
-        )  # as above the costs
+        repeats_header = years.keys() == _find_year_columns(self.header).keys()  # as above the costs
         if years and (repeats_header or not any(self.blocks)):
             self._read_header(cells, years)
         elif _has_amount(cells[label_column + 1 :]):
@@ -191,18 +168,14 @@ class _Table:
 
         Below the first amounts, words beside a name may be meant as an amount.
         """
-        texts = [
-            cell for cell in cells if _LETTER.search(cell) and not _EMPTY_AMOUNT.fullmatch(cell)
-        ]
+        texts = [cell for cell in cells if _LETTER.search(cell) and not _EMPTY_AMOUNT.fullmatch(cell)]
         return not unread.mentions_amount(cells) and not (texts[1:] and any(self.blocks))
 
     def _read_amounts(self, cells: Sequence[str], label_column: int) -> None:
         """Add a labelled row, or end the block if it is a sum; note unused cells."""
         label = fold_name(cells[label_column])
         row = PastedRow(
-            cells[label_column],
-            self.under,
-            _parse_row_amounts(cells, label_column, self.columns, self.unit),
+            cells[label_column], self.under, _parse_row_amounts(cells, label_column, self.columns, self.unit)
         )
         row.unsure = bool(_RESULT.fullmatch(label) or _EQUITY.fullmatch(label))
         if _RESULT.fullmatch(label):
@@ -211,9 +184,7 @@ class _Table:
             label_column,
             *(self.columns.values() or range(label_column, label_column + len(YEAR_OFFSETS) + 1)),
         }
-        if _is_total(row, [*chain(*self.blocks)]) or (
-            row.unsure and _is_net_result(row, self.blocks, self.sums)
-        ):
+        if _is_total(row, [*chain(*self.blocks)]) or (row.unsure and _is_net_result(row, self.blocks, self.sums)):
             self._end_block(row)
             self.passed_over.append(_describe_row(cells, label_column))
             used_columns.update(range(label_column, len(cells)))
@@ -226,9 +197,7 @@ class _Table:
     def _read_unnamed(self, row_number: int, cells: Sequence[str]) -> None:
         """Skip a row without a label if it is a sum of the rows above; else report it unread."""
         with suppress(DomainError):
-            row = PastedRow(
-                "summa", self.under, _parse_row_amounts(cells, 0, self.columns, self.unit)
-            )
+            row = PastedRow("summa", self.under, _parse_row_amounts(cells, 0, self.columns, self.unit))
             if any(row.amounts.values()) and _is_total(row, [*chain(*self.blocks)]):
                 self.passed_over.append(f"rad {row_number} ({'; '.join(filter(None, cells))})")
                 return
@@ -238,9 +207,7 @@ class _Table:
         """Record a sum row and start a new block; costs follow a sum of incomes."""
         self.blocks.append([])
         self.sums.append(total)
-        self.under = (
-            "kostnader" if _INCOME.search(fold_name(total.label)) else self.under or "övrigt"
-        )
+        self.under = "kostnader" if _INCOME.search(fold_name(total.label)) else self.under or "övrigt"
 
 
 def _get_cell(cells: Sequence[str], column: int) -> str:
@@ -263,9 +230,7 @@ def _is_total(row: PastedRow, rows_above: Sequence[PastedRow]) -> bool:
     return any(_adds_up(row, first, second) for first, second in chain(sums, differences))
 
 
-def _is_net_result(
-    row: PastedRow, blocks: Sequence[Sequence[PastedRow]], sums: Sequence[PastedRow]
-) -> bool:
+def _is_net_result(row: PastedRow, blocks: Sequence[Sequence[PastedRow]], sums: Sequence[PastedRow]) -> bool:
     """Return whether a row equals a signed combination of nearby sums, rows or groups."""
     ordinary = [[part for part in block if not part.unsure] for block in blocks]
     unsure = [part for block in blocks for part in block if part.unsure]
@@ -273,16 +238,10 @@ def _is_net_result(
     choices = (
         [[part] for part in (*sums, *blocks[-1], *unsure)],
         [*filter(None, ordinary)],
-        [
-            *(block for block in ordinary if block and block is not last_block),
-            *([part] for part in last_block),
-        ],
+        [*(block for block in ordinary if block and block is not last_block), *([part] for part in last_block)],
     )
     for terms in (choice[-_MAX_TERMS:] for choice in choices):
-        totals = {
-            year: [sum(part.amounts.get(year, 0) for part in term) for term in terms]
-            for year in row.amounts
-        }
+        totals = {year: [sum(part.amounts.get(year, 0) for part in term) for term in terms] for year in row.amounts}
         for signs in product((1, -1, 0), repeat=len(terms)):
             if (
                 all(
@@ -313,13 +272,8 @@ def _has_amount(cells: Iterable[str]) -> bool:
 
 def _detect_unit(rows: Sequence[Sequence[str]]) -> str:
     """Return the unit that a heading or a note names, above the table or below it."""
-    heading_text = " ".join(
-        " ".join(row) for row in rows if _find_year_columns(row) or not _has_amount(row[1:])
-    )
-    return next(
-        (unit for unit, pattern in _UNITS.items() if re.search(pattern, heading_text.casefold())),
-        "",
-    )
+    heading_text = " ".join(" ".join(row) for row in rows if _find_year_columns(row) or not _has_amount(row[1:]))
+    return next((unit for unit, pattern in _UNITS.items() if re.search(pattern, heading_text.casefold())), "")
 
 
 def _parse_row_amounts(
@@ -331,15 +285,11 @@ def _parse_row_amounts(
         raise DomainError("budget.paste_columns", field="pasted", row=label)
     return {
         year_offset: _parse_cell_ore(label, _get_cell(cells, column), unit)
-        for year_offset, column in (
-            columns or dict(enumerate(amount_columns[: len(YEAR_OFFSETS)]))
-        ).items()
+        for year_offset, column in (columns or dict(enumerate(amount_columns[: len(YEAR_OFFSETS)]))).items()
     }
 
 
-def _validate_blocks(
-    blocks: list[list[PastedRow]], stated_result: int | None, unit: str
-) -> PastedTable:
+def _validate_blocks(blocks: list[list[PastedRow]], stated_result: int | None, unit: str) -> PastedTable:
     """Validate the parsed rows, drop subtotals, and return the table with remarks."""
     if not any(blocks):
         raise DomainError("budget.paste_nothing", field="pasted")
@@ -354,13 +304,8 @@ def _validate_blocks(
         for row in rows
         if row.unsure or _SUM.match(fold_name(row.label))
     ]
-    if (
-        not unit
-        and max(abs(ore) for row in rows for ore in (0, *row.amounts.values())) < _MIN_PLAUSIBLE_ORE
-    ):
-        remarks.append(
-            "Beloppen är små. Är de i tusental? Klistra då in igen, med tkr på en egen rad."
-        )
+    if not unit and max(abs(ore) for row in rows for ore in (0, *row.amounts.values())) < _MIN_PLAUSIBLE_ORE:
+        remarks.append("Beloppen är små. Är de i tusental? Klistra då in igen, med tkr på en egen rad.")
     return PastedTable(rows, stated_result, remarks)
 
 
@@ -375,9 +320,7 @@ def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
         if (parts[1:] and is_group) or (parts and name in {"intäkter", "kostnader", "insatser"}):
             del block[position]
             for part in parts:
-                part.under = (
-                    name if _HEADING.search(name) and "insats" not in part.under else part.under
-                )
+                part.under = name if _HEADING.search(name) and "insats" not in part.under else part.under
             amounts = "; ".join(map(format_kronor, row.amounts.values()))
             yield f"”{row.label}” är summan av raderna under, och är inte medtagen ({amounts})."
         elif parts[1:] and not _HALF_OR_FOURTH.search(name):
@@ -392,12 +335,9 @@ def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
 
 def _find_summed_rows(row: PastedRow, candidates: Sequence[PastedRow]) -> Sequence[PastedRow]:
     """Return the leading candidates that add up to the row in every year, if any do."""
-    for parts in (
-        candidates[:count] for count in range(1, len(candidates) + 1) if any(row.amounts.values())
-    ):
+    for parts in (candidates[:count] for count in range(1, len(candidates) + 1) if any(row.amounts.values())):
         if all(
-            sum(part.amounts.get(year_offset, 0) for part in parts) == ore
-            for year_offset, ore in row.amounts.items()
+            sum(part.amounts.get(year_offset, 0) for part in parts) == ore for year_offset, ore in row.amounts.items()
         ):
             return parts
     return ()
@@ -419,9 +359,7 @@ def _mark_odd_signs(block: Sequence[PastedRow]) -> Iterator[str]:
             )
 
 
-def guess_budget_item(
-    row: PastedRow, items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
-) -> BudgetItem | None:
+def guess_budget_item(row: PastedRow, items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> BudgetItem | None:
     """Return the initiative or the line that a row of an unknown name probably belongs to."""
     name = fold_name(row.label)
     if row.unsure:
@@ -430,9 +368,7 @@ def guess_budget_item(
         other_line = "other_cost" if _INCOME.search(row.under) else "other_income"
         interest_line = "fin_cost" if "kostnad" in name else "fin_income"
         return BudgetItem(interest_line if "ränt" in name else other_line)
-    similar_items = [
-        item for item in items if item.is_initiative and plan.are_alike(name, item.name)
-    ]
+    similar_items = [item for item in items if item.is_initiative and plan.are_alike(name, item.name)]
     if len(similar_items) == 1 and not _INCOME.search(row.under):
         return similar_items[0]
     if "insats" in row.under:
@@ -441,17 +377,11 @@ def guess_budget_item(
         return BudgetItem("fin_cost" if "kostnad" in name else "fin_income")
     sides = {StatementSection.INCOME: _INCOME, StatementSection.COST: _COST}
     heading_sections = [section for section, pattern in sides.items() if pattern.search(row.under)]
-    sections = (
-        heading_sections
-        if len(heading_sections) == 1
-        else (StatementSection.COST, StatementSection.INCOME)
-    )
+    sections = heading_sections if len(heading_sections) == 1 else (StatementSection.COST, StatementSection.INCOME)
     matching_lines = (charts.find_line_by_name(name, section, lines) for section in sections)
     # An unknown cost may be an initiative or the association's own, so the user must choose.
     fallback_line = (
-        "other_income"
-        if heading_sections == [StatementSection.INCOME]
-        else "other_cost" * name.startswith("övri")
+        "other_income" if heading_sections == [StatementSection.INCOME] else "other_cost" * name.startswith("övri")
     )
     line = next(filter(None, matching_lines), fallback_line)
     return BudgetItem(line) if line else None
@@ -459,9 +389,7 @@ def guess_budget_item(
 
 def describe_result_mismatch(stated_result: str, budget: BudgetPlan) -> str:
     """Return a warning if the budget's result differs from the pasted one, ignoring sign."""
-    if not re.fullmatch(r"-?\d{1,15}", stated_result) or abs(int(stated_result)) == abs(
-        budget.result()
-    ):
+    if not re.fullmatch(r"-?\d{1,15}", stated_result) or abs(int(stated_result)) == abs(budget.result()):
         return ""
     return (
         f"Tabellen från Excel hade resultatet {format_kronor(int(stated_result))} för "
@@ -471,13 +399,9 @@ def describe_result_mismatch(stated_result: str, budget: BudgetPlan) -> str:
     )
 
 
-def map_items_by_name(
-    items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
-) -> dict[str, BudgetItem]:
+def map_items_by_name(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[str, BudgetItem]:
     """Map every normalized name that a spreadsheet may use to its budget row."""
-    items_by_name = {
-        name: BudgetItem(line) for line, aliases in _LINE_ALIASES.items() for name in aliases
-    }
+    items_by_name = {name: BudgetItem(line) for line, aliases in _LINE_ALIASES.items() for name in aliases}
     for item in items:
         full_name = item.name or lines[item.line].name
         for name in (full_name.removeprefix("Driftbidrag från "), full_name, item.label(lines)):

@@ -85,11 +85,7 @@ def is_contribution(line: str) -> bool:
 def filter_budget_lines(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
     """Return the lines that can be budgeted; extraordinary items cannot."""
     sections = set(RESULTS) - {StatementSection.EXTRAORDINARY}
-    return {
-        key: line
-        for key, line in lines.items()
-        if line.section in sections and key not in UNBUDGETED_KEYS
-    }
+    return {key: line for key, line in lines.items() if line.section in sections and key not in UNBUDGETED_KEYS}
 
 
 def fold_name(name: str) -> str:
@@ -130,9 +126,7 @@ class BudgetItem(NamedTuple):
         if not self.name:
             return self.line
         if self.activity and self.activity.is_funded and self.activity.name == self.name:
-            return (
-                f"{self.line}-{self.activity.initiative_id or f'a{self.activity.application_id}'}"
-            )
+            return f"{self.line}-{self.activity.initiative_id or f'a{self.activity.application_id}'}"
         return f"{self.line}-{hashlib.sha256(self.name.encode()).hexdigest()[:10]}"
 
     def field(self, year_offset: int) -> str:
@@ -164,44 +158,27 @@ Amounts = Mapping[BudgetItem, tuple[int, ...]]
 def sort_items(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list[BudgetItem]:
     """Sort rows in print order: by line, with named parts before the line's remainder."""
     order = list(lines)
-    return sorted(
-        items, key=lambda item: (order.index(item.line), not item.name, fold_name(item.name))
-    )
+    return sorted(items, key=lambda item: (order.index(item.line), not item.name, fold_name(item.name)))
 
 
-def group_items(
-    items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
-) -> dict[Group, list[BudgetItem]]:
+def group_items(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> dict[Group, list[BudgetItem]]:
     """Group rows by budget group, each in print order."""
     sorted_items = sort_items(items, lines)
-    return {
-        group: [item for item in sorted_items if group_of(lines[item.line]) is group]
-        for group in Group
-    }
+    return {group: [item for item in sorted_items if group_of(lines[item.line]) is group] for group in Group}
 
 
-def add_empty_rows(
-    amounts: Amounts, granted_items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
-) -> Amounts:
+def add_empty_rows(amounts: Amounts, granted_items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> Amounts:
     """Add an empty row to a draft for each line and granted initiative that it lacks."""
     all_amounts = dict.fromkeys(map(BudgetItem, lines), ZERO_AMOUNTS) | dict(amounts)
-    missing_items = [
-        item
-        for item in granted_items
-        if not any(existing.is_same(item) for existing in all_amounts)
-    ]
+    missing_items = [item for item in granted_items if not any(existing.is_same(item) for existing in all_amounts)]
     return dict.fromkeys(missing_items, ZERO_AMOUNTS) | all_amounts
 
 
 def build_sum_definitions(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
     """Define the running sums in the budget form, each as {line key: sign}."""
     return {
-        "Intäkter": {
-            key: 1 for key, line in lines.items() if line.section is StatementSection.INCOME
-        },
-        "Kostnader": {
-            key: 1 for key, line in lines.items() if line.section is StatementSection.COST
-        },
+        "Intäkter": {key: 1 for key, line in lines.items() if line.section is StatementSection.INCOME},
+        "Kostnader": {key: 1 for key, line in lines.items() if line.section is StatementSection.COST},
         "Varav insatser": {key: 1 for key, line in lines.items() if line.is_for_initiatives},
         "Resultat": {key: -line.section.sign for key, line in lines.items()},
     }
@@ -259,18 +236,12 @@ class BudgetPlan:
 
     def _iter_year_amounts(self, year: int | None) -> Iterator[tuple[BudgetItem, int]]:
         year_offset = (year or self.year) - self.year
-        return (
-            (item, years[year_offset])
-            for item, years in self.amounts.items()
-            if year_offset in YEAR_OFFSETS
-        )
+        return ((item, years[year_offset]) for item, years in self.amounts.items() if year_offset in YEAR_OFFSETS)
 
     def _sum_by(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
         """Sum a year's non-zero amounts by key, skipping rows without a key."""
         return sum_by_key(
-            (group_key, ore)
-            for item, ore in self._iter_year_amounts(year)
-            if ore and (group_key := key(item))
+            (group_key, ore) for item, ore in self._iter_year_amounts(year) if ore and (group_key := key(item))
         )
 
     def by_line(self, year: int | None = None) -> dict[str, int]:
@@ -287,17 +258,11 @@ class BudgetPlan:
 
     def for_initiatives(self, year: int | None = None) -> int:
         """Return the total budgeted for initiatives."""
-        return sum(
-            ore
-            for item, ore in self._iter_year_amounts(year)
-            if self.lines[item.line].is_for_initiatives
-        )
+        return sum(ore for item, ore in self._iter_year_amounts(year) if self.lines[item.line].is_for_initiatives)
 
     def frame(self, year: int | None = None) -> int:
         """Return the initiative budget that can be granted to applications (rule FRAME)."""
-        rows = (
-            (item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES
-        )
+        rows = ((item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES)
         return sum(ore for item, ore in rows if item.name not in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
@@ -315,9 +280,7 @@ class BudgetPlan:
 
         Own costs decide this, if there are any: grants and contributions are added automatically.
         """
-        own_cost_items = [
-            item for item in self.amounts if group_of(self.lines[item.line]) is Group.OWN
-        ]
+        own_cost_items = [item for item in self.amounts if group_of(self.lines[item.line]) is Group.OWN]
         rows = [self.amounts[item] for item in own_cost_items or self.amounts]
         return [
             self.year + year_offset
@@ -341,10 +304,7 @@ class BudgetPlan:
     def in_short(self) -> str:
         """The budget's sums as a plain-text table."""
         rows = [row for row in self.table.rows if row.weight is RowWeight.SUM]
-        cells = [
-            self.table.columns,
-            *((row.label, *(cell.text for cell in row.cells)) for row in rows),
-        ]
+        cells = [self.table.columns, *((row.label, *(cell.text for cell in row.cells)) for row in rows)]
         return "\n".join(" | ".join(texts) for texts in cells).replace("Post", "Kronor", 1)
 
     @property
@@ -354,36 +314,25 @@ class BudgetPlan:
         for group, items in group_items(self.amounts, self.lines).items():
             heading = GROUP_LABELS[group]
             amounts_by_item = {
-                item: [ore * display_sign(self.lines[item.line]) for ore in self.amounts[item]]
-                for item in items
+                item: [ore * display_sign(self.lines[item.line]) for ore in self.amounts[item]] for item in items
             }
             if amounts_by_item:
                 rows.append(Row(f"{group}-rubrik", heading, weight=RowWeight.HEADING))
                 rows += [
-                    _build_row(item.field(0), item.label(self.lines), amounts_by_item[item])
-                    for item in amounts_by_item
+                    _build_row(item.field(0), item.label(self.lines), amounts_by_item[item]) for item in amounts_by_item
                 ]
-                sums = [
-                    sum(years[year_offset] for years in amounts_by_item.values())
-                    for year_offset in YEAR_OFFSETS
-                ]
+                sums = [sum(years[year_offset] for years in amounts_by_item.values()) for year_offset in YEAR_OFFSETS]
                 rows.append(_build_row(group, f"Summa {heading.lower()}", sums, RowWeight.SUM))
             if group is Group.OWN:
                 costs = [self.total(StatementSection.COST, year) for year in self.years]
                 rows.append(_build_row("kostnader", "Summa kostnader", costs, RowWeight.SUM))
         rows.append(_build_row("resultat", "Resultat", map(self.result, self.years), RowWeight.SUM))
-        columns = (
-            "Post",
-            f"Budget {self.year}",
-            *(f"Plan {plan_year}" for plan_year in self.years[1:]),
-        )
+        columns = ("Post", f"Budget {self.year}", *(f"Plan {plan_year}" for plan_year in self.years[1:]))
         caption = f"Budget {self.year} med plan för två år, kronor"
         return Table("budget", caption, columns, tuple(rows), f"Budgeten är {self.words}.")
 
 
-def _build_row(
-    key: str, label: str, yearly_amounts: Iterable[int], weight: RowWeight = RowWeight.PLAIN
-) -> Row:
+def _build_row(key: str, label: str, yearly_amounts: Iterable[int], weight: RowWeight = RowWeight.PLAIN) -> Row:
     return Row(key, label, tuple(map(kronor_cell, yearly_amounts)), weight)
 
 
@@ -398,9 +347,7 @@ def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[
         for year_offset in YEAR_OFFSETS:
             source_offset = year + year_offset - earlier_plan.year
             has_ended = source_offset > last_offset and item.line in FRAME_LINES
-            row = rolled_amounts.setdefault(
-                BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS]
-            )
+            row = rolled_amounts.setdefault(BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS])
             row[year_offset] += years[min(source_offset, last_offset)]
     return {item: tuple(years) for item, years in rolled_amounts.items()}
 
@@ -410,42 +357,30 @@ def apply_grants(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[i
     new_amounts = dict(amounts)
     for item, years in granted.items():
         previous_amounts = new_amounts.pop(
-            next((existing for existing in new_amounts if existing.is_same(item)), item),
-            ZERO_AMOUNTS,
+            next((existing for existing in new_amounts if existing.is_same(item)), item), ZERO_AMOUNTS
         )
         new_amounts[item] = tuple(
-            -(-max(years[year_offset], 0) // 100) * 100 or previous_amounts[year_offset]
-            for year_offset in YEAR_OFFSETS
+            -(-max(years[year_offset], 0) // 100) * 100 or previous_amounts[year_offset] for year_offset in YEAR_OFFSETS
         )
         for year_offset in YEAR_OFFSETS:
             increase = new_amounts[item][year_offset] - previous_amounts[year_offset]
             for line in sorted(FRAME_LINES, key=lambda frame_line: frame_line != item.line):
                 unallocated = [*new_amounts.get(BudgetItem(line), ZERO_AMOUNTS)]
                 deducted = min(increase, unallocated[year_offset])
-                unallocated[year_offset], increase = (
-                    unallocated[year_offset] - deducted,
-                    increase - deducted,
-                )
+                unallocated[year_offset], increase = (unallocated[year_offset] - deducted, increase - deducted)
                 new_amounts[BudgetItem(line)] = tuple(unallocated)
     return new_amounts
 
 
-def apply_contributions(
-    amounts: Amounts, ore_by_line: Mapping[str, int]
-) -> dict[BudgetItem, tuple[int, ...]]:
+def apply_contributions(amounts: Amounts, ore_by_line: Mapping[str, int]) -> dict[BudgetItem, tuple[int, ...]]:
     """Put the members' contributions on their lines; plan years follow unless they differ."""
     new_amounts = dict(amounts)
-    contribution_items = [
-        *(item for item in amounts if is_contribution(item.line)),
-        *map(BudgetItem, ore_by_line),
-    ]
+    contribution_items = [*(item for item in amounts if is_contribution(item.line)), *map(BudgetItem, ore_by_line)]
     previous_by_year = [
-        [amounts.get(item, ZERO_AMOUNTS)[year_offset] for item in contribution_items]
-        for year_offset in YEAR_OFFSETS
+        [amounts.get(item, ZERO_AMOUNTS)[year_offset] for item in contribution_items] for year_offset in YEAR_OFFSETS
     ]
     follows_first_year = [
-        year_amounts == previous_by_year[0] or not any(year_amounts)
-        for year_amounts in previous_by_year
+        year_amounts == previous_by_year[0] or not any(year_amounts) for year_amounts in previous_by_year
     ]
     for item in contribution_items if ore_by_line else ():
         ore = 0 if item.name else ore_by_line.get(item.line, 0)

@@ -88,9 +88,7 @@ def split_by_largest_remainder(total: int, weights: Sequence[int]) -> list[int]:
     return [share + (index in rounded_up) for index, (share, _) in enumerate(parts)]
 
 
-def split_contributions(
-    ore: int, members: Sequence[Member], basis: Basis, keys: Mapping[int, int]
-) -> dict[int, int]:
+def split_contributions(ore: int, members: Sequence[Member], basis: Basis, keys: Mapping[int, int]) -> dict[int, int]:
     """Return each payer's öre: the state ½, the region ¼, the kommuner ¼ by key (rule SPLIT).
 
     Raises:
@@ -110,9 +108,7 @@ def split_contributions(
     return ore_by_member
 
 
-def _get_validated_weights(
-    group: Sequence[Member], basis: Basis, keys: Mapping[int, int]
-) -> list[int]:
+def _get_validated_weights(group: Sequence[Member], basis: Basis, keys: Mapping[int, int]) -> list[int]:
     """Return a group's keys; raise if one is missing, or they total 0 or not 100 %."""
     if len(group) == 1:
         return [1]
@@ -134,9 +130,7 @@ def parse_key(text: str, basis: Basis) -> int:
         return parsing.parse_integer(text.casefold().removesuffix("invånare"))
     match = _PER_CENT.fullmatch(" ".join(text.casefold().split()))
     if match is None:
-        raise parsing.ParseError(
-            "Skriv andelen i procent med högst fyra decimaler, eller välj Antal invånare."
-        )
+        raise parsing.ParseError("Skriv andelen i procent med högst fyra decimaler, eller välj Antal invånare.")
     return int(Decimal(match[1].replace(",", ".")) * HUNDRED_PER_CENT / 100)
 
 
@@ -235,27 +229,16 @@ def require_within_remaining(kind: EntryKind, ore: int, share: MemberShare, fiel
         raise DomainError(code, field=field, member=share.name, left=format_kronor(remaining))
 
 
-def build_contributions_table(
-    year: int, shares: Sequence[MemberShare], *, money: bool = True
-) -> Table:
+def build_contributions_table(year: int, shares: Sequence[MemberShare], *, money: bool = True) -> Table:
     """Build the table of a year's contributions; without ``money`` only decided amounts."""
     columns = ("Medlem", "Andel", "Beslutat", "Begärt", "Inbetalt", "Återstår")
     amount_count = len(columns) - 2 if money else 1
-    amount_rows = [
-        (share.decided, share.requested, share.received, share.to_receive) for share in shares
-    ]
+    amount_rows = [(share.decided, share.requested, share.received, share.to_receive) for share in shares]
     rows = [
-        Row(
-            f"member-{share.member_id}",
-            share.name,
-            (Cell(share.share), *map(kronor_cell, amounts[:amount_count])),
-        )
+        Row(f"member-{share.member_id}", share.name, (Cell(share.share), *map(kronor_cell, amounts[:amount_count])))
         for share, amounts in zip(shares, amount_rows, strict=True)
     ]
-    sums = [
-        kronor_cell(sum(amounts[column] for amounts in amount_rows))
-        for column in range(amount_count)
-    ]
+    sums = [kronor_cell(sum(amounts[column] for amounts in amount_rows)) for column in range(amount_count)]
     rows.append(Row("total", "Summa", (Cell(""), *sums), RowWeight.SUM))
     remark = " ".join(
         f"{share.name} har beslutat om ett annat belopp än nyckelns {format_kronor(share.by_key)}."

@@ -32,11 +32,7 @@ def build_year_context(endpoint: str, year: int) -> dict[str, Any]:
 
 
 def run_button_action(
-    success_message: str,
-    service: Callable[..., object],
-    *,
-    versioned: bool = True,
-    **service_kwargs: Any,
+    success_message: str, service: Callable[..., object], *, versioned: bool = True, **service_kwargs: Any
 ) -> None:
     """Run the service behind a button, and flash its success message or its errors."""
     form = VersionForm()
@@ -63,10 +59,7 @@ def year(year: int) -> ViewResponse:
     """Show a year's budget, outcome and forecast in one table."""
     session, year_context = db.session(), build_year_context("outlook.year", year)
     sources = Sources.read(session, year - 1, year)
-    outlook, row_url_prefix = (
-        sources.outlook(year),
-        url_for("outlook.row", year=year, key="-").removesuffix("-"),
-    )
+    outlook, row_url_prefix = (sources.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-"))
     return render_template(
         "finance/budget/outlook.html",
         outlook=outlook,
@@ -90,15 +83,9 @@ def tie(year: int, key: str) -> ViewResponse:
     """Join a budget row to the initiative that it is the same as, or separate them."""
     row_page = _RowPage(year, key)
     form, item = row_page.tie_form(request.form), db.or_404(row_page.budgeted)
-    other_activity = {activity.key: activity for activity in row_page.joinable_activities}.get(
-        form.same_as.data
-    )
+    other_activity = {activity.key: activity for activity in row_page.joinable_activities}.get(form.same_as.data)
     if form.validate_on_submit() and form.run_service(
-        following_up.join_budget_item,
-        actor=require_actor(),
-        year=year,
-        item=item,
-        other_activity=other_activity,
+        following_up.join_budget_item, actor=require_actor(), year=year, item=item, other_activity=other_activity
     ):
         join_text = (
             f"ihop med {row_page.whole.labels.get(other_activity, other_activity.name)}"
@@ -133,9 +120,7 @@ class _RowPage:
         items = self.whole.plan.amounts if self.whole.plan and row.entry else ()
         matching_items = (item for item in items if row.entry and item.is_same(row.entry.item))
         # The budget's own-project row behind this row, which can be joined or separated.
-        self.budgeted = next(
-            (item for item in matching_items if item.activity and item.activity.project_id), None
-        )
+        self.budgeted = next((item for item in matching_items if item.activity and item.activity.project_id), None)
 
     @cached_property
     def partner(self) -> Activity | None:
@@ -152,9 +137,7 @@ class _RowPage:
         form = TieForm(formdata, data={"same_as": self.partner.key if self.partner else ""})
         own_activity = self.budgeted.activity if self.budgeted else None
         labels = label_activities([*self.joinable_activities, *filter(None, [own_activity])])
-        form.same_as.choices = {"": "Ingen annan"} | {
-            other.key: labels[other] for other in self.joinable_activities
-        }
+        form.same_as.choices = {"": "Ingen annan"} | {other.key: labels[other] for other in self.joinable_activities}
         return form
 
     def forecast_form(self, formdata: FormData = None) -> ForecastForm:
@@ -162,9 +145,7 @@ class _RowPage:
         ore, reason = (estimates[-1].ore, estimates[-1].text) if estimates else (None, "")
         return ForecastForm(formdata, data={"ore": ore, "why": reason})
 
-    def render(
-        self, tie: TieForm | None = None, forecast: ForecastForm | None = None
-    ) -> ViewResponse:
+    def render(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> ViewResponse:
         """Render the row's page, showing the given forms with their errors."""
         entry, can_edit = self.row.entry, require_actor().may(HANDLE_BUDGET)
         join_form, estimate_form = tie or self.tie_form(), forecast or self.forecast_form()

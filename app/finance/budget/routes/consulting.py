@@ -18,14 +18,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log, db, editing
 from app.kernel.http.authz import PUBLIC, require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 
 pages = Blueprint("consultation", __name__, url_prefix="/samrad")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
@@ -62,16 +55,9 @@ def _build_send_form(year: int) -> forms.SendOutForm:
     session = db.session()
     members, emails = queries.list_members(session, year), queries.map_emails_by_member(session)
     draft = queries.find_open_version(session, year)
-    budget_version = draft and (
-        draft.id,
-        db.or_404(queries.find_budget_year(session, year)).version_id,
-    )
-    version = editing.content_version(
-        (budget_version, consulting.find_full_plan_document(session, year))
-    )
-    return forms.build_send_out_form(
-        members, emails, due_on=clock.today() + _DEFAULT_ANSWER_PERIOD, version=version
-    )
+    budget_version = draft and (draft.id, db.or_404(queries.find_budget_year(session, year)).version_id)
+    version = editing.content_version((budget_version, consulting.find_full_plan_document(session, year)))
+    return forms.build_send_out_form(members, emails, due_on=clock.today() + _DEFAULT_ANSWER_PERIOD, version=version)
 
 
 def _render_send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
@@ -91,28 +77,17 @@ def send_out(year: int) -> ViewResponse:
     """Send the budget proposal to the members for consultation."""
     form = _build_send_form(queries.require_budget_year(year))
     if form.run_on_submit(consulting.send_proposal, year=year):
-        recipients_text = (
-            f"{sum(map(bool, form.service_kwargs['emails'].values()))} "
-            f"av {len(form.members)} medlemmar"
-        )
+        recipients_text = f"{sum(map(bool, form.service_kwargs['emails'].values()))} av {len(form.members)} medlemmar"
         return flash_and_redirect(
-            f"Förslaget är diariefört och skickas med e-post till {recipients_text}.",
-            ".year",
-            year=year,
+            f"Förslaget är diariefört och skickas med e-post till {recipients_text}.", ".year", year=year
         )
     return _render_send_page(year, form)
 
 
 _BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
-    "avsluta": (
-        "Samrådet är avslutat, och svaren är samlade i en bilaga.",
-        consulting.close_consultation,
-    ),
+    "avsluta": ("Samrådet är avslutat, och svaren är samlade i en bilaga.", consulting.close_consultation),
     "oppna": ("Samrådet är öppet igen.", consulting.reopen_consultation),
-    "ta-tillbaka": (
-        "Samrådet är återkallat, och länkarna gäller inte.",
-        consulting.cancel_consultation,
-    ),
+    "ta-tillbaka": ("Samrådet är återkallat, och länkarna gäller inte.", consulting.cancel_consultation),
 }
 
 
@@ -121,9 +96,7 @@ _BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
 def act(year: int) -> ViewResponse:
     """Close, reopen or cancel the samråd, depending on the button pressed."""
     success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))
-    routes.run_button_action(
-        success_message, service, versioned=False, consultation=_get_consultation_or_404(year)
-    )
+    routes.run_button_action(success_message, service, versioned=False, consultation=_get_consultation_or_404(year))
     return redirect_to(".year", year=year)
 
 
@@ -142,9 +115,7 @@ def annex(year: int) -> ViewResponse:
     if consultation.closed_on and consultation.annex:
         return download_stored(consultation.annex)
     document = documents.build_member_views_document(db.session(), year)
-    return download(
-        render_word(db.session(), document), filename=f"{document.title}.docx", media_type=DOCX
-    )
+    return download(render_word(db.session(), document), filename=f"{document.title}.docx", media_type=DOCX)
 
 
 def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:
@@ -153,11 +124,7 @@ def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) 
     The form gets the current version, so that it can be resubmitted after a conflict.
     """
     is_saved = form.validate_on_submit() and form.run_service(
-        consulting.save_answer,
-        actor=actor,
-        view=view,
-        version=form.expected_version,
-        answer=form.answer,
+        consulting.save_answer, actor=actor, view=view, version=form.expected_version, answer=form.answer
     )
     form.version.data = view.version_id
     return is_saved
@@ -168,13 +135,9 @@ def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) 
 def type_answer(year: int, member_id: int) -> ViewResponse:
     """Enter a member's answer that came by post or at a meeting."""
     view = queries.get_member_view(_get_consultation_or_404(year), member_id)
-    form = forms.TypedAnswerForm(
-        obj=view.answer, version=view.version_id, answered_on=clock.today()
-    )
+    form = forms.TypedAnswerForm(obj=view.answer, version=view.version_id, answered_on=clock.today())
     if _save_answer(form, view, require_actor()):
-        return flash_and_redirect(
-            f"Svaret från {view.member.name} är registrerat.", ".year", year=year
-        )
+        return flash_and_redirect(f"Svaret från {view.member.name} är registrerat.", ".year", year=year)
     return form.render("finance/budget/type_answer.html", year=year, view=view)
 
 
@@ -185,9 +148,7 @@ def send_again(year: int, member_id: int) -> ViewResponse:
     view = queries.get_member_view(_get_consultation_or_404(year), member_id)
     form = forms.AddressForm(email=view.email, version=view.version_id)
     if form.run_on_submit(consulting.resend_link, view=view):
-        return flash_and_redirect(
-            f"En ny länk skickas med e-post till {view.member.name}.", ".year", year=year
-        )
+        return flash_and_redirect(f"En ny länk skickas med e-post till {view.member.name}.", ".year", year=year)
     form.version.data = view.version_id
     return form.render("finance/budget/send_again.html", year=year, view=view)
 
@@ -199,9 +160,7 @@ def by_link(token: str) -> ViewResponse:
     view = queries.get_member_view_by_token(db.session(), token)
     form = forms.AnswerForm(obj=view.answer, version=view.version_id)
     if _save_answer(form, view, None):
-        return flash_and_redirect(
-            "Tack, svaret har kommit fram till förbundet.", ".by_link", token=token
-        )
+        return flash_and_redirect("Tack, svaret har kommit fram till förbundet.", ".by_link", token=token)
     plan = queries.load_consulted_plan(db.session(), view.consultation)
     proposal = mask_names(plan.table, list_secret_names(db.session()))
     return form.render(
@@ -218,6 +177,4 @@ def by_link(token: str) -> ViewResponse:
 @requires(PUBLIC)
 def proposal_by_link(token: str) -> ViewResponse:
     """Download the budget proposal through a member's link, without a login."""
-    return download_stored(
-        queries.get_member_view_by_token(db.session(), token).consultation.proposal
-    )
+    return download_stored(queries.get_member_view_by_token(db.session(), token).consultation.proposal)

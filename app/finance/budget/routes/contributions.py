@@ -15,14 +15,7 @@ from app.kernel.core import clock
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import VersionForm
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_stored,
-    download_xlsx,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored, download_xlsx, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import pluralize
 
 pages = Blueprint("contributions", __name__, url_prefix="/bidrag")
@@ -32,9 +25,7 @@ _INSTALMENT_LABELS = {1: "Allt som återstår", 2: "Ett halvår", 3: "Ett tertia
 
 
 def _get_contribution_year_or_404(year: int) -> ContributionYear:
-    return db.or_404(
-        queries.find_contribution_year(db.session(), queries.require_budget_year(year))
-    )
+    return db.or_404(queries.find_contribution_year(db.session(), queries.require_budget_year(year)))
 
 
 @pages.get("")
@@ -66,9 +57,7 @@ def workbook(year: int) -> ViewResponse:
     """Download a year's contributions as an Excel file."""
     title, table = (
         f"Medlemsbidrag {year}",
-        sharing.build_contributions_table(
-            year, queries.list_member_shares(_get_contribution_year_or_404(year))
-        ),
+        sharing.build_contributions_table(year, queries.list_member_shares(_get_contribution_year_or_404(year))),
     )
     return download_xlsx(render_workbook(title, [table]), title)
 
@@ -78,27 +67,15 @@ def workbook(year: int) -> ViewResponse:
 def share_out(year: int) -> ViewResponse:
     """Split a year's total between the members, prefilling the nearest year's key."""
     session = db.session()
-    members = sharing.list_members_needing_key(
-        queries.list_members(session, queries.require_budget_year(year))
-    )
-    nearest_year, key_texts, initial_values = (
-        queries.find_nearest_contribution_year(session, year),
-        {},
-        {},
-    )
+    members = sharing.list_members_needing_key(queries.list_members(session, queries.require_budget_year(year)))
+    nearest_year, key_texts, initial_values = (queries.find_nearest_contribution_year(session, year), {}, {})
     if nearest_year:
         key_texts = {
-            contribution.member_id: sharing.format_key(
-                contribution.key, nearest_year.basis, unit=False
-            )
+            contribution.member_id: sharing.format_key(contribution.key, nearest_year.basis, unit=False)
             for contribution in nearest_year.contributions
         }
         version = nearest_year.version_id if nearest_year.year == year else 0
-        initial_values = {
-            "total": nearest_year.ore,
-            "basis": nearest_year.basis,
-            "version": version,
-        }
+        initial_values = {"total": nearest_year.ore, "basis": nearest_year.basis, "version": version}
     form = forms.build_key_form(members, key_texts, **initial_values)
     if form.validate_on_submit():
         entered_keys = form.keys()
@@ -115,9 +92,7 @@ def share_out(year: int) -> ViewResponse:
     return _render_with_current_version(form, year, "finance/budget/key.html", before=nearest_year)
 
 
-def _render_with_current_version(
-    form: VersionForm, year: int, template: str, **context: object
-) -> ViewResponse:
+def _render_with_current_version(form: VersionForm, year: int, template: str, **context: object) -> ViewResponse:
     """Render a form with the current version, so that it can be resubmitted after a conflict."""
     contribution_year = queries.find_contribution_year(db.session(), year)
     form.version.data = contribution_year.version_id if contribution_year else 0
@@ -128,16 +103,11 @@ def _render_with_current_version(
 @requires(HANDLE_BUDGET)
 def ask(year: int) -> ViewResponse:
     """Request the members' contributions, in full or as an instalment."""
-    contribution_year, instalment_count = (
-        _get_contribution_year_or_404(year),
-        request.args.get("delar", 1, type=int),
-    )
+    contribution_year, instalment_count = (_get_contribution_year_or_404(year), request.args.get("delar", 1, type=int))
     shares = [share for share in queries.list_member_shares(contribution_year) if share.to_request]
     if not shares:
         return redirect_to(".year", year=year)
-    giro_kind, _, giro = (
-        contribution_year.giro or payments.get_association_giro(db.session())
-    ).partition(" ")
+    giro_kind, _, giro = (contribution_year.giro or payments.get_association_giro(db.session())).partition(" ")
     form = forms.build_request_form(
         shares,
         queries.map_emails_by_member(db.session(), money=True),
@@ -156,26 +126,15 @@ def ask(year: int) -> ViewResponse:
             payment_request=payment_request,
         ):
             without_email_count = sum(not email for _, email in payment_request.by_member.values())
-            message = (
-                "Begäran är diarieförd för "
-                f"{pluralize(len(payment_request.by_member), 'medlem', 'medlemmar')}"
-            )
+            message = f"Begäran är diarieförd för {pluralize(len(payment_request.by_member), 'medlem', 'medlemmar')}"
             manual_note = (
-                f". {without_email_count} saknar e-post: hämta brevet på medlemmens sida och "
-                "skicka det själv."
+                f". {without_email_count} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
             )
             return flash_and_redirect(
-                message + (manual_note if without_email_count else " och skickas nu med e-post."),
-                ".year",
-                year=year,
+                message + (manual_note if without_email_count else " och skickas nu med e-post."), ".year", year=year
             )
     return _render_with_current_version(
-        form,
-        year,
-        "finance/budget/request.html",
-        shares=shares,
-        parts=_INSTALMENT_LABELS,
-        chosen=instalment_count,
+        form, year, "finance/budget/request.html", shares=shares, parts=_INSTALMENT_LABELS, chosen=instalment_count
     )
 
 
@@ -186,9 +145,7 @@ def member(year: int, member_id: int) -> ViewResponse:
     return _render_member_page(year, member_id)
 
 
-def _render_member_page(
-    year: int, member_id: int, form: forms.ReceiveForm | None = None
-) -> ViewResponse:
+def _render_member_page(year: int, member_id: int, form: forms.ReceiveForm | None = None) -> ViewResponse:
     contribution_year = _get_contribution_year_or_404(year)
     contribution = queries.get_contribution(contribution_year, member_id)
     share = queries.build_member_share(contribution_year, contribution)
@@ -221,19 +178,12 @@ def decide(year: int, member_id: int) -> ViewResponse:
     contribution_year = _get_contribution_year_or_404(year)
     contribution = queries.get_contribution(contribution_year, member_id)
     form = forms.DecidedForm(
-        decided=contribution.ore,
-        reference=contribution.reference,
-        version=contribution_year.version_id,
+        decided=contribution.ore, reference=contribution.reference, version=contribution_year.version_id
     )
     if form.run_on_submit(
-        contributing.record_member_decision,
-        year=year,
-        member_id=member_id,
-        version=form.expected_version,
+        contributing.record_member_decision, year=year, member_id=member_id, version=form.expected_version
     ):
-        return flash_and_redirect(
-            "Beslutet är registrerat.", ".member", year=year, member_id=member_id
-        )
+        return flash_and_redirect("Beslutet är registrerat.", ".member", year=year, member_id=member_id)
     return _render_with_current_version(form, year, "finance/budget/decide.html", row=contribution)
 
 
@@ -242,22 +192,14 @@ def decide(year: int, member_id: int) -> ViewResponse:
 def remind(year: int, member_id: int) -> ViewResponse:
     """E-mail a member a reminder of its overdue contribution."""
     contribution_year = _get_contribution_year_or_404(year)
-    share = queries.build_member_share(
-        contribution_year, queries.get_contribution(contribution_year, member_id)
-    )
-    form = forms.AddressForm(
-        email=queries.map_emails_by_member(db.session(), money=True).get(member_id)
-    )
+    share = queries.build_member_share(contribution_year, queries.get_contribution(contribution_year, member_id))
+    form = forms.AddressForm(email=queries.map_emails_by_member(db.session(), money=True).get(member_id))
     url_args = {"year": year, "member_id": member_id}
     if form.run_on_submit(contributing.send_reminder, **url_args):
-        return flash_and_redirect(
-            f"Påminnelsen skickas med e-post till {share.name}.", ".year", year=year
-        )
+        return flash_and_redirect(f"Påminnelsen skickas med e-post till {share.name}.", ".year", year=year)
     if not (ore := share.overdue(clock.today())):
         return redirect_to(".member", **url_args)
-    return _render_with_current_version(
-        form, year, "finance/budget/remind.html", share=share, ore=ore
-    )
+    return _render_with_current_version(form, year, "finance/budget/remind.html", share=share, ore=ore)
 
 
 @pages.post(f"{_MEMBER}/poster/<int:entry_id>")
@@ -265,11 +207,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
 def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Void a payment request or a recorded payment."""
     routes.run_button_action(
-        "Posten är makulerad.",
-        contributing.void_entry,
-        year=year,
-        member_id=member_id,
-        entry_id=entry_id,
+        "Posten är makulerad.", contributing.void_entry, year=year, member_id=member_id, entry_id=entry_id
     )
     return redirect_to(".member", year=year, member_id=member_id)
 

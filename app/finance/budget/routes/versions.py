@@ -26,14 +26,7 @@ from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    download_xlsx,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, download_xlsx, flash_and_redirect, redirect_to
 from app.kernel.text import table_reader
 from app.kernel.text.swedish import format_day, join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
@@ -81,33 +74,20 @@ def _get_year_version_id(year: int) -> int:
 def _render_version_page(year: int, budget: Budget | None = None) -> ViewResponse:
     """Render a version, by default the latest; only the latest shows warnings."""
     session, year_context = db.session(), routes.build_year_context("budget.year", year)
-    versions, budget_year = (
-        queries.list_versions(session, year),
-        queries.find_budget_year(session, year),
-    )
+    versions, budget_year = (queries.list_versions(session, year), queries.find_budget_year(session, year))
     if budget_year is None or not versions:
         return render_template("finance/budget/no_budget.html", **year_context)
     budget = budget or versions[0]
     plan = queries.load_plan(session, budget)
-    case_meetings = (
-        agenda_queries.list_meetings_for_case(session, budget_year.case_id or 0)
-        if budget.clause
-        else ()
-    )
-    adopted_version = next(
-        (version for version in versions if version.state is rules.BudgetState.ADOPTED), None
-    )
+    case_meetings = agenda_queries.list_meetings_for_case(session, budget_year.case_id or 0) if budget.clause else ()
+    adopted_version = next((version for version in versions if version.state is rules.BudgetState.ADOPTED), None)
     since = (
-        adopted_version.decided_on + timedelta(days=1)
-        if adopted_version and adopted_version.decided_on
-        else date.min
+        adopted_version.decided_on + timedelta(days=1) if adopted_version and adopted_version.decided_on else date.min
     )
     events = audit_log.list_entries(session, budget_year)
     last_board_event = next((event for event in events if event.action in _BOARD_ACTIONS), None)
     postponement = (
-        last_board_event.details
-        if last_board_event and last_board_event.action == "budget.put_off"
-        else None
+        last_board_event.details if last_board_event and last_board_event.action == "budget.put_off" else None
     )
     if postponement:
         since = date.fromisoformat(postponement["day"]) + timedelta(days=1)
@@ -123,18 +103,12 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
         consulted=queries.find_consultation(session, year),
         revision=queries.build_revision_table(session, plan),
         places=register.map_decision_urls(
-            session,
-            require_actor(),
-            {version.cited for version in versions if version.adopted_by_id},
+            session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,
         events=events,
         **year_context,
-        **(
-            _build_warnings_context(session, plan)
-            if budget is versions[0]
-            else {"cautions": (), "equity": None}
-        ),
+        **(_build_warnings_context(session, plan) if budget is versions[0] else {"cautions": (), "equity": None}),
     )
 
 
@@ -152,20 +126,15 @@ def _build_warnings_context(session: Session, plan: rules.BudgetPlan) -> dict[st
 
 def _iter_warnings(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
     """Yield (text, endpoint, year) where a version conflicts with decided or booked amounts."""
-    for year, text in analysis.list_grant_warnings(
-        plan, ledger_queries.map_committed_by_item(session, plan.year)
-    ):
+    for year, text in analysis.list_grant_warnings(plan, ledger_queries.map_committed_by_item(session, plan.year)):
         yield text, "outlook.year", year
     if plan.number > 1 and not plan.adopted:
-        for text in analysis.describe_overspent_rows(
-            ledger_queries.read_outlook(session, plan.year, plan=plan).rows
-        ):
+        for text in analysis.describe_overspent_rows(ledger_queries.read_outlook(session, plan.year, plan=plan).rows):
             yield text, "outlook.year", plan.year
     decided = sum(queries.sum_decided_by_line(session, plan.year).values())
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
-            f"Medlemmarnas bidrag är {format_kronor(decided)}, men budgeten har "
-            f"{format_kronor(plan.contributions())}."
+            f"Medlemmarnas bidrag är {format_kronor(decided)}, men budgeten har {format_kronor(plan.contributions())}."
             if decided
             else f"Medlemmarnas bidrag för {plan.year} är inte fördelade."
         )
@@ -193,33 +162,22 @@ def write(year: int, number: int) -> ViewResponse:
     # pasted rows are previewed before saving
     if action == "save" and request.form.get("pasted", "").strip():
         action = "paste"
-    plan, granted = (
-        queries.load_plan(session, budget),
-        ledger_queries.map_committed_by_item(session, year),
-    )
+    plan, granted = (queries.load_plan(session, budget), ledger_queries.map_committed_by_item(session, year))
     lines = rules.filter_budget_lines(plan.lines)
     amounts = rules.add_empty_rows(plan.amounts, granted, lines)
 
     def build_form(formdata: forms.FormData, new_row_count: int) -> forms.BudgetForm:
         initial_values = {"version": _get_year_version_id(year), "comment": budget.comment}
-        return forms.build_budget_form(
-            year, amounts, lines, formdata, new_row_count, budget.reserved, **initial_values
-        )
+        return forms.build_budget_form(year, amounts, lines, formdata, new_row_count, budget.reserved, **initial_values)
 
-    form = (
-        build_form(request.form, _MORE_ROWS * (action == "add")) if is_post else build_form(None, 1)
-    )
+    form = build_form(request.form, _MORE_ROWS * (action == "add")) if is_post else build_form(None, 1)
     paste_summary, pasted = "", None
     if is_post and action == "paste":
         form.pasted.errors = []
         with form.catch_domain_errors():
-            pasted = pasting.parse_pasted_table(
-                table_reader.parse_pasted(request.form.get("pasted", "")), year
-            )
+            pasted = pasting.parse_pasted_table(table_reader.parse_pasted(request.form.get("pasted", "")), year)
             form = build_form(form.merge_pasted(request.form, pasted), 0)
-            paste_summary = (
-                f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
-            )
+            paste_summary = f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
             if pasted.passed_over:
                 paste_summary += f" Summor som inte är medtagna: {join_words(pasted.passed_over)}."
             if pasted.headings:
@@ -227,15 +185,9 @@ def write(year: int, number: int) -> ViewResponse:
     elif is_post and action == "save" and form.validate_on_submit():
         draft_values = form.read_draft()
         if not form.summary_errors and form.run_service(
-            services.save_draft,
-            actor=require_actor(),
-            budget=budget,
-            version=form.expected_version,
-            **draft_values,
+            services.save_draft, actor=require_actor(), budget=budget, version=form.expected_version, **draft_values
         ):
-            if mismatch := pasting.describe_result_mismatch(
-                form.stated.data or "", queries.load_plan(session, budget)
-            ):
+            if mismatch := pasting.describe_result_mismatch(form.stated.data or "", queries.load_plan(session, budget)):
                 flash(mismatch, "warning")
             return flash_and_redirect("Budgeten är sparad.", ".show", year=year, number=number)
     return form.render(
@@ -244,10 +196,7 @@ def write(year: int, number: int) -> ViewResponse:
         plan=plan,
         groups=rules.group_items(amounts, lines),
         granted={
-            item: years
-            for item in amounts
-            for granted_item, years in granted.items()
-            if item.is_same(granted_item)
+            item: years for item in amounts for granted_item, years in granted.items() if item.is_same(granted_item)
         },
         group_words=rules.GROUP_LABELS,
         sums=rules.build_sum_definitions(lines),
@@ -267,8 +216,7 @@ def propose(year: int, number: int) -> ViewResponse:
         return redirect_to(".show", year=year, number=number)
     form = forms.ProposeForm(version=_get_year_version_id(year))
     form.meeting.choices = {
-        str(meeting.meeting_id): format_day(meeting.held_on)
-        + (" (kallelsen är skickad)" if meeting.summoned else "")
+        str(meeting.meeting_id): format_day(meeting.held_on) + (" (kallelsen är skickad)" if meeting.summoned else "")
         for meeting in queries.list_open_board_meetings(session)
     }
     if form.validate_on_submit() and form.run_service(
@@ -278,9 +226,7 @@ def propose(year: int, number: int) -> ViewResponse:
         version=form.expected_version,
         meeting_id=form.meeting.data,
     ):
-        return flash_and_redirect(
-            "Budgeten står på dagordningen.", ".show", year=year, number=number
-        )
+        return flash_and_redirect("Budgeten står på dagordningen.", ".show", year=year, number=number)
     plan = queries.load_plan(session, budget)
     consultation = queries.find_consultation(session, year)
     return form.render(
@@ -296,19 +242,13 @@ def propose(year: int, number: int) -> ViewResponse:
 @requires(HANDLE_BUDGET)
 def enter(year: int, number: int) -> ViewResponse:
     """Record that a budget was adopted by a decision taken outside Klubba."""
-    budget, form = (
-        _get_version_or_404(year, number),
-        forms.DecisionForm(version=_get_year_version_id(year)),
-    )
+    budget, form = (_get_version_or_404(year, number), forms.DecisionForm(version=_get_year_version_id(year)))
     if form.run_on_submit(adopting.record_external_adoption, budget=budget):
         message = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
         return flash_and_redirect(message, ".show", year=year, number=number)
     plan = queries.load_plan(db.session(), budget)
     return form.render(
-        "finance/budget/enter.html",
-        row=budget,
-        plan=plan,
-        **_build_warnings_context(db.session(), plan),
+        "finance/budget/enter.html", row=budget, plan=plan, **_build_warnings_context(db.session(), plan)
     )
 
 
@@ -345,8 +285,7 @@ def workbook(year: int, number: int) -> ViewResponse:
 def word(year: int, number: int) -> ViewResponse:
     """Download a budget version as a Word document."""
     content = render_word(
-        db.session(),
-        documents.build_budget_document(db.session(), _get_version_or_404(year, number)),
+        db.session(), documents.build_budget_document(db.session(), _get_version_or_404(year, number))
     )
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
 
@@ -355,28 +294,20 @@ def list_budget_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     """List the office's tasks: overdue contributions, and § that need interpreting."""
     return [
         Task(
-            (
-                f"Påminn {pending.name} om bidraget för {pending.year}, eller registrera att det "
-                "har kommit"
-            ),
+            (f"Påminn {pending.name} om bidraget för {pending.year}, eller registrera att det har kommit"),
             url_for("contributions.member", year=pending.year, member_id=pending.member_id),
         )
         if pending.member_id
         else Task(
-            f"Ange om {pending.name} fastställer budgeten för {pending.year}",
-            url_for("budget.year", year=pending.year),
+            f"Ange om {pending.name} fastställer budgeten för {pending.year}", url_for("budget.year", year=pending.year)
         )
-        for pending in (
-            queries.list_pending_matters(session, today) if actor.may(HANDLE_BUDGET) else ()
-        )
+        for pending in (queries.list_pending_matters(session, today) if actor.may(HANDLE_BUDGET) else ())
     ]
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel with links to the budget versions of the case."""
-    budget_year = (
-        queries.find_budget_year_by_case(session, case.id) if actor.may(SEE_BUDGET) else None
-    )
+    budget_year = queries.find_budget_year_by_case(session, case.id) if actor.may(SEE_BUDGET) else None
     links = [
         PanelLink(
             f"Budget {budget.year}, version {budget.number}",

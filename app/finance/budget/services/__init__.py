@@ -14,13 +14,7 @@ from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget import queries
 from app.finance.budget.domain import plan as rules
-from app.finance.budget.domain.plan import (
-    YEAR_OFFSETS,
-    ZERO_AMOUNTS,
-    Amounts,
-    BudgetItem,
-    BudgetState,
-)
+from app.finance.budget.domain.plan import YEAR_OFFSETS, ZERO_AMOUNTS, Amounts, BudgetItem, BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.ledger.queries import map_committed_by_item
 from app.funding.ledger.domain.activities import build_project_activity
@@ -53,12 +47,7 @@ def lock_budget_year(session: Session, year: int, version: int | None = None) ->
 
 
 def record_change(
-    session: Session,
-    actor: Actor | None,
-    budget_year: BudgetYear,
-    action: str,
-    message: str,
-    **details: str,
+    session: Session, actor: Actor | None, budget_year: BudgetYear, action: str, message: str, **details: str
 ) -> None:
     """Write an audit entry and bump the year's version, so that open pages become stale."""
     budget_year.version_id += 1
@@ -115,31 +104,18 @@ def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
         raise DomainError("budget.open", year=year)
     latest_adopted = queries.find_latest_adopted_until(session, year)
     if latest_adopted and latest_adopted.year == year:
-        number, amounts = (
-            latest_adopted.number + 1,
-            queries.load_plan(session, latest_adopted).amounts,
-        )
+        number, amounts = (latest_adopted.number + 1, queries.load_plan(session, latest_adopted).amounts)
     else:
-        initial_amounts = (
-            rules.roll_forward(queries.load_plan(session, latest_adopted), year)
-            if latest_adopted
-            else {}
-        )
+        initial_amounts = rules.roll_forward(queries.load_plan(session, latest_adopted), year) if latest_adopted else {}
         initial_amounts = rules.apply_grants(
-            initial_amounts or _build_first_amounts(session, year),
-            map_committed_by_item(session, year),
+            initial_amounts or _build_first_amounts(session, year), map_committed_by_item(session, year)
         )
-        number, amounts = (
-            1,
-            rules.apply_contributions(initial_amounts, queries.sum_decided_by_line(session, year)),
-        )
+        number, amounts = (1, rules.apply_contributions(initial_amounts, queries.sum_decided_by_line(session, year)))
     draft = Budget(year=year, number=number, state=BudgetState.DRAFT)
     draft.reserved = latest_adopted.reserved if latest_adopted else []
     _set_amounts(session, draft, amounts)
     session.add(draft)
-    record_change(
-        session, actor, budget_year, "begun", f"påbörjade version {number} av budgeten för {year}"
-    )
+    record_change(session, actor, budget_year, "begun", f"påbörjade version {number} av budgeten för {year}")
     return draft
 
 
@@ -148,14 +124,10 @@ def _build_first_amounts(session: Session, year: int) -> Amounts:
     last_outcome = books.find_outcome(session, year - 1)
     ore_by_line = last_outcome.lines if last_outcome and last_outcome.whole_year else {}
     amounts = {
-        BudgetItem(key): tuple(
-            max(whole_kronor(ore_by_line.get(key, 0)), 0) * 100 for _ in YEAR_OFFSETS
-        )
+        BudgetItem(key): tuple(max(whole_kronor(ore_by_line.get(key, 0)), 0) * 100 for _ in YEAR_OFFSETS)
         for key in rules.filter_budget_lines(books.load_lines(session))
     }
-    frames = {
-        frame.year: whole_kronor(frame.ore) * 100 for frame in frame_queries.list_frames(session)
-    }
+    frames = {frame.year: whole_kronor(frame.ore) * 100 for frame in frame_queries.list_frames(session)}
     if year in frames:
         amounts |= {BudgetItem(key): ZERO_AMOUNTS for key in FRAME_LINES}
         amounts[BudgetItem(INDIVIDUAL)] = tuple(
@@ -170,11 +142,7 @@ def sync_draft_contributions(session: Session, actor: Actor | None, year: int) -
     if draft is None or draft.state is not BudgetState.DRAFT:
         return
     decided_by_line = queries.sum_decided_by_line(session, year)
-    _set_amounts(
-        session,
-        draft,
-        rules.apply_contributions(queries.load_plan(session, draft).amounts, decided_by_line),
-    )
+    _set_amounts(session, draft, rules.apply_contributions(queries.load_plan(session, draft).amounts, decided_by_line))
     message = f"registrerade medlemmarnas bidrag i version {draft.number}"
     record_change(session, actor, lock_budget_year(session, year), "written", message)
 
@@ -220,27 +188,16 @@ def save_draft(
     ]
     if comment != budget.comment:
         changes.append(("comment", "Kommentar", comment, budget.comment))
-    reserved_names = sorted(
-        {item.name for item in amounts if item.is_planned and item.name in reserved}
-    )
+    reserved_names = sorted({item.name for item in amounts if item.is_planned and item.name in reserved})
     if reserved_names != budget.reserved:
-        changes.append(
-            ("reserved", "Söks inte", join_words(reserved_names), join_words(budget.reserved))
-        )
+        changes.append(("reserved", "Söks inte", join_words(reserved_names), join_words(budget.reserved)))
     if not editing.save(session, budget_year, {}, version=version, texts=changes):
         return
     _set_amounts(session, budget, amounts)
     budget.comment, budget.reserved = comment, reserved_names
     previous_text = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
     message = f"ändrade version {budget.number} av budgeten för {budget.year}"
-    _record_audit(
-        session,
-        actor,
-        budget_year,
-        "written",
-        message,
-        replaced=[("Före ändringen", previous_text)],
-    )
+    _record_audit(session, actor, budget_year, "written", message, replaced=[("Före ändringen", previous_text)])
 
 
 def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
@@ -251,6 +208,4 @@ def discard_draft(session: Session, *, actor: Actor | None, budget: Budget, vers
     if consultation and consultation.budget_id == budget.id:
         raise DomainError("budget.consulted")
     session.delete(budget)
-    record_change(
-        session, actor, budget_year, "discarded", f"tog bort utkastet till version {budget.number}"
-    )
+    record_change(session, actor, budget_year, "discarded", f"tog bort utkastet till version {budget.number}")

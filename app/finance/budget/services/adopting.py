@@ -36,9 +36,7 @@ def _load_decidable_plan(session: Session, budget: Budget) -> BudgetPlan:
     return plan
 
 
-def propose_budget(
-    session: Session, *, actor: Actor, budget: Budget, version: int, meeting_id: int
-) -> None:
+def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: int, meeting_id: int) -> None:
     """Lock a version and put it on a meeting's agenda, with the members' views as an annex.
 
     Raises:
@@ -47,11 +45,7 @@ def propose_budget(
     budget_year = lock_budget_year(session, budget.year, version)
     plan = _load_decidable_plan(session, budget)
     meeting = next(
-        (
-            candidate
-            for candidate in queries.list_open_board_meetings(session)
-            if candidate.meeting_id == meeting_id
-        ),
+        (candidate for candidate in queries.list_open_board_meetings(session) if candidate.meeting_id == meeting_id),
         None,
     )
     if meeting is None:
@@ -61,21 +55,16 @@ def propose_budget(
     document = documents.build_budget_document(session, budget)
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, förslag.docx")
     content = f"Förslag till budget för {budget.year}, version {budget.number}"
-    register.register_record(
-        session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id]
-    )
+    register.register_record(session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id])
     papers, background = [MatterPaper(content, file.id)], [budget.comment]
     consultation = queries.find_consultation(session, budget.year)
     if consultation and consultation.budget_id == budget.id:
         views_document = documents.build_member_views_document(session, budget.year)
-        is_annex_current = (
-            consultation.closed_on
-            and not queries.describe_changes_since_consultation(session, consultation)
+        is_annex_current = consultation.closed_on and not queries.describe_changes_since_consultation(
+            session, consultation
         )
         annex = consultation.annex if is_annex_current else None
-        annex = annex or store_as_word(
-            session, views_document, actor=actor, filename=f"{views_document.title}.docx"
-        )
+        annex = annex or store_as_word(session, views_document, actor=actor, filename=f"{views_document.title}.docx")
         papers.append(MatterPaper(views_document.title, annex.id))
         answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])
         background.append(f"Förslaget har varit på samråd. {answers_summary}")
@@ -101,40 +90,24 @@ def withdraw_proposal(session: Session, *, actor: Actor, budget: Budget, version
     if budget.held:
         raise DomainError("budget.held")
     budget.state, budget.clause = BudgetState.DRAFT, ""
-    agenda_services.take_case_off_agenda(
-        session, actor, get_or_open_case_id(session, actor, budget_year)
-    )
-    record_change(
-        session, actor, budget_year, "withdrawn", f"låste upp version {budget.number} för ändring"
-    )
+    agenda_services.take_case_off_agenda(session, actor, get_or_open_case_id(session, actor, budget_year))
+    record_change(session, actor, budget_year, "withdrawn", f"låste upp version {budget.number} för ändring")
 
 
-def adopt_by_paragraph(
-    session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded
-) -> None:
+def adopt_by_paragraph(session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded) -> None:
     """Adopt a budget version by an attested § (rule DEC). Idempotent."""
     budget_year = lock_budget_year(session, budget.year)
     if budget.state is not BudgetState.ADOPTED:
         _mark_adopted(
-            session,
-            actor,
-            budget_year,
-            budget,
-            decision.paragraph_label,
-            decision.meeting_on,
-            decision.record_id,
+            session, actor, budget_year, budget, decision.paragraph_label, decision.meeting_on, decision.record_id
         )
 
 
-def revoke_adoption(
-    session: Session, actor: Actor | None, budget: Budget, audit_message: str
-) -> None:
+def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit_message: str) -> None:
     """Turn an adopted version back into a draft, and update frames and calendar duty."""
     budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
     budget.adopted_by_id, budget.clause = None, ""
-    record_change(
-        session, actor, lock_budget_year(session, budget.year), "taken_back", audit_message
-    )
+    record_change(session, actor, lock_budget_year(session, budget.year), "taken_back", audit_message)
     if budget.number == 1:
         calendar.unmark_duty(session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET)
     for year in queries.load_plan(session, budget).years:
@@ -142,13 +115,7 @@ def revoke_adoption(
 
 
 def record_external_adoption(
-    session: Session,
-    *,
-    actor: Actor | None,
-    budget: Budget,
-    version: int,
-    day: date,
-    reference: str,
+    session: Session, *, actor: Actor | None, budget: Budget, version: int, day: date, reference: str
 ) -> None:
     """Adopt a draft by a decision that was taken outside Klubba.
 
@@ -167,27 +134,17 @@ def record_external_adoption(
     reference = reference.strip()
     if not reference:
         raise DomainError("budget.no_reference", field="reference")
-    _mark_adopted(
-        session,
-        actor,
-        budget_year,
-        budget,
-        f"§ {reference}" if reference.isdigit() else reference,
-        day,
-    )
+    _mark_adopted(session, actor, budget_year, budget, f"§ {reference}" if reference.isdigit() else reference, day)
 
 
-def undo_external_adoption(
-    session: Session, *, actor: Actor | None, budget: Budget, version: int
-) -> None:
+def undo_external_adoption(session: Session, *, actor: Actor | None, budget: Budget, version: int) -> None:
     """Turn the latest version back into a draft, if the office entered its adoption by hand."""
     lock_budget_year(session, budget.year, version)
     latest = queries.list_versions(session, budget.year)[0]
     if latest is not budget or budget.state is not BudgetState.ADOPTED or budget.adopted_by_id:
         raise DomainError("budget.stands")
     message = (
-        f"ångrade registreringen av att version {budget.number} fastställdes {budget.decided_on}, "
-        f"{budget.reference}"
+        f"ångrade registreringen av att version {budget.number} fastställdes {budget.decided_on}, {budget.reference}"
     )
     revoke_adoption(session, actor, budget, message)
 
@@ -227,10 +184,7 @@ def _update_frame(session: Session, actor: Actor | None, year: int, changed_year
 
     ``changed_year`` is the year whose budget has just been adopted or revoked.
     """
-    budget, current_frame = (
-        queries.find_latest_adopted_until(session, year),
-        frame_queries.find_frame(session, year),
-    )
+    budget, current_frame = (queries.find_latest_adopted_until(session, year), frame_queries.find_frame(session, year))
     plan = queries.load_plan(session, budget) if budget else None
     if (
         plan
@@ -239,10 +193,7 @@ def _update_frame(session: Session, actor: Actor | None, year: int, changed_year
         and (plan.year == year or plan.for_initiatives(year))
     ):
         source_label = "Budget" if plan.year == year else "Plan i budget"
-        ore, source = (
-            plan.frame(year),
-            f"{source_label} {plan.year}, {plan.reference}, {plan.decided_on}",
-        )
+        ore, source = (plan.frame(year), f"{source_label} {plan.year}, {plan.reference}, {plan.decided_on}")
         version = current_frame.version_id if current_frame else 0
         frame.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
     elif current_frame and current_frame.source.startswith(
@@ -258,13 +209,7 @@ def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> in
         return None
     _load_decidable_plan(session, budget)
     budget.state, budget.held = BudgetState.PROPOSED, True
-    record_change(
-        session,
-        actor,
-        budget_year,
-        "held",
-        f"låste version {budget.number} i Verksamhetsplan och budget",
-    )
+    record_change(session, actor, budget_year, "held", f"låste version {budget.number} i Verksamhetsplan och budget")
     return budget.id
 
 
@@ -273,21 +218,10 @@ def release_held_version(session: Session, *, actor: Actor | None, budget_id: in
     budget = session.get_one(Budget, budget_id)
     budget_year = lock_budget_year(session, budget.year)
     if budget.held:
-        budget.state, budget.held = (
-            BudgetState.PROPOSED if budget.clause else BudgetState.DRAFT,
-            False,
-        )
-        record_change(
-            session,
-            actor,
-            budget_year,
-            "released",
-            f"tog version {budget.number} ur det låsta dokumentet",
-        )
+        budget.state, budget.held = (BudgetState.PROPOSED if budget.clause else BudgetState.DRAFT, False)
+        record_change(session, actor, budget_year, "released", f"tog version {budget.number} ur det låsta dokumentet")
 
 
-def adopt_with_plan(
-    session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded
-) -> None:
+def adopt_with_plan(session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded) -> None:
     """Adopt a version by the attested § that adopts its verksamhetsplan."""
     adopt_by_paragraph(session, actor, session.get_one(Budget, budget_id), decision)

@@ -65,16 +65,11 @@ def send_proposal(
     if due_on < clock.today():
         raise DomainError("consultation.day", field="due_on")
     require_no_personal_numbers(message=message)
-    members, case_id = (
-        queries.list_members(session, year),
-        get_or_open_case_id(session, actor, budget_year),
+    members, case_id = (queries.list_members(session, year), get_or_open_case_id(session, actor, budget_year))
+    document = (find_full_plan_document(session, year) if whole else None) or documents.build_budget_document(
+        session, budget
     )
-    document = (
-        find_full_plan_document(session, year) if whole else None
-    ) or documents.build_budget_document(session, budget)
-    file = store_as_word(
-        session, document, actor=actor, filename=f"{document.title}, för samråd.docx"
-    )
+    file = store_as_word(session, document, actor=actor, filename=f"{document.title}, för samråd.docx")
     register.register_record(
         session,
         actor=actor,
@@ -99,9 +94,7 @@ def send_proposal(
         views=[MemberView(member_id=member.id) for member in members],
     )
     session.add(consultation)
-    _record_audit(
-        session, actor, consultation, "sent", f"skickade budgetförslaget för {year} på samråd"
-    )
+    _record_audit(session, actor, consultation, "sent", f"skickade budgetförslaget för {year} på samråd")
     for view in consultation.views:
         _email_answer_link(session, view, emails.get(view.member_id, ""))
     return consultation
@@ -115,9 +108,7 @@ def _email_answer_link(session: Session, view: MemberView, email: str) -> None:
         notifications.queue_consultation(session, view, token)
 
 
-def _lock_open_consultation(
-    session: Session, consultation: Consultation, *, by_link: bool = False
-) -> BudgetYear:
+def _lock_open_consultation(session: Session, consultation: Consultation, *, by_link: bool = False) -> BudgetYear:
     """Lock and return the budget year; raise DomainError if the samråd is closed."""
     budget_year = lock_budget_year(session, consultation.year)
     if consultation.closed_on:
@@ -135,23 +126,17 @@ def _check_and_bump_version(view: MemberView, version: int) -> None:
     view.version_id += 1
 
 
-def resend_link(
-    session: Session, *, actor: Actor | None, view: MemberView, version: int, email: str
-) -> None:
+def resend_link(session: Session, *, actor: Actor | None, view: MemberView, version: int, email: str) -> None:
     """E-mail one member a new answer link, which invalidates the old one."""
     _lock_open_consultation(session, view.consultation)
     if has_link_expired(view.consultation):
         raise DomainError("consultation.too_late_for_link")
     _check_and_bump_version(view, version)
     _email_answer_link(session, view, email)
-    _record_audit(
-        session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}"
-    )
+    _record_audit(session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}")
 
 
-def save_answer(
-    session: Session, *, actor: Actor | None, view: MemberView, version: int, answer: Answer
-) -> None:
+def save_answer(session: Session, *, actor: Actor | None, view: MemberView, version: int, answer: Answer) -> None:
     """Save and register a member's answer; by link, also spend quota and send a receipt.
 
     It replaces any earlier answer. ``actor`` is None when the member answers through its link.
@@ -201,16 +186,12 @@ def save_answer(
         notifications.queue_consultation_receipt(session, view, answer.words)
 
 
-def close_consultation(
-    session: Session, *, actor: Actor | None, consultation: Consultation
-) -> None:
+def close_consultation(session: Session, *, actor: Actor | None, consultation: Consultation) -> None:
     """Close the samråd, register the answers as an annex, and mark the duty done (rule F18)."""
     budget_year = _lock_open_consultation(session, consultation)
     document = documents.build_member_views_document(session, consultation.year)
     filename = f"{document.title}.docx"
-    consultation.annex = store_as_word(
-        session, document, actor=actor, filename=filename, after=consultation.annex
-    )
+    consultation.annex = store_as_word(session, document, actor=actor, filename=filename, after=consultation.annex)
     consultation.closed_on = clock.today()
     register.register_record(
         session,
@@ -220,9 +201,7 @@ def close_consultation(
         file_version_ids=[consultation.annex.id],
     )
     answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])
-    _record_audit(
-        session, actor, consultation, "closed", f"avslutade samrådet. {answers_summary}".rstrip(".")
-    )
+    _record_audit(session, actor, consultation, "closed", f"avslutade samrådet. {answers_summary}".rstrip("."))
     calendar.mark_duty(
         session,
         actor=actor,
@@ -233,23 +212,17 @@ def close_consultation(
     )
 
 
-def reopen_consultation(
-    session: Session, *, actor: Actor | None, consultation: Consultation
-) -> None:
+def reopen_consultation(session: Session, *, actor: Actor | None, consultation: Consultation) -> None:
     """Reopen a closed samråd for late answers, unless the budget is already adopted."""
     lock_budget_year(session, consultation.year)
     if not consultation.closed_on or queries.find_adopted_version(session, consultation.year):
         raise DomainError("budget.changed")
     consultation.closed_on = None
     _record_audit(session, actor, consultation, "reopened", "öppnade samrådet igen")
-    calendar.unmark_duty(
-        session, actor=actor, year=consultation.year - 1, kind=DutyKind.CONSULTATION
-    )
+    calendar.unmark_duty(session, actor=actor, year=consultation.year - 1, kind=DutyKind.CONSULTATION)
 
 
-def cancel_consultation(
-    session: Session, *, actor: Actor | None, consultation: Consultation
-) -> None:
+def cancel_consultation(session: Session, *, actor: Actor | None, consultation: Consultation) -> None:
     """Delete a samråd that nobody has answered, so that another proposal can be sent."""
     _lock_open_consultation(session, consultation)
     if any(view.answer for view in consultation.views):

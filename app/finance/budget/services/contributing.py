@@ -32,11 +32,7 @@ def _lock_contribution_year(session: Session, year: int, version: int) -> Contri
 
 
 def _record_change(
-    session: Session,
-    actor: Actor | None,
-    contribution_year: ContributionYear,
-    action: str,
-    message: str,
+    session: Session, actor: Actor | None, contribution_year: ContributionYear, action: str, message: str
 ) -> None:
     """Write an audit entry and bump the year's version, so that open pages become stale."""
     contribution_year.version_id += 1
@@ -49,29 +45,18 @@ def _require_decided_covers_entries(
     """Reject a decided amount that is below what is already requested or received."""
     share = queries.build_member_share(contribution_year, contribution)
     if (committed_ore := max(share.requested, share.received)) > share.decided:
-        raise DomainError(
-            "contribution.below", field=field, member=share.name, taken=format_kronor(committed_ore)
-        )
+        raise DomainError("contribution.below", field=field, member=share.name, taken=format_kronor(committed_ore))
 
 
 def split_contributions(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    version: int,
-    ore: int,
-    basis: Basis,
-    keys: Mapping[int, int],
+    session: Session, *, actor: Actor | None, year: int, version: int, ore: int, basis: Basis, keys: Mapping[int, int]
 ) -> ContributionYear:
     """Split a year's total between the members (rule SPLIT), and update any budget draft.
 
     Raises:
         DomainError: on ``total`` or a key; when a member has been asked for more than its share.
     """
-    contribution_year = _lock_contribution_year(session, year, version) or ContributionYear(
-        year=year, version_id=0
-    )
+    contribution_year = _lock_contribution_year(session, year, version) or ContributionYear(year=year, version_id=0)
     shares = sharing.split_contributions(ore, queries.list_members(session, year), basis, keys)
     nearest_year = queries.find_nearest_contribution_year(session, year)
     contribution_year.ore, contribution_year.basis, contribution_year.giro = (
@@ -79,13 +64,9 @@ def split_contributions(
         basis,
         nearest_year.giro if nearest_year else "",
     )
-    existing_member_ids = {
-        contribution.member_id for contribution in contribution_year.contributions
-    }
+    existing_member_ids = {contribution.member_id for contribution in contribution_year.contributions}
     contribution_year.contributions += [
-        Contribution(member_id=member_id)
-        for member_id in shares
-        if member_id not in existing_member_ids
+        Contribution(member_id=member_id) for member_id in shares if member_id not in existing_member_ids
     ]
     for contribution in contribution_year.contributions:
         contribution.key, contribution.by_key_ore = (
@@ -97,29 +78,17 @@ def split_contributions(
     for contribution in contribution_year.contributions:
         _require_decided_covers_entries(contribution_year, contribution, "total")
     shares_text = ", ".join(
-        f"{share.name} {format_kronor(share.by_key)}"
-        for share in queries.list_member_shares(contribution_year)
+        f"{share.name} {format_kronor(share.by_key)}" for share in queries.list_member_shares(contribution_year)
     )
     _record_change(
-        session,
-        actor,
-        contribution_year,
-        "shared",
-        f"fördelade {format_kronor(ore)} för {year}: {shares_text}",
+        session, actor, contribution_year, "shared", f"fördelade {format_kronor(ore)} för {year}: {shares_text}"
     )
     services.sync_draft_contributions(session, actor, year)
     return contribution_year
 
 
 def record_member_decision(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    version: int,
-    member_id: int,
-    decided: int,
-    reference: str,
+    session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, decided: int, reference: str
 ) -> None:
     """Record the amount that a member has decided on, and update any budget draft.
 
@@ -131,19 +100,10 @@ def record_member_decision(
         raise DomainError("contribution.total", field="decided")
     if decided != contribution.by_key_ore and not reference:
         raise DomainError("contribution.why", field="reference")
-    contribution.own_ore, contribution.reference = (
-        None if decided == contribution.by_key_ore else decided,
-        reference,
-    )
+    contribution.own_ore, contribution.reference = (None if decided == contribution.by_key_ore else decided, reference)
     _require_decided_covers_entries(contribution_year, contribution, "decided")
     message = f"registrerade att {contribution.member.name} bidrar med {format_kronor(decided)}"
-    _record_change(
-        session,
-        actor,
-        contribution_year,
-        "decided",
-        f"{message}: {reference}" if reference else message,
-    )
+    _record_change(session, actor, contribution_year, "decided", f"{message}: {reference}" if reference else message)
     services.sync_draft_contributions(session, actor, year)
 
 
@@ -162,25 +122,14 @@ def request_contributions(
         raise DomainError("contribution.due", field="due_on")
     require_no_personal_numbers(message=payment_request.message)
     contribution_year.giro = format_giro_account(payment_request.giro_kind, payment_request.giro)
-    contributions = [
-        queries.get_contribution(contribution_year, member_id)
-        for member_id in payment_request.by_member
-    ]
+    contributions = [queries.get_contribution(contribution_year, member_id) for member_id in payment_request.by_member]
     for contribution in contributions:
-        ore, field = (
-            payment_request.by_member[contribution.member_id][0],
-            f"ore-{contribution.member_id}",
-        )
+        ore, field = (payment_request.by_member[contribution.member_id][0], f"ore-{contribution.member_id}")
         sharing.require_within_remaining(
-            EntryKind.REQUESTED,
-            ore,
-            queries.build_member_share(contribution_year, contribution),
-            field,
+            EntryKind.REQUESTED, ore, queries.build_member_share(contribution_year, contribution), field
         )
     heading = f"Medlemsbidrag {year}"
-    contribution_year.case = contribution_year.case or register.open_case(
-        session, actor=actor, heading=heading
-    )
+    contribution_year.case = contribution_year.case or register.open_case(session, actor=actor, heading=heading)
     session.flush()
     for contribution in contributions:
         _send_request(session, actor, contribution_year, contribution, payment_request)
@@ -222,13 +171,7 @@ def _send_request(
         file_version_id=file.id,
     )
     contribution.entries.append(entry)
-    _record_change(
-        session,
-        actor,
-        contribution_year,
-        "requested",
-        f"begärde {format_kronor(ore)} av {member.name}",
-    )
+    _record_change(session, actor, contribution_year, "requested", f"begärde {format_kronor(ore)} av {member.name}")
     notifications.queue_contribution_request(session, contribution_year, entry, file)
 
 
@@ -249,26 +192,13 @@ def send_reminder(
     )
     contribution.email = email
     _record_change(
-        session,
-        actor,
-        contribution_year,
-        "reminded",
-        f"påminde {contribution.member.name} om {format_kronor(ore)}",
+        session, actor, contribution_year, "reminded", f"påminde {contribution.member.name} om {format_kronor(ore)}"
     )
-    notifications.queue_contribution_reminder(
-        session, contribution_year, email, db.or_404(entry.file_version), ore
-    )
+    notifications.queue_contribution_reminder(session, contribution_year, email, db.or_404(entry.file_version), ore)
 
 
 def record_payment(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    version: int,
-    member_id: int,
-    ore: int,
-    day: date,
+    session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, ore: int, day: date
 ) -> None:
     """Record a payment, requested or not; raises DomainError on ``ore`` or ``day``."""
     contribution_year = db.or_404(_lock_contribution_year(session, year, version))
@@ -293,20 +223,11 @@ def void_entry(
     contribution = queries.get_contribution(contribution_year, member_id)
     entry = db.or_404(
         next(
-            (
-                candidate
-                for candidate in contribution.entries
-                if candidate.id == entry_id and not candidate.struck_on
-            ),
+            (candidate for candidate in contribution.entries if candidate.id == entry_id and not candidate.struck_on),
             None,
         )
     )
     entry.struck_on = clock.today()
-    description = (
-        f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, "
-        f"{contribution.member.name}"
-    )
+    description = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {contribution.member.name}"
     _record_change(session, actor, contribution_year, "struck", f"makulerade {description}")
-    notifications.queue_contribution_withdrawn(
-        session, contribution_year, entry, contribution.member.name
-    )
+    notifications.queue_contribution_withdrawn(session, contribution_year, entry, contribution.member.name)

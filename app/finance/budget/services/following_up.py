@@ -39,19 +39,14 @@ def set_own_forecast(
         for forecast in previous_forecasts:
             session.delete(forecast)
         if previous_forecasts:
-            record_change(
-                session, actor, budget_year, "expected", f"tog bort sin prognos för {row.label}"
-            )
+            record_change(session, actor, budget_year, "expected", f"tog bort sin prognos för {row.label}")
         return
     if ore < (booked_ore := max(row.sum(Stage.BOOKED) or 0, 0)):
         raise DomainError("forecast.low", field="ore", least=format_kronor(booked_ore))
     if not why:
         raise DomainError("forecast.why", field="why")
     require_no_personal_numbers(why=why)
-    if not previous_forecasts or (previous_forecasts[-1].ore, previous_forecasts[-1].why) != (
-        ore,
-        why,
-    ):
+    if not previous_forecasts or (previous_forecasts[-1].ore, previous_forecasts[-1].why) != (ore, why):
         forecast_fields = {
             "year": year,
             "line": row.line.key,
@@ -63,25 +58,12 @@ def set_own_forecast(
 
 
 def join_budget_item(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    item: BudgetItem,
-    other_activity: Activity | None,
+    session: Session, *, actor: Actor | None, year: int, item: BudgetItem, other_activity: Activity | None
 ) -> None:
     """Join a budgeted own project to another activity from a year on; None separates them."""
     budget_year = lock_budget_year(session, year)
     project_id = db.or_404(item.activity.project_id if item.activity else None)
     if read_activities(session).find_partner(project_id, year) != other_activity:
         activities.join_project(session, project_id, year, other_activity)
-        description = (
-            f"samma insats som {other_activity.name}" if other_activity else "en insats för sig"
-        )
-        record_change(
-            session,
-            actor,
-            budget_year,
-            "tied",
-            f"angav att budgetens rad {item.name} är {description}",
-        )
+        description = f"samma insats som {other_activity.name}" if other_activity else "en insats för sig"
+        record_change(session, actor, budget_year, "tied", f"angav att budgetens rad {item.name} är {description}")

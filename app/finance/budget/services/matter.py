@@ -20,26 +20,16 @@ from app.kernel.database import editing
 
 def find_budget_matter(session: Session, case_id: int) -> Matter | None:
     year = queries.find_budget_year_by_case(session, case_id)
-    return (
-        BudgetMatter(session, case_id, year)
-        if year and queries.list_versions(session, year.year)
-        else None
-    )
+    return BudgetMatter(session, case_id, year) if year and queries.list_versions(session, year.year) else None
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed budgets that are on no agenda, such as one that was tabled."""
-    candidates = (
-        find_budget_matter(session, case_id) for case_id in queries.list_proposed_cases(session)
-    )
+    candidates = (find_budget_matter(session, case_id) for case_id in queries.list_proposed_cases(session))
     return tuple(
-        AgendaMatter(
-            matter.case_id, queries.load_plan(session, matter.row).kind + f" för {matter.year.year}"
-        )
+        AgendaMatter(matter.case_id, queries.load_plan(session, matter.row).kind + f" för {matter.year.year}")
         for matter in candidates
-        if isinstance(matter, BudgetMatter)
-        and matter.stage is MatterStage.WAITING
-        and not matter.row.heard
+        if isinstance(matter, BudgetMatter) and matter.stage is MatterStage.WAITING and not matter.row.heard
     )
 
 
@@ -87,10 +77,7 @@ class BudgetMatter(Matter):
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         super().check_ruling(ruling)
-        if (
-            ruling.verdict is Verdict.ADOPT
-            and not queries.load_plan(self.session, self.row).by_line()
-        ):
+        if ruling.verdict is Verdict.ADOPT and not queries.load_plan(self.session, self.row).by_line():
             raise DomainError("budget.empty", year=self.year.year)
 
     def summarize(self, ruling: MatterRuling) -> str:
@@ -111,9 +98,7 @@ class BudgetMatter(Matter):
         return [
             Effect(
                 budget.adopted_by_id,
-                MatterRuling(
-                    Verdict.ADOPT, clauses=(queries.load_plan(self.session, budget).clause,)
-                ),
+                MatterRuling(Verdict.ADOPT, clauses=(queries.load_plan(self.session, budget).clause,)),
             )
             for budget in queries.list_versions(self.session, self.year.year)
             if budget.adopted_by_id is not None
@@ -137,9 +122,7 @@ class BudgetMatter(Matter):
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Propose the latest version to a meeting."""
         version = self.year.version_id
-        adopting.propose_budget(
-            self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id
-        )
+        adopting.propose_budget(self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
         pass
@@ -147,22 +130,16 @@ class BudgetMatter(Matter):
     def on_left(self, actor: Actor | None) -> None:
         pass
 
-    def on_adopted(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the version, or reopen it if not adopted."""
         if ruling.verdict is Verdict.ADOPT:
             adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
             return
         self._reopen()
-        message = (
-            f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
-        )
+        message = f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
         record_change(self.session, actor, self.year, "not_adopted", message)
 
-    def on_returned(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Audit a postponement, and reopen the version if it was referred back."""
         self.row.heard = {}
         if ruling.verdict is Verdict.REFER_BACK:

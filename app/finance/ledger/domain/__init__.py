@@ -5,24 +5,14 @@ from dataclasses import dataclass, field
 
 from app.finance.books.domain.lines import RESULTS, BookLine
 from app.finance.books.domain.outcome import BookOutcome, find_purpose
-from app.finance.budget.domain.plan import (
-    LUMP_SUM_LINE,
-    BudgetItem,
-    BudgetPlan,
-    are_alike,
-    is_contribution,
-    sort_items,
-)
+from app.finance.budget.domain.plan import LUMP_SUM_LINE, BudgetItem, BudgetPlan, are_alike, is_contribution, sort_items
 from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity, label_activities
 
 
 def budget_entries(plan: BudgetPlan, year: int) -> Iterator[Entry]:
     """Yield ledger entries for a budget version's own year or one of its plan years."""
-    stage, href = (
-        Stage.BUDGET if plan.adopted else Stage.PROPOSED,
-        f"/budget/{plan.year}/{plan.number}",
-    )
+    stage, href = (Stage.BUDGET if plan.adopted else Stage.PROPOSED, f"/budget/{plan.year}/{plan.number}")
     for item, amounts in plan.amounts.items():
         if ore := amounts[year - plan.year]:
             is_own_row = item.counts_as and item.counts_as.name == item.name
@@ -34,11 +24,7 @@ def accounts_path(year: int, activity: Activity | None) -> str:
     """Return the URL path of an initiative's or project's accounts page, or ""."""
     if activity and activity.initiative_id:
         return f"/bokforing/{year}/insatser/{activity.initiative_id}"
-    return (
-        f"/bokforing/{year}/projekt/{activity.project_id}"
-        if activity and activity.project_id
-        else ""
-    )
+    return f"/bokforing/{year}/projekt/{activity.project_id}" if activity and activity.project_id else ""
 
 
 def book_entries(books: BookOutcome) -> Iterator[Entry]:
@@ -92,17 +78,13 @@ class LedgerRow:
 def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[LedgerRow]:
     """Sort a year's entries into rows, in the order of print."""
     entries = list(entries)
-    is_lumped = any(
-        entry.line == LUMP_SUM_LINE for entry in entries
-    )  # then no source is split by member
+    is_lumped = any(entry.line == LUMP_SUM_LINE for entry in entries)  # then no source is split by member
     rows: dict[BudgetItem, LedgerRow] = {}
     for entry in entries:
         if entry.activity and entry.activity.is_named:
             item = BudgetItem.of(entry.activity)
         else:
-            item = BudgetItem(
-                LUMP_SUM_LINE if is_lumped and is_contribution(entry.line) else entry.line
-            )
+            item = BudgetItem(LUMP_SUM_LINE if is_lumped and is_contribution(entry.line) else entry.line)
         if item not in rows:
             rows[item] = LedgerRow(item, lines[item.line], item.label(lines))
         rows[item].entries.append(entry)
@@ -135,6 +117,5 @@ def find_possible_duplicates(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow,
         for row in rows
         if row.item.is_planned and row.budget is not None
         for other in unbudgeted
-        if are_alike(row.item.name, other.name)
-        and (other.is_funded or not row.entries_at(Stage.BOOKED))
+        if are_alike(row.item.name, other.name) and (other.is_funded or not row.entries_at(Stage.BOOKED))
     ]

@@ -13,9 +13,7 @@ def _compute_expected(row: LedgerRow) -> tuple[int, str]:
     """Return a row's expected full-year öre, ignoring the books, and the reason."""
     committed, owner_estimates = row.committed, row.entries_at(Stage.OWNER_ESTIMATE)
     if office_estimates := row.entries_at(Stage.OFFICE_ESTIMATE):
-        return office_estimates[
-            -1
-        ].ore, f"Kansliets bedömning {office_estimates[-1].day}: {office_estimates[-1].text}"
+        return office_estimates[-1].ore, f"Kansliets bedömning {office_estimates[-1].day}: {office_estimates[-1].text}"
     if committed is None:
         if row.is_unallocated:
             return 0, "Det som inte är fördelat räknas in först när det beviljas"
@@ -24,9 +22,7 @@ def _compute_expected(row: LedgerRow) -> tuple[int, str]:
         return owner_estimates[-1].ore, f"Insatsägarens besked: {owner_estimates[-1].text}"
     if is_contribution(row.line.key):
         return committed, "Hela det beslutade bidraget"
-    return committed, "Det beviljade minus det återförda" if row.entries_at(
-        Stage.RETURNED
-    ) else "Hela det beviljade"
+    return committed, "Det beviljade minus det återförda" if row.entries_at(Stage.RETURNED) else "Hela det beviljade"
 
 
 def _compute_forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
@@ -47,11 +43,7 @@ def find_overlaps(
 
     Those initiatives count with ``amount_of`` on rows of their own, and it is the same money.
     """
-    unbooked = sum(
-        amount_of(row) or 0
-        for row in rows
-        if row.item.activity and not row.entries_at(Stage.BOOKED)
-    )
+    unbooked = sum(amount_of(row) or 0 for row in rows if row.item.activity and not row.entries_at(Stage.BOOKED))
     for row in rows:
         if row.is_unallocated and (ore := min(unbooked, row.sum(Stage.BOOKED) or 0)) > 0:
             unbooked -= ore

@@ -114,12 +114,8 @@ class Outlook:
         return [activity for activity in self.labels if activity.payments_missing]
 
     def _build_cell(self, table_row: Sum, column: OutlookColumn, href: str) -> Cell:
-        activities = (
-            row.item.activity for row, _ in table_row.parts if column in table_row.columns
-        )
-        if column is OutlookColumn.PAID and any(
-            activity and activity.payments_missing for activity in activities
-        ):
+        activities = (row.item.activity for row, _ in table_row.parts if column in table_row.columns)
+        if column is OutlookColumn.PAID and any(activity and activity.payments_missing for activity in activities):
             return Cell("Okänt")
         return kronor_cell(self.cell(table_row, column), href)
 
@@ -146,13 +142,8 @@ class Outlook:
         """The entries of the remaining budget by row key: the budget less what is used."""
         if self.plan is None:
             return {}
-        has_receipts = any(
-            row.entries_at(Stage.PAID) for row in self.rows if plan.is_contribution(row.line.key)
-        )
-        terms = {
-            row.item.key: list(_iter_remainder_terms(row, has_receipts=has_receipts))
-            for row in self.rows
-        }
+        has_receipts = any(row.entries_at(Stage.PAID) for row in self.rows if plan.is_contribution(row.line.key))
+        terms = {row.item.key: list(_iter_remainder_terms(row, has_receipts=has_receipts)) for row in self.rows}
         for row, ore in find_overlaps(self.rows, lambda row: row.committed):
             terms[row.item.key].append((OVERLAP_TEXT, ore))
         return {
@@ -167,16 +158,10 @@ class Outlook:
             return row.entries_at(Stage.BUDGET, Stage.PROPOSED)
         return row.entries_at(_MEASURES[column].stage)
 
-    def list_behind(
-        self, table_row: Sum, column: OutlookColumn
-    ) -> list[tuple[LedgerRow, Entry, int]]:
+    def list_behind(self, table_row: Sum, column: OutlookColumn) -> list[tuple[LedgerRow, Entry, int]]:
         """Return the entries of one cell, each with the öre that it counts for."""
         parts = table_row.parts if column in table_row.columns else ()
-        return [
-            (row, entry, sign * entry.ore)
-            for row, sign in parts
-            for entry in self._entries(row, column)
-        ]
+        return [(row, entry, sign * entry.ore) for row, sign in parts for entry in self._entries(row, column)]
 
     def cell(self, table_row: Sum, column: OutlookColumn) -> int | None:
         """Return the öre in a cell, or None if it has no entries."""
@@ -188,17 +173,10 @@ class Outlook:
         """Return the rows of the table, headings and sums among them."""
         sums: list[Sum] = []
         for group, heading in plan.GROUP_LABELS.items():
-            parts = [
-                (row, plan.display_sign(row.line))
-                for row in self.rows
-                if plan.group_of(row.line) is group
-            ]
+            parts = [(row, plan.display_sign(row.line)) for row in self.rows if plan.group_of(row.line) is group]
             if parts:
                 sums.append(Sum(f"{group}-rubrik", heading, (), RowWeight.HEADING))
-                sums += [
-                    Sum(row.item.key, row.label, [(row, sign)], RowWeight.PLAIN)
-                    for row, sign in parts
-                ]
+                sums += [Sum(row.item.key, row.label, [(row, sign)], RowWeight.PLAIN) for row, sign in parts]
                 sums.append(Sum(group, f"Summa {heading.lower()}", parts))
             if group is Group.OWN:
                 costs = [(row, 1) for row in self.rows if row.line.section is StatementSection.COST]
@@ -213,19 +191,12 @@ class Outlook:
     def grounds(self) -> Table:
         """A table of every entry behind the factual columns, for checking the main table."""
         computed_columns = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
-        fact_columns = {
-            column: text for column, text in self.headings.items() if column not in computed_columns
-        }
+        fact_columns = {column: text for column, text in self.headings.items() if column not in computed_columns}
         rows = tuple(
             Row(
                 row.item.key,
                 row.label,
-                (
-                    Cell(heading),
-                    Cell(entry.text),
-                    Cell(str(entry.day or "")),
-                    kronor_cell(entry.ore),
-                ),
+                (Cell(heading), Cell(entry.text), Cell(str(entry.day or "")), kronor_cell(entry.ore)),
             )
             for row in self.rows
             for column, heading in fact_columns.items()
@@ -242,10 +213,7 @@ class Outlook:
                 table_row.label,
                 ()
                 if table_row.weight is RowWeight.HEADING
-                else tuple(
-                    self._build_cell(table_row, column, href(table_row.key, column))
-                    for column in headings
-                ),
+                else tuple(self._build_cell(table_row, column, href(table_row.key, column)) for column in headings),
                 table_row.weight,
             )
             for table_row in self.sums
@@ -261,13 +229,9 @@ def _iter_remainder_terms(row: LedgerRow, *, has_receipts: bool) -> Iterator[tup
     """
     usage = {"bokfört": row.sum(Stage.BOOKED)}
     if row.line.section.sign > 0:
-        granted_label = (
-            "beviljat som inte är återfört" if row.entries_at(Stage.RETURNED) else "beviljat"
-        )
+        granted_label = "beviljat som inte är återfört" if row.entries_at(Stage.RETURNED) else "beviljat"
         usage = {granted_label: row.committed} | usage
-    elif has_receipts and row.entries_at(
-        Stage.GRANTED
-    ):  # the books spread a contribution over the months
+    elif has_receipts and row.entries_at(Stage.GRANTED):  # the books spread a contribution over the months
         usage = {"inbetalt": row.sum(Stage.PAID)}
     yield "Budget", row.budget or 0
     if known_usage := {text: ore for text, ore in usage.items() if ore is not None}:
@@ -301,22 +265,12 @@ def describe_forecast_accuracy(final: Outlook, earlier: Outlook) -> str:
 
     Returns "" until the whole year is booked: payments through Klubba may be a small part.
     """
-    expected, outcome = (
-        earlier.total(StatementSection.COST),
-        final.total(StatementSection.COST, Stage.BOOKED),
-    )
+    expected, outcome = (earlier.total(StatementSection.COST), final.total(StatementSection.COST, Stage.BOOKED))
     if not (final.closed and earlier.ledger.as_of and expected and outcome):
         return ""
     error = abs(expected - outcome)
-    deviation = (
-        f"{compute_percent(error, abs(outcome))}{NBSP}% för "
-        f"{'hög' if expected > outcome else 'låg'}"
-    )
-    verdict = (
-        f"Prognosen var {format_whole_kronor(error)} eller {deviation}."
-        if error
-        else "Prognosen stämde."
-    )
+    deviation = f"{compute_percent(error, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"
+    verdict = f"Prognosen var {format_whole_kronor(error)} eller {deviation}." if error else "Prognosen stämde."
     return (
         f"Räknat på det som var känt den {format_day(earlier.ledger.as_of)} blir prognosen för "
         f"kostnaderna det året {format_whole_kronor(expected)}. Bokfört blev "

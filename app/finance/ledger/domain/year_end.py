@@ -9,12 +9,7 @@ from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
 from app.finance.ledger.domain import accounts_path, book_entries, is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import Entry, Ledger, Measure
-from app.funding.ledger.domain.activities import (
-    ADMINISTRATION,
-    UNALLOCATED,
-    Activity,
-    label_activities,
-)
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day
 
@@ -58,9 +53,7 @@ class Comparison:
     @property
     def difference(self) -> int:
         """How much more is booked than expected; 0 if within rounding or unknown."""
-        difference = (
-            0 if self.expected is None or self.booked is None else self.booked - self.expected
-        )
+        difference = 0 if self.expected is None or self.booked is None else self.booked - self.expected
         return difference if abs(difference) > _TOLERANCE_ORE else 0
 
     @property
@@ -73,10 +66,7 @@ class Comparison:
         if not self.difference:
             return Cell(f"Stämmer med {self.basis}", mark="done")
         direction = "mer" if self.difference > 0 else "mindre"
-        return Cell(
-            f"{format_whole_kronor(abs(self.difference))} {direction} bokfört än {self.basis}",
-            mark="warning",
-        )
+        return Cell(f"{format_whole_kronor(abs(self.difference))} {direction} bokfört än {self.basis}", mark="warning")
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,10 +83,7 @@ class Reconciliation:
 
     def table(self) -> Table | None:
         """Build the comparison table, with unallocated and admin objects; None if empty."""
-        year, query_string = (
-            self.books.year,
-            "" if self.books.whole_year else f"?till={self.books.ends_on}",
-        )
+        year, query_string = (self.books.year, "" if self.books.whole_year else f"?till={self.books.ends_on}")
         labels = self.labels
         rows = [
             Row(
@@ -117,29 +104,15 @@ class Reconciliation:
             cells = (kronor_cell(self.unallocated), *blank_cells, Cell(""))
             rows.append(Row(UNALLOCATED.key, UNALLOCATED.name, cells))
         costs = (post for post in self.books.posts if post.purpose == ADMINISTRATION)
-        ore_by_object = sum_by_key(
-            (post.object_name, post.ore) for post in costs if post.object_name
-        )
+        ore_by_object = sum_by_key((post.object_name, post.ore) for post in costs if post.object_name)
         rows += [
             Row(name, name, (kronor_cell(ore), *blank_cells, Cell("Räknas som administration")))
             for name, ore in ore_by_object.items()
         ]
         measures = (Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR)
-        columns = (
-            "Insats eller projekt",
-            *(measure.heading(year) for measure in measures),
-            "Jämförelse",
-        )
-        remark = (
-            ""
-            if self.books.whole_year
-            else f"Beloppen gäller den {format_day(self.books.ends_on)}."
-        )
-        return (
-            Table("initiatives", "Insatser och projekt", columns, tuple(rows), remark)
-            if rows
-            else None
-        )
+        columns = ("Insats eller projekt", *(measure.heading(year) for measure in measures), "Jämförelse")
+        remark = "" if self.books.whole_year else f"Beloppen gäller den {format_day(self.books.ends_on)}."
+        return Table("initiatives", "Insatser och projekt", columns, tuple(rows), remark) if rows else None
 
 
 def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
@@ -148,9 +121,7 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
     A payment for a year counts towards that whole year's books even if it is made later.
     """
     year = books.year
-    ledger = Ledger.on(
-        [*entries, *book_entries(books)], None if books.whole_year else books.ends_on
-    )
+    ledger = Ledger.on([*entries, *book_entries(books)], None if books.whole_year else books.ends_on)
     is_split = is_booked_per_initiative(ledger.entries)
     comparisons = [
         Comparison(
@@ -160,15 +131,11 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
             _compute_year_cost(ledger, year, activity) if books.whole_year else None,
         )
-        for activity in ledger.list_activities(
-            year, [Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR]
-        )
+        for activity in ledger.list_activities(year, [Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR])
         if activity.is_named
     ]
     nonzero_comparisons = [row for row in comparisons if row.booked or row.used or row.paid]
-    return Reconciliation(
-        books, nonzero_comparisons, ledger.total(Measure.BOOKED, year, UNALLOCATED)
-    )
+    return Reconciliation(books, nonzero_comparisons, ledger.total(Measure.BOOKED, year, UNALLOCATED))
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,18 +158,12 @@ class Accrual:
     def remark(self) -> str:
         """A Swedish note on a missing report, unknown payments or overspending, or ""."""
         if self.cost is None:
-            reported_text = (
-                f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""
-            )
+            reported_text = f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""
             return f"Godkänd rapport för hela året saknas.{reported_text}"
         if self.paid is None:
             return "Tidigare utbetalningar är inte registrerade."
         excess = (self.used or 0) - self.cost
-        return (
-            f"{format_whole_kronor(excess)} är förbrukat utöver det beviljade och ersätts inte."
-            if excess
-            else ""
-        )
+        return f"{format_whole_kronor(excess)} är förbrukat utöver det beviljade och ersätts inte." if excess else ""
 
 
 def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
@@ -243,9 +204,7 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
         )
         for accrual, ore in zip(accruals, amounts, strict=True)
     ]
-    known_by_column = (
-        [ore for ore in column if ore is not None] for column in zip(*amounts, strict=True)
-    )
+    known_by_column = ([ore for ore in column if ore is not None] for column in zip(*amounts, strict=True))
     totals = [kronor_cell(sum(column) if column else None) for column in known_by_column]
     is_partial = any(accrual.accrued is None for accrual in accruals)
     remark = Cell("Summan är ofullständig." if is_partial else "")

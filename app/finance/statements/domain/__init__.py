@@ -6,15 +6,7 @@ from datetime import date
 from enum import StrEnum
 
 from app.finance.books.domain.book_tables import kronor_cell
-from app.funding.figures.domain.exhibits import (
-    Cell,
-    Chapter,
-    Chart,
-    Row,
-    RowWeight,
-    Table,
-    iter_tables,
-)
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, iter_tables
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 
@@ -49,9 +41,7 @@ HEADINGS = {
 _BOOK_EXHIBITS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
 _WHOLE_YEAR_EXHIBITS = ("overview", "balance_requirement", "investments", "cash_flow")
 EXHIBITS = {
-    PaperKind.ANNUAL: tuple(
-        key for key in HEADINGS if key in {*_WHOLE_YEAR_EXHIBITS, *_BOOK_EXHIBITS}
-    ),
+    PaperKind.ANNUAL: tuple(key for key in HEADINGS if key in {*_WHOLE_YEAR_EXHIBITS, *_BOOK_EXHIBITS}),
     PaperKind.INTERIM: _BOOK_EXHIBITS,
     PaperKind.PLAN: ("budget", "contributions", "planned"),
 }
@@ -170,9 +160,7 @@ def build_amounts_table(
         Row(
             item.key,
             item.label,
-            ()
-            if item.weight is RowWeight.HEADING
-            else tuple(column.cell(item.key) for column in columns),
+            () if item.weight is RowWeight.HEADING else tuple(column.cell(item.key) for column in columns),
             item.weight,
         )
         for item in items

@@ -16,30 +16,15 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget.domain.plan import fold_name
 from app.finance.ledger.domain import accounts_path
-from app.finance.statements.domain import (
-    HEADINGS,
-    Column,
-    Exhibit,
-    Item,
-    build_amounts_table,
-    heading_item,
-    total_item,
-)
-from app.finance.statements.domain.movements import (
-    Movements,
-    equipment_value,
-    line_amount,
-    securities_value,
-)
+from app.finance.statements.domain import HEADINGS, Column, Exhibit, Item, build_amounts_table, heading_item, total_item
+from app.finance.statements.domain.movements import Movements, equipment_value, line_amount, securities_value
 from app.funding.figures.domain.exhibits import Table
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.text.swedish import format_day
 
 # cannot be derived from balances alone
 _YEAR_FLOW_KEYS = {"opening", "direct", "equity_brought", "result"}
-_PRINTED_SECTIONS = tuple(
-    section.value for section in StatementSection if section is not StatementSection.CLOSING
-)
+_PRINTED_SECTIONS = tuple(section.value for section in StatementSection if section is not StatementSection.CLOSING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,11 +50,7 @@ class Books:
         """Say whether any line of a section has an amount in a column, also if they cancel out."""
         same_period = None if section.is_balance else self.same_period
         years = filter(None, (self.now, self.before or self.now.opening, same_period))
-        return any(
-            ore and self.lines[key].section is section
-            for booked in years
-            for key, ore in booked.lines.items()
-        )
+        return any(ore and self.lines[key].section is section for booked in years for key, ore in booked.lines.items())
 
     def columns(
         self,
@@ -96,18 +77,14 @@ class Books:
         if periods and self.same_period:
             headed_outcomes.insert(1, (format_period_heading(self.same_period), self.same_period))
         columns = [
-            Column(
-                column_heading, get_amounts(outcome), build_account_links(outcome, link_keys or {})
-            )
+            Column(column_heading, get_amounts(outcome), build_account_links(outcome, link_keys or {}))
             if outcome
             else Column(column_heading)
             for column_heading, outcome in headed_outcomes
         ]
         if on_day and self.before is None and self.now.opening:  # it ended as this year began
             ore = get_amounts(self.now.opening)
-            columns[-1] = Column(
-                headings[-1], {key: ore[key] for key in ore.keys() - _YEAR_FLOW_KEYS}
-            )
+            columns[-1] = Column(headings[-1], {key: ore[key] for key in ore.keys() - _YEAR_FLOW_KEYS})
         return columns
 
 
@@ -133,9 +110,7 @@ def build_account_links(booked: BookOutcome, link_keys: Mapping[str, str]) -> di
     for row, key in link_keys.items():
         urls[row] = urls.get(key) or f"/aret/{booked.year}/bokslut/{key}"
     for activity in {post.activity for post in booked.posts if post.activity}:
-        urls[activity_row_key(activity)] = accounts_path(booked.year, activity) or urls.get(
-            "total", ""
-        )
+        urls[activity_row_key(activity)] = accounts_path(booked.year, activity) or urls.get("total", "")
     if booked.whole_year:
         return urls
     return {row: f"{path}?till={booked.ends_on}" for row, path in urls.items()}
@@ -154,11 +129,7 @@ def _section_item(section: StatementSection, *, rare: bool = False) -> Item:
 def compute_result_rows(sums: Mapping[StatementSection, int]) -> dict[str, int]:
     """Compute the income statement's rows from section totals, with costs negative."""
     ore: dict[str, int] = {section: -section.sign * sums.get(section, 0) for section in RESULTS}
-    operating = (
-        ore[StatementSection.INCOME]
-        + ore[StatementSection.COST]
-        + ore[StatementSection.DEPRECIATION]
-    )
+    operating = ore[StatementSection.INCOME] + ore[StatementSection.COST] + ore[StatementSection.DEPRECIATION]
     after_financial = operating + ore[StatementSection.FIN_INCOME] + ore[StatementSection.FIN_COST]
     result = after_financial + ore[StatementSection.EXTRAORDINARY]
     return ore | {"operating_result": operating, "after_fin": after_financial, "result": result}
@@ -171,10 +142,7 @@ def result_label(booked: BookOutcome) -> str:
 def build_income_statement(books: Books) -> Table:
     """Build the income statement (resultaträkning) table."""
     items = (
-        *map(
-            _section_item,
-            (StatementSection.INCOME, StatementSection.COST, StatementSection.DEPRECIATION),
-        ),
+        *map(_section_item, (StatementSection.INCOME, StatementSection.COST, StatementSection.DEPRECIATION)),
         total_item("operating_result", "Verksamhetens resultat"),
         *map(_section_item, (StatementSection.FIN_INCOME, StatementSection.FIN_COST)),
         total_item("after_fin", "Resultat efter finansiella poster"),
@@ -182,18 +150,13 @@ def build_income_statement(books: Books) -> Table:
         total_item("result", result_label(books.now)),
     )
     columns = books.columns(
-        lambda outcome: compute_result_rows(
-            {section: outcome.total(section) for section in RESULTS}
-        ),
-        periods=True,
+        lambda outcome: compute_result_rows({section: outcome.total(section) for section in RESULTS}), periods=True
     )
     return build_amounts_table("income_statement", HEADINGS["income_statement"], items, columns)
 
 
 def _compute_balance_rows(booked: BookOutcome) -> dict[str, int]:
-    ore: dict[str, int] = {
-        section: booked.total(section) for section in StatementSection if section.is_balance
-    }
+    ore: dict[str, int] = {section: booked.total(section) for section in StatementSection if section.is_balance}
     debts = ore[StatementSection.LONG_DEBT] + ore[StatementSection.LIABILITIES]
     return ore | {
         "current_assets": sum(ore[section] for section in CURRENT_ASSETS),
@@ -237,10 +200,7 @@ def drop_redundant_asset_sum(statement: Table) -> Table:
     if any(row.key == StatementSection.FIXED_ASSETS for row in statement.rows):
         return statement
     return replace(
-        statement,
-        rows=tuple(
-            row for row in statement.rows if row.key not in {"current_heading", "current_assets"}
-        ),
+        statement, rows=tuple(row for row in statement.rows if row.key not in {"current_heading", "current_assets"})
     )
 
 
@@ -250,15 +210,11 @@ def _compute_cash_flow_rows(booked: BookOutcome, opening: BookOutcome | None) ->
     if opening is None:
         return ore
     growth = {
-        section: booked.total(section) - opening.total(section)
-        for section in StatementSection
-        if section.is_balance
+        section: booked.total(section) - opening.total(section) for section in StatementSection if section.is_balance
     }
     movements = Movements(booked, opening)
     non_cash = sum(movements.non_cash.values())
-    working_capital_change = (
-        growth[StatementSection.LIABILITIES] - growth[StatementSection.RECEIVABLES]
-    )
+    working_capital_change = growth[StatementSection.LIABILITIES] - growth[StatementSection.RECEIVABLES]
     return ore | {
         "non_cash": non_cash,
         "before_working_capital": booked.result + non_cash,
@@ -287,8 +243,7 @@ DIRECT_EQUITY_ITEM = Item("direct", "Förändringar direkt i eget kapital", rare
 def build_cash_flow(books: Books) -> Table:
     """Build the cash flow statement (kassaflödesanalys), by the indirect method."""
     columns = books.columns(
-        lambda outcome: _compute_cash_flow_rows(outcome, books.opening(outcome)),
-        _CASH_FLOW_LINK_KEYS,
+        lambda outcome: _compute_cash_flow_rows(outcome, books.opening(outcome)), _CASH_FLOW_LINK_KEYS
     )
     investing_parts = (
         Item("equipment", "varav inventarier med mera", rare=True),
@@ -297,9 +252,7 @@ def build_cash_flow(books: Books) -> Table:
     items = (
         Item("result", result_label(books.now)),
         Item("non_cash", "Justering för ej likviditetspåverkande poster"),
-        total_item(
-            "before_working_capital", "Medel från verksamheten före förändring av rörelsekapital"
-        ),
+        total_item("before_working_capital", "Medel från verksamheten före förändring av rörelsekapital"),
         Item("receivables_change", "Ökning (−) eller minskning av kortfristiga fordringar"),
         Item("liabilities_change", "Ökning eller minskning (−) av kortfristiga skulder"),
         total_item("operating", "Kassaflöde från den löpande verksamheten"),
@@ -323,10 +276,7 @@ def build_investments(books: Books) -> Exhibit:
     """Build the investeringsredovisning; only a sentence when nothing is owned or bought."""
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
-        ore = {
-            "depreciation": -booked.total(StatementSection.DEPRECIATION),
-            "closing": equipment_value(booked),
-        }
+        ore = {"depreciation": -booked.total(StatementSection.DEPRECIATION), "closing": equipment_value(booked)}
         if opening := books.opening(booked):
             ore["opening"] = equipment_value(opening)
             ore["invested"] = Movements(booked, opening).invested

@@ -19,9 +19,7 @@ _ITEMS = (
 
 def _compute_amounts(booked: BookOutcome) -> dict[str, int]:
     # A loss on a sale burdens the result, also when it is booked on the account for gains.
-    gains = (
-        max(line_amount(booked, key), 0) for key in (lines.SALE_GAINS, lines.FINANCIAL_SALE_GAINS)
-    )
+    gains = (max(line_amount(booked, key), 0) for key in (lines.SALE_GAINS, lines.FINANCIAL_SALE_GAINS))
     ore = {
         "result": booked.result,
         "realised": -sum(gains),

@@ -21,23 +21,12 @@ from app.kernel.text.swedish import join_words
 
 _HALF_A_KRONA = 50
 OUTDATED_CHECK_KEY = "LAST:frozen"
-ROUNDING_NOTE = (
-    "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
-)
+ROUNDING_NOTE = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
 LAST_YEAR = -1  # last year's column index, except in the overview
 
-_MOVEMENT_SECTIONS = (
-    "placements",
-    "provisions",
-    "long_debt",
-)  # whose notes go from opening to closing
+_MOVEMENT_SECTIONS = ("placements", "provisions", "long_debt")  # whose notes go from opening to closing
 # The notes that rule LAST compares line by line, by the row of the statement that they explain.
-_NOTES_BY_ROW = {
-    "income": "note_1",
-    "cost": "note_2",
-    "receivables": "note_3",
-    "liabilities": "note_4",
-}
+_NOTES_BY_ROW = {"income": "note_1", "cost": "note_2", "receivables": "note_3", "liabilities": "note_4"}
 
 # Each total with its parts. The tables that are not named end in the sum of their rows.
 _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
@@ -107,10 +96,7 @@ _EQUAL_CELLS = (
     ("income_statement.fin_income", "note_fin_income.total"),
     ("income_statement.fin_cost", "-note_fin_cost.total"),
     ("income_statement.extraordinary", "note_extraordinary.total"),
-    *(
-        (f"balance_sheet.{row}", f"note_{row}.total")
-        for row in ("fixed_assets", *_MOVEMENT_SECTIONS)
-    ),
+    *((f"balance_sheet.{row}", f"note_{row}.total") for row in ("fixed_assets", *_MOVEMENT_SECTIONS)),
     ("cash_flow.non_cash", "note_non_cash.total"),
     ("cash_flow.financing", "note_long_debt.change"),
     ("note_non_cash.provisions", "note_provisions.change"),
@@ -145,11 +131,7 @@ class Cells:
 
     def __init__(self, tables: Iterable[Table]) -> None:
         self.tables = {table.key: table for table in tables}
-        self._rows = {
-            f"{key}.{row.key}": (table, row)
-            for key, table in self.tables.items()
-            for row in table.rows
-        }
+        self._rows = {f"{key}.{row.key}": (table, row) for key, table in self.tables.items() for row in table.rows}
 
     def at(self, name: str, column_index: int = 0) -> CellRef | None:
         """Return a cell, or None if its row or column is not printed."""
@@ -172,9 +154,7 @@ class Cells:
     def column(self, table: str, prefix: str) -> int | None:
         """Return the index of the first column whose heading starts with a prefix."""
         headings = self.tables[table].columns[1:] if table in self.tables else ()
-        return next(
-            (index for index, heading in enumerate(headings) if heading.startswith(prefix)), None
-        )
+        return next((index for index, heading in enumerate(headings) if heading.startswith(prefix)), None)
 
 
 def _check_sum(total: CellRef | None, *terms: CellRef | None) -> Iterator[FailedCheck]:
@@ -207,9 +187,7 @@ def _describe_terms(total: CellRef, parts: Sequence[CellRef]) -> str:
         + ("" if part.where == total.where or len(locations) == 1 else f" ({part.where})")
         for part in parts
     ]
-    shared_location = (
-        f" ({parts[0].where})" if len(locations) == 1 and total.where not in locations else ""
-    )
+    shared_location = f" ({parts[0].where})" if len(locations) == 1 and total.where not in locations else ""
     return " ".join(term_texts).removeprefix("plus ") + shared_location
 
 
@@ -233,9 +211,7 @@ def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
     """Say whether rounding makes a printed sum differ from the printed amounts above it."""
     ore = {row.key: [cell.value for cell in table.get_padded_cells(row)] for row in table.rows}
     for total_key, *part_keys in (rows for rows in _list_sum_definitions(table) if rows[0] in ore):
-        for column in zip(
-            ore[total_key], *(ore[key] for key in part_keys if key in ore), strict=True
-        ):
+        for column in zip(ore[total_key], *(ore[key] for key in part_keys if key in ore), strict=True):
             printed_sum, *terms = (round_ore(amount or 0) for amount in column)
             if None not in column and 0 < abs(printed_sum - sum(terms)) <= len(terms):
                 return True
@@ -251,10 +227,7 @@ def add_rounding_note(table: Table) -> Table:
 
 def _check_deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
     """Check that a deviation column is the gap between budget and outcome or forecast."""
-    deviation_column, budget_column = (
-        cells.column(table.key, operations.DEVIATION),
-        cells.column(table.key, "Budget"),
-    )
+    deviation_column, budget_column = (cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget"))
     if deviation_column is None or budget_column is None:
         return
     outcome_column = cells.column(table.key, "Prognos") or 0
@@ -263,18 +236,14 @@ def _check_deviations(cells: Cells, table: Table) -> Iterator[FailedCheck]:
     )
     for name in (f"{table.key}.{row.key}" for row in table.rows):
         yield from _check_sum(
-            cells.at(name, deviation_column),
-            cells.at(name, added_column),
-            cells.at(f"-{name}", subtracted_column),
+            cells.at(name, deviation_column), cells.at(name, added_column), cells.at(f"-{name}", subtracted_column)
         )
 
 
 def _list_contribution_cells(cells: Cells, table: str, column_index: int) -> list[CellRef | None]:
     """Return a table's member contribution cells; a budget's row keys may have a suffix."""
     rows = cells.tables[table].rows if table in cells.tables else ()
-    row_keys = (
-        row.key for row in rows if any(map(is_contribution, (row.key, row.key.split("-")[0])))
-    )
+    row_keys = (row.key for row in rows if any(map(is_contribution, (row.key, row.key.split("-")[0]))))
     return [cells.at(f"{table}.{key}", column_index) for key in row_keys]
 
 
@@ -283,28 +252,19 @@ def _check_across_tables(cells: Cells) -> Iterator[FailedCheck]:
     cell_at = cells.at
     for column_index in (0, LAST_YEAR):
         for first_name, other_name in _EQUAL_CELLS:
-            yield from _check_sum(
-                cell_at(first_name, column_index), cell_at(other_name, column_index)
-            )
+            yield from _check_sum(cell_at(first_name, column_index), cell_at(other_name, column_index))
         yield from _check_sum(
-            cell_at("operating.fees", column_index),
-            *_list_contribution_cells(cells, "note_1", column_index),
+            cell_at("operating.fees", column_index), *_list_contribution_cells(cells, "note_1", column_index)
         )
     yield from _check_across_notes(cells)
-    yield from _check_sum(
-        cell_at("contributions.total", 1), *_list_contribution_cells(cells, "budget", 0)
-    )
+    yield from _check_sum(cell_at("contributions.total", 1), *_list_contribution_cells(cells, "budget", 0))
     if budget_column := cells.column("operating", "Budget"):
-        yield from _check_sum(
-            cell_at("operating.initiatives", budget_column), cell_at("-costs.total", budget_column)
-        )
+        yield from _check_sum(cell_at("operating.initiatives", budget_column), cell_at("-costs.total", budget_column))
     yield from _check_sum(cell_at("cash_flow.opening"), cell_at("balance_sheet.cash", LAST_YEAR))
     yield from _check_sum(cell_at("note_5.opening"), cell_at("balance_sheet.equity", LAST_YEAR))
     for row, earlier, later in (("receivables", 0, LAST_YEAR), ("liabilities", LAST_YEAR, 0)):
         name = f"balance_sheet.{row}"
-        yield from _check_sum(
-            cell_at(f"cash_flow.{row}_change"), cell_at(name, later), cell_at(f"-{name}", earlier)
-        )
+        yield from _check_sum(cell_at(f"cash_flow.{row}_change"), cell_at(name, later), cell_at(f"-{name}", earlier))
 
 
 def _check_across_notes(cells: Cells) -> Iterator[FailedCheck]:
@@ -318,9 +278,7 @@ def _check_across_notes(cells: Cells) -> Iterator[FailedCheck]:
             cell_at("note_fin_cost.unrealised_losses", column_index),
         )
     for row in _MOVEMENT_SECTIONS:
-        yield from _check_sum(
-            cell_at(f"note_{row}.opening"), cell_at(f"balance_sheet.{row}", LAST_YEAR)
-        )
+        yield from _check_sum(cell_at(f"note_{row}.opening"), cell_at(f"balance_sheet.{row}", LAST_YEAR))
     if not cells.value("note_fixed_assets.unsplit", LAST_YEAR):
         for name in ("note_fixed_assets.acquisition", "note_fixed_assets.accumulated"):
             yield from _check_sum(cell_at(f"{name}_opening"), cell_at(name, LAST_YEAR))
@@ -329,10 +287,7 @@ def _check_across_notes(cells: Cells) -> Iterator[FailedCheck]:
 def _check_solidity(cells: Cells) -> Iterator[FailedCheck]:
     """Check the stated solidity against the balance sheet, within one percentage point."""
     for column_index in (0, LAST_YEAR):
-        stated, assets = (
-            cells.at("overview.solidity", column_index),
-            cells.at("balance_sheet.assets", column_index),
-        )
+        stated, assets = (cells.at("overview.solidity", column_index), cells.at("balance_sheet.assets", column_index))
         equity = cells.value("balance_sheet.equity", column_index)
         if not (stated and assets and assets.value) or stated.value is None or equity is None:
             continue
@@ -351,9 +306,7 @@ def _check_entered_equity(cells: Cells, href: str) -> Iterator[FailedCheck]:
     """Warn where hand-entered equity in the overview does not follow from the year before."""
     width = len(cells.tables["overview"].columns) - 1 if "overview" in cells.tables else 0
     for column_index in range(width - 1):
-        equity, earlier = (
-            cells.at("overview.equity", index) for index in (column_index, column_index + 1)
-        )
+        equity, earlier = (cells.at("overview.equity", index) for index in (column_index, column_index + 1))
         if earlier and not earlier.href:  # no accounts are behind it
             for fault in _check_sum(equity, earlier, cells.at("overview.result", column_index)):
                 yield replace(fault, href=href, stops=False)
@@ -371,46 +324,28 @@ def check_sums(tables: Iterable[Table]) -> list[FailedCheck]:
         for fault in (*_check_table_sums(cells, table), *_check_deviations(cells, table))
     ]
     entered_year_failures = _check_entered_equity(cells, "/bokforing/nyckeltal")
-    return [
-        *table_failures,
-        *_check_across_tables(cells),
-        *_check_solidity(cells),
-        *entered_year_failures,
-    ]
+    return [*table_failures, *_check_across_tables(cells), *_check_solidity(cells), *entered_year_failures]
 
 
 def _iter_independent_rows(cells: Cells) -> Iterator[str]:
     """Yield the rows not derived from others, so that a change is reported only once."""
     derived_keys = {"result", "equity_brought", *_NOTES_BY_ROW}
     for key, table in cells.tables.items():
-        if key in {
-            "income_statement",
-            "balance_sheet",
-            "balance_requirement",
-            *_NOTES_BY_ROW.values(),
-        }:
+        if key in {"income_statement", "balance_sheet", "balance_requirement", *_NOTES_BY_ROW.values()}:
             for row in table.rows:
                 if row.weight is RowWeight.PLAIN and row.key not in derived_keys:
                     yield f"{key}.{row.key}"
 
 
-def check_against_signed(
-    tables: Iterable[Table], signed_tables: Iterable[Table], year: int
-) -> Iterator[FailedCheck]:
+def check_against_signed(tables: Iterable[Table], signed_tables: Iterable[Table], year: int) -> Iterator[FailedCheck]:
     """Yield a failure where last year's column differs from the signed report (rule LAST)."""
     current_cells, signed_cells = Cells(tables), Cells(signed_tables)
     if not signed_cells.tables or current_cells.value("income_statement.result", LAST_YEAR) is None:
         return
     for name in dict.fromkeys(
-        [
-            *_OUTCOME_CELLS,
-            *_iter_independent_rows(current_cells),
-            *_iter_independent_rows(signed_cells),
-        ]
+        [*_OUTCOME_CELLS, *_iter_independent_rows(current_cells), *_iter_independent_rows(signed_cells)]
     ):
-        if (
-            name.partition(".")[0] not in signed_cells.tables
-        ):  # signed before that table was computed
+        if name.partition(".")[0] not in signed_cells.tables:  # signed before that table was computed
             continue
         current_cell, signed_cell = current_cells.at(name, LAST_YEAR), signed_cells.at(name)
         ore, signed_ore = current_cells.value(name, LAST_YEAR) or 0, signed_cells.value(name) or 0
@@ -450,8 +385,7 @@ def check_frozen_is_current(frozen: Frozen, tables: Sequence[Table]) -> Iterator
     """Yield a warning when books or budget have been changed after a document was frozen."""
     shared_keys = {table.key for table in frozen.tables} & {table.key for table in tables}
     frozen_tables, current_tables = (
-        [table for table in table_set if table.key in shared_keys]
-        for table_set in (frozen.tables, tables)
+        [table for table in table_set if table.key in shared_keys] for table_set in (frozen.tables, tables)
     )
     if captions := snapshots.list_changed_tables(frozen_tables, current_tables):
         text = (
@@ -472,8 +406,7 @@ def drop_newer_tables(today: Iterable[Table], frozen: Iterable[Table]) -> list[T
     return [
         table
         for table in today
-        if table.key in keys
-        or not table.key.startswith(("note_", "balance_requirement", "projects"))
+        if table.key in keys or not table.key.startswith(("note_", "balance_requirement", "projects"))
     ]
 
 
@@ -505,32 +438,17 @@ def check_initiatives_booked(reconciliation: Reconciliation) -> Iterator[FailedC
                 "Skillnaden är "
                 f"{format_whole_kronor(abs(row.difference))}."
             )
-            href = (
-                f"/insatser/{initiative_id}/pengar"
-                if row.cost is None
-                else f"/aret/{year}/upplupet"
-            )
+            href = f"/insatser/{initiative_id}/pengar" if row.cost is None else f"/aret/{year}/upplupet"
             yield FailedCheck(f"PAID:{initiative_id}:{row.difference}", "PAID", text, href)
 
 
-def check_contributions_booked(
-    booked: BookOutcome, shares: Iterable[MemberShare]
-) -> Iterator[FailedCheck]:
+def check_contributions_booked(booked: BookOutcome, shares: Iterable[MemberShare]) -> Iterator[FailedCheck]:
     """Yield a failure where a booked contribution differs from the decided one (rule PAID)."""
     ore, href = booked.lines, f"/bidrag/{booked.year}"
-    comparisons = [
-        (share.line, share.name, share.decided, ore.get(share.line, 0)) for share in shares
-    ]
+    comparisons = [(share.line, share.name, share.decided, ore.get(share.line, 0)) for share in shares]
     if comparisons and ore.get(LUMP_SUM_LINE):  # the books do not say who paid
         booked_ore = sum(value for line, value in ore.items() if is_contribution(line))
-        comparisons = [
-            (
-                LUMP_SUM_LINE,
-                "medlemmarna",
-                sum(share_ore for _, _, share_ore, _ in comparisons),
-                booked_ore,
-            )
-        ]
+        comparisons = [(LUMP_SUM_LINE, "medlemmarna", sum(share_ore for _, _, share_ore, _ in comparisons), booked_ore)]
     for line, name, decided_ore, booked_ore in comparisons:
         if decided_ore and abs(booked_ore - decided_ore) > 2 * _HALF_A_KRONA:
             text = (
@@ -549,9 +467,7 @@ def check_unallocated_costs(tables: Iterable[Table], year: int) -> Iterator[Fail
     if not (unallocated_ore and budget_column):
         return
     rows = (row for row in cells.tables["costs"].rows if row.key != "unnamed")
-    if unbooked_labels := [
-        row.label for row in rows if row.cells[budget_column].value and not row.cells[0].value
-    ]:
+    if unbooked_labels := [row.label for row in rows if row.cells[budget_column].value and not row.cells[0].value]:
         text = (
             f"{format_whole_kronor(unallocated_ore)} av kostnaderna för insatser är inte "
             "bokfört på någon insats, och på "
@@ -597,14 +513,9 @@ def build_pending_file_check(accounts: Sequence[str], href: str) -> FailedCheck:
     return FailedCheck(f"PLACE:{href}", "PLACE", text, href, stops=bool(accounts))
 
 
-def build_placement_warning(
-    book_name: str, href: str, suggestions: Sequence[PlacementSuggestion]
-) -> FailedCheck:
+def build_placement_warning(book_name: str, href: str, suggestions: Sequence[PlacementSuggestion]) -> FailedCheck:
     """Return a warning about accounts that a newer line may suit better (rule PLACE)."""
-    text = (
-        f"Se över kontonas koppling i {book_name}. "
-        f"{' '.join(suggestion.words for suggestion in suggestions)}"
-    )
+    text = f"Se över kontonas koppling i {book_name}. {' '.join(suggestion.words for suggestion in suggestions)}"
     key = f"PLACE:{href}:{','.join(suggestion.account for suggestion in suggestions)}"
     return FailedCheck(key, "PLACE", text, href)
 

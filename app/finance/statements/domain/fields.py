@@ -69,34 +69,19 @@ def build_book_fields(tables: Iterable[Table]) -> Iterator[ProseField]:
     for name, cell, description in _BOOKED_FIELDS:
         yield ProseField(name, description, _format_money(_get_signed_ore(cells, cell, 0)))
         yield ProseField(
-            f"{name}.i_fjol",
-            f"{description} året innan",
-            _format_money(_get_signed_ore(cells, cell, LAST_YEAR)),
+            f"{name}.i_fjol", f"{description} året innan", _format_money(_get_signed_ore(cells, cell, LAST_YEAR))
         )
     equity, assets, initiatives, cost = (
         _get_signed_ore(cells, name, 0)
-        for name in (
-            "balance_sheet.equity",
-            "balance_sheet.assets",
-            "-operating.initiatives",
-            "-income_statement.cost",
-        )
+        for name in ("balance_sheet.equity", "balance_sheet.assets", "-operating.initiatives", "-income_statement.cost")
     )
-    yield ProseField(
-        "soliditet", "Eget kapital i procent av tillgångarna", _format_share(equity, assets)
-    )
+    yield ProseField("soliditet", "Eget kapital i procent av tillgångarna", _format_share(equity, assets))
     share_text = _format_share(initiatives, cost, "av verksamhetens kostnader")
     yield ProseField("andel.insatser", "Insatsernas andel av kostnaderna", share_text)
     rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
-    initiative_count = sum(
-        row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows
-    )
+    initiative_count = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
     description = "Antal insatser med utfall i tabellen Kostnad per insats"
-    yield ProseField(
-        "insatser.med_kostnad",
-        description,
-        format_count(initiative_count) if initiative_count else None,
-    )
+    yield ProseField("insatser.med_kostnad", description, format_count(initiative_count) if initiative_count else None)
 
 
 def build_expected_fields(prefix: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
@@ -115,16 +100,12 @@ def build_participation_fields(participation: Participation | None) -> Iterator[
     for name, key, group_key, suffix, description in _SHARE_FIELDS:
         part, group_size = totals.get(key), totals.get(group_key)
         yield ProseField(
-            name,
-            description,
-            format_share(part, group_size, suffix) if part is not None and group_size else None,
+            name, description, format_share(part, group_size, suffix) if part is not None and group_size else None
         )
     initiatives = participation.initiatives if participation else ()
     count = format_count(len(initiatives) + len(participation.outside)) if participation else None
     yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
-    goals = describe_goals_reached(
-        [goal for initiative in initiatives for goal in initiative.goals]
-    )
+    goals = describe_goals_reached([goal for initiative in initiatives for goal in initiative.goals])
     yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 
 
@@ -133,16 +114,10 @@ def build_annual_report_fields(tables: Iterable[Table]) -> Iterator[ProseField]:
     cells = Cells(tables)
     staff = cells.value("overview.staff")
     source = "Antal anställda registreras under Ekonomi, Bokföring, Nyckeltal."
-    yield ProseField(
-        "anstallda", "Antal anställda", None if staff is None else format_count(staff), source
-    )
+    yield ProseField("anstallda", "Antal anställda", None if staff is None else format_count(staff), source)
     for suffix, label_suffix, column_index in (("", "", 0), (".i_fjol", " året innan", LAST_YEAR)):
         ore = _get_signed_ore(cells, "balance_requirement.total", column_index)
-        yield ProseField(
-            f"balanskravsresultat{suffix}",
-            f"Balanskravsresultatet{label_suffix}",
-            _format_money(ore),
-        )
+        yield ProseField(f"balanskravsresultat{suffix}", f"Balanskravsresultatet{label_suffix}", _format_money(ore))
     deviation = _get_signed_ore(cells, "operating.result", cells.column("operating", DEVIATION))
     yield ProseField("avvikelse", "Resultatet minus det budgeterade", _format_money(deviation))
 

@@ -6,20 +6,9 @@ from datetime import date
 
 from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
-from app.funding.figures.domain.display import (
-    HIDDEN,
-    format_count,
-    format_share,
-    is_small,
-    reveals_persons,
-)
+from app.funding.figures.domain.display import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
-from app.funding.figures.domain.goals import (
-    VERDICT_MARKS,
-    VERDICT_WORDS,
-    JudgedGoal,
-    describe_goals_reached,
-)
+from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, describe_goals_reached
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
@@ -61,21 +50,14 @@ class Participation:
 def _build_participants_table(participation: Participation) -> Table:
     results = participation.results
     lines = [*results.lines.values(), results.whole]
-    column_keys = [
-        key
-        for key in COLUMNS
-        if key not in _OPTIONAL_COLUMNS or any(line[key] != 0 for line in lines)
-    ]
+    column_keys = [key for key in COLUMNS if key not in _OPTIONAL_COLUMNS or any(line[key] != 0 for line in lines)]
 
     previous_results = participation.before.results if participation.before else None
 
     def build_cells(line: Counted | None, previous_line: Counted | None) -> tuple[Cell, ...]:
         count_cells = [build_count_cell(line[key]) if line else UNKNOWN for key in column_keys]
         return (
-            (
-                *count_cells,
-                build_count_cell(previous_line["participants"]) if previous_line else UNKNOWN,
-            )
+            (*count_cells, build_count_cell(previous_line["participants"]) if previous_line else UNKNOWN)
             if previous_results
             else (*count_cells,)
         )
@@ -92,9 +74,7 @@ def _build_participants_table(participation: Participation) -> Table:
         if key in results.lines or key in previous_lines
     ]
     has_hidden = any(line["participants"] is None for line in previous_lines.values())
-    hidden_note = results.hidden_note or (
-        previous_results.hidden_note if previous_results and has_hidden else ""
-    )
+    hidden_note = results.hidden_note or (previous_results.hidden_note if previous_results and has_hidden else "")
     remark = f"{NOT_PERSONS if rows[1:] else ''} {hidden_note}".strip()
     rows.append(
         Row(
@@ -106,9 +86,7 @@ def _build_participants_table(participation: Participation) -> Table:
     )
     columns = ["Insats", *(COLUMNS[key] for key in column_keys)]
     columns += [f"Deltagare {participation.year - 1}"] if previous_results else []
-    return Table(
-        "participants", f"Deltagare {participation.year}", tuple(columns), tuple(rows), remark
-    )
+    return Table("participants", f"Deltagare {participation.year}", tuple(columns), tuple(rows), remark)
 
 
 def _build_charts(results: ParticipantResults) -> Iterator[Chart]:
@@ -128,19 +106,13 @@ def _format_goal_result(goal: JudgedGoal, min_group_size: int, *, has_hidden_gro
     if goal.value is None:
         return "–"
     is_revealing = (
-        reveals_persons(goal.value, goal.whole, min_group_size)
-        if goal.whole
-        else is_small(goal.value, min_group_size)
+        reveals_persons(goal.value, goal.whole, min_group_size) if goal.whole else is_small(goal.value, min_group_size)
     )
     if has_hidden_group or is_revealing:
         return HIDDEN
     if goal.measure:
         return goal.result
-    return (
-        format_share(goal.value, goal.whole, "").replace("  ", " ")
-        if goal.whole
-        else format_count(goal.value)
-    )
+    return format_share(goal.value, goal.whole, "").replace("  ", " ") if goal.whole else format_count(goal.value)
 
 
 def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResults) -> Table:
@@ -152,9 +124,7 @@ def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResul
             (
                 Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
                 Cell(_format_goal_result(goal, results.least, has_hidden_group=has_hidden_group)),
-                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
-                if goal.verdict
-                else Cell(""),
+                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]) if goal.verdict else Cell(""),
             ),
         )
         for position, goal in enumerate(initiative.goals, 1)
@@ -170,9 +140,7 @@ def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
     """Build the initiatives annex: summary, participants, charts and goal tables."""
     missing_by_reason: Mapping[str, Sequence[str]] = {
         "Utan rapport för året": [
-            initiative.name
-            for initiative in participation.initiatives
-            if not initiative.has_reported
+            initiative.name for initiative in participation.initiatives if not initiative.has_reported
         ],
         "Rapporterat utanför Klubba": participation.outside,
     }
@@ -196,11 +164,7 @@ def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
 
 def list_incomplete_reports(participation: Participation, until: date) -> Iterator[MissingInput]:
     """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
-    period_text = (
-        f"hela {participation.year}"
-        if is_year_end(until)
-        else f"hela tiden till den {format_day(until)}"
-    )
+    period_text = f"hela {participation.year}" if is_year_end(until) else f"hela tiden till den {format_day(until)}"
     for initiative in participation.initiatives:
         if initiative.settled_to < until:
             text = (

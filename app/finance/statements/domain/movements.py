@@ -14,9 +14,7 @@ def line_amount(booked: BookOutcome, key: str) -> int:
 
 def unrealised_result(booked: BookOutcome) -> int:
     """Return the year's unrealised gains less its unrealised losses, without reversals."""
-    return line_amount(booked, lines.UNREALISED_GAINS) - line_amount(
-        booked, lines.UNREALISED_LOSSES
-    )
+    return line_amount(booked, lines.UNREALISED_GAINS) - line_amount(booked, lines.UNREALISED_LOSSES)
 
 
 def revaluation(booked: BookOutcome) -> int:
@@ -75,6 +73,4 @@ class Movements:
 
     @property
     def _equipment_sales(self) -> int:
-        return line_amount(self.closing, lines.SALE_GAINS) - line_amount(
-            self.closing, lines.SALE_LOSSES
-        )
+        return line_amount(self.closing, lines.SALE_GAINS) - line_amount(self.closing, lines.SALE_LOSSES)

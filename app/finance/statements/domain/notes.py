@@ -35,10 +35,7 @@ _REFERENCES = {
     **{f"balance_sheet.{row}": [note_key(row)] for row in StatementSection if row.is_balance},
     "income_statement.cost": [note_key(StatementSection.COST), _AUDIT],
     "cash_flow.non_cash": [_NON_CASH],
-    "cash_flow.investing": [
-        note_key(StatementSection.FIXED_ASSETS),
-        note_key(StatementSection.PLACEMENTS),
-    ],
+    "cash_flow.investing": [note_key(StatementSection.FIXED_ASSETS), note_key(StatementSection.PLACEMENTS)],
     "cash_flow.financing": [note_key(StatementSection.LONG_DEBT)],
 }
 
@@ -49,10 +46,7 @@ def build_notes(books: Books) -> tuple[Table, ...]:
     # With only the five main notes, keep their fixed numbering.
     if len(notes) == len(_MAIN_KEYS):
         notes.sort(key=lambda note: note.key)
-    return tuple(
-        replace(note, caption=f"Not {number}. {note.caption}")
-        for number, note in enumerate(notes, 1)
-    )
+    return tuple(replace(note, caption=f"Not {number}. {note.caption}") for number, note in enumerate(notes, 1))
 
 
 def add_references(statement: Table, notes: Sequence[Table]) -> Table:
@@ -95,18 +89,12 @@ def _build_note_by_line(books: Books, section: StatementSection) -> Table:
             for line in section_lines
             if line.key in ore or not (ore.get(LUMP_SUM_LINE) and is_contribution(line.key))
         )
-        return {line.key: ore.get(line.key, 0) for line in known_lines} | {
-            "total": booked.total(section)
-        }
+        return {line.key: ore.get(line.key, 0) for line in known_lines} | {"total": booked.total(section)}
 
-    items = [
-        Item(line.key, _LINE_LABELS.get(line.key, line.name), rare=True) for line in section_lines
-    ]
+    items = [Item(line.key, _LINE_LABELS.get(line.key, line.name), rare=True) for line in section_lines]
     link_keys = {"total": section.value}
     link_keys |= {section.value: lines.line_url_slug(section)} if section in books.lines else {}
-    columns = books.columns(
-        amounts, link_keys, on_day=section.is_balance, periods=not section.is_balance
-    )
+    columns = books.columns(amounts, link_keys, on_day=section.is_balance, periods=not section.is_balance)
     return build_amounts_table(note_key(section), SECTION_LABELS[section], [*items, _SUM], columns)
 
 
@@ -114,11 +102,7 @@ def _build_audit_note(books: Books) -> Table:
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = {key: line_amount(booked, key) for key in (lines.FINANCIAL_AUDIT, lines.AUDIT)}
         total_only = {"total": sum(ore.values())}
-        return (
-            ore | total_only
-            if ore[lines.FINANCIAL_AUDIT] or not total_only["total"]
-            else total_only
-        )
+        return ore | total_only if ore[lines.FINANCIAL_AUDIT] or not total_only["total"] else total_only
 
     columns = books.columns(amounts)
     unsplit_headings = [column.heading for column in columns if column.ore.keys() == {"total"}]
@@ -166,10 +150,7 @@ def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> di
         return ore | {lines.ACQUISITION: 0, "unsplit": ore["unsplit"] + ore[lines.ACQUISITION]}
     if opening is None or ore["unsplit"] or line_amount(opening, StatementSection.FIXED_ASSETS):
         return ore
-    cost, written_off = (
-        line_amount(opening, lines.ACQUISITION),
-        line_amount(opening, lines.ACCUMULATED),
-    )
+    cost, written_off = (line_amount(opening, lines.ACQUISITION), line_amount(opening, lines.ACCUMULATED))
     return ore | {
         "acquisition_opening": cost,
         "purchases": ore[lines.ACQUISITION] - cost,
@@ -181,9 +162,7 @@ def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> di
 
 def _build_fixed_assets_note(books: Books, section: StatementSection) -> Table:
     columns = books.columns(
-        lambda booked: _fixed_asset_amounts(booked, books.opening(booked)),
-        {"total": section},
-        on_day=True,
+        lambda booked: _fixed_asset_amounts(booked, books.opening(booked)), {"total": section}, on_day=True
     )
     movement = (
         Item("acquisition_opening", "Ingående anskaffningsvärde"),
@@ -219,9 +198,7 @@ def _compute_section_change(movements: Movements, section: StatementSection) -> 
 
 def _build_movement_note(books: Books, section: StatementSection) -> Table:
     """Build a note showing a balance from opening to closing, and its named lines."""
-    named_lines = [
-        line for line in books.lines.values() if line.section is section and line.key != section
-    ]
+    named_lines = [line for line in books.lines.values() if line.section is section and line.key != section]
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = {line.key: line_amount(booked, line.key) for line in named_lines}
@@ -236,10 +213,7 @@ def _build_movement_note(books: Books, section: StatementSection) -> Table:
         Item("purchases", "Köp minus försäljningar", rare=True),
         Item("revaluation", "Orealiserad värdeförändring", rare=True),
         total_item("total", f"Summa {SECTION_LABELS[section].lower()}"),
-        *(
-            Item(line.key, f"varav {_name_for_mid_sentence(line)}", rare=True)
-            for line in named_lines
-        ),
+        *(Item(line.key, f"varav {_name_for_mid_sentence(line)}", rare=True) for line in named_lines),
     )
     columns = books.columns(amounts, {"total": section}, on_day=True)
     return build_amounts_table(note_key(section), SECTION_LABELS[section], items, columns)

@@ -10,24 +10,12 @@ from app.finance.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, Sta
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain import book_entries
-from app.finance.statements.domain import (
-    HEADINGS,
-    UNKNOWN,
-    Column,
-    Item,
-    build_amounts_table,
-    total_item,
-)
+from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.funding.ledger.domain import Entry, Ledger, Measure
-from app.funding.ledger.domain.activities import (
-    ADMINISTRATION,
-    UNALLOCATED,
-    Activity,
-    label_activities,
-)
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
@@ -57,12 +45,7 @@ class Expected:
 
 def _build_key_figures_column(figures: KeyFigures) -> Column:
     cost = None if figures.cost is None else -figures.cost
-    amounts = {
-        "income": figures.income,
-        "cost": cost,
-        "result": figures.result,
-        "equity": figures.equity,
-    }
+    amounts = {"income": figures.income, "cost": cost, "result": figures.result, "equity": figures.equity}
     ore = {key: value for key, value in amounts.items() if value is not None}
     if ore.keys() >= {"income", "cost", "result"}:
         ore["financial"] = ore["result"] - ore["income"] - ore["cost"]
@@ -85,47 +68,31 @@ def build_overview_table(years: Sequence[KeyFigures]) -> Table:
     )
     remark = "Soliditet är eget kapital i procent av summa tillgångar."
     money_table = build_amounts_table(
-        "overview",
-        HEADINGS["overview"],
-        items,
-        [*map(_build_key_figures_column, shown_years)],
-        remark,
+        "overview", HEADINGS["overview"], items, [*map(_build_key_figures_column, shown_years)], remark
     )
     staff = (
         UNKNOWN if figures.staff is None else Cell(format_count(figures.staff), figures.staff)
         for figures in shown_years
     )
     extra_rows = (
-        Row(
-            "solidity",
-            "Soliditet",
-            tuple(per_cent_cell(figures.solidity) for figures in shown_years),
-        ),
+        Row("solidity", "Soliditet", tuple(per_cent_cell(figures.solidity) for figures in shown_years)),
         Row("staff", "Antal anställda", tuple(staff)),
     )
     return replace(money_table, rows=money_table.rows + extra_rows)
 
 
 def per_cent_cell(percentage: int | None) -> Cell:
-    return (
-        UNKNOWN
-        if percentage is None
-        else Cell(f"{format_count(percentage)}{NBSP}%", percentage, Unit.PER_CENT)
-    )
+    return UNKNOWN if percentage is None else Cell(f"{format_count(percentage)}{NBSP}%", percentage, Unit.PER_CENT)
 
 
 def _sum_by_initiative(entries: Iterable[Entry]) -> Counter[Activity]:
     """Sum öre by activity, skipping entries that are not for an initiative."""
     return sum_by_key(
-        (entry.activity, entry.ore)
-        for entry in entries
-        if entry.activity and entry.activity.is_initiative
+        (entry.activity, entry.ore) for entry in entries if entry.activity and entry.activity.is_initiative
     )
 
 
-def _compute_operating_rows(
-    lines: Mapping[str, BookLine], entries: Sequence[Entry]
-) -> dict[str, int]:
+def _compute_operating_rows(lines: Mapping[str, BookLine], entries: Sequence[Entry]) -> dict[str, int]:
     """Compute the rows of the driftredovisning, with costs negative."""
     sums = sum_by_key((lines[entry.line].section, entry.ore) for entry in entries)
     fees = sum(entry.ore for entry in entries if plan.is_contribution(entry.line))
@@ -147,11 +114,7 @@ def _compute_operating_rows(
 
 
 def _build_comparison_columns(
-    booked_columns: Sequence[Column],
-    budget: Column | None,
-    forecast: Column | None,
-    books: Books,
-    sign: int,
+    booked_columns: Sequence[Column], budget: Column | None, forecast: Column | None, books: Books, sign: int
 ) -> tuple[list[Column], str]:
     """Build the outcome, budget, forecast, deviation and last-year columns, and a remark.
 
@@ -162,17 +125,13 @@ def _build_comparison_columns(
     columns += [column for column in (budget, forecast) if column]
     full_year = forecast or (current if books.now.whole_year else None)
     if budget and full_year:
-        columns.append(
-            full_year.less(budget, DEVIATION) if sign < 0 else budget.less(full_year, DEVIATION)
-        )
+        columns.append(full_year.less(budget, DEVIATION) if sign < 0 else budget.less(full_year, DEVIATION))
         subject = "prognosen" if forecast else "utfallet"
         remark = f"En avvikelse med minustecken betyder att {subject} är sämre än budgeten."
     return [*columns, replace(previous, heading=f"Utfall {books.now.year - 1}")], remark
 
 
-def build_operating_table(
-    books: Books, budget: Expected | None, forecast: Expected | None
-) -> Table:
+def build_operating_table(books: Books, budget: Expected | None, forecast: Expected | None) -> Table:
     """Build the driftredovisning table: outcome against budget, forecast and last year."""
 
     def booked_amounts(outcome: BookOutcome) -> dict[str, int]:
@@ -207,9 +166,7 @@ def build_operating_table(
 
 def _explain_unsplit(books: Books) -> str:
     """Return a remark if only this year's books assign salaries and rent to initiatives."""
-    has_other_kinds = any(
-        _is_initiative_cost(post) and not post.line.is_for_initiatives for post in books.now.posts
-    )
+    has_other_kinds = any(_is_initiative_cost(post) and not post.line.is_for_initiatives for post in books.now.posts)
     if not (has_other_kinds and books.before) or any(post.activity for post in books.before.posts):
         return ""
     return (
@@ -225,70 +182,44 @@ def _build_initiative_items(columns: Iterable[Mapping[Activity, int]]) -> dict[A
     for activity in sorted(labels, key=lambda activity: activity.sort_key):
         has_namesake = any(item.key == activity_row_key(activity) for item in items.values())
         items[activity] = Item(
-            activity.key if has_namesake else activity_row_key(activity),
-            labels[activity],
-            rare=True,
+            activity.key if has_namesake else activity_row_key(activity), labels[activity], rare=True
         )
     return items
 
 
 def _map_ore_by_row(amounts: Counter[Activity], items: Mapping[Activity, Item]) -> dict[str, int]:
     """Return a column's öre by row key, with 0 for initiatives that only other columns have."""
-    return {item.key: amounts[activity] for activity, item in items.items()} | {
-        "total": amounts.total()
-    }
+    return {item.key: amounts[activity] for activity, item in items.items()} | {"total": amounts.total()}
 
 
 def build_costs_chart(books: Books, budget: Expected | None, forecast: Expected | None) -> Chart:
     """Build the chart and table of each initiative's cost against its budget."""
-    spent = {
-        booked.ends_on: _sum_by_initiative(book_entries(booked))
-        for booked in (books.now, books.before)
-        if booked
-    }
-    expected = [
-        _sum_by_initiative(source.entries) if source else None for source in (budget, forecast)
-    ]
+    spent = {booked.ends_on: _sum_by_initiative(book_entries(booked)) for booked in (books.now, books.before) if booked}
+    expected = [_sum_by_initiative(source.entries) if source else None for source in (budget, forecast)]
     items = _build_initiative_items([*spent.values(), *filter(None, expected)])
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = spent[booked.ends_on]
         # Books without projects do not say that an initiative has cost nothing.
-        return (
-            {"total": ore.total()} if ore.keys() == {UNALLOCATED} else _map_ore_by_row(ore, items)
-        )
+        return {"total": ore.total()} if ore.keys() == {UNALLOCATED} else _map_ore_by_row(ore, items)
 
     booked_columns = books.columns(amounts, {UNALLOCATED.key: "insatser", "total": "insatser"})
     budget_column, forecast_column = (
         Column(source.heading, _map_ore_by_row(ore, items)) if source and ore is not None else None
         for source, ore in zip((budget, forecast), expected, strict=True)
     )
-    columns, remark = _build_comparison_columns(
-        booked_columns, budget_column, forecast_column, books, 1
-    )
-    if unsplit_headings := [
-        column.heading for column in booked_columns if column.ore.keys() == {"total"}
-    ]:
-        remark += (
-            f" Bokföringen för {join_words(unsplit_headings).lower()} är inte uppdelad på insatser."
-        )
-    costs_table = build_amounts_table(
-        "costs", HEADINGS["costs"], [*items.values(), _TOTAL], columns, remark.strip()
-    )
+    columns, remark = _build_comparison_columns(booked_columns, budget_column, forecast_column, books, 1)
+    if unsplit_headings := [column.heading for column in booked_columns if column.ore.keys() == {"total"}]:
+        remark += f" Bokföringen för {join_words(unsplit_headings).lower()} är inte uppdelad på insatser."
+    costs_table = build_amounts_table("costs", HEADINGS["costs"], [*items.values(), _TOTAL], columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
-    return Chart(
-        costs_table,
-        series,
-        f"Staplar för vad varje insats har kostat {format_period_heading(books.now)}.",
-    )
+    return Chart(costs_table, series, f"Staplar för vad varje insats har kostat {format_period_heading(books.now)}.")
 
 
 def build_project_results_table(books: Books) -> Table | None:
     """Return income against costs for the projects that have income of their own, as from ESF."""
     income = sum_by_key(
-        (post.activity, post.ore)
-        for post in filter(_is_other_income, books.now.posts)
-        if post.activity
+        (post.activity, post.ore) for post in filter(_is_other_income, books.now.posts) if post.activity
     )
     if not any(income.values()):
         return None
@@ -297,36 +228,21 @@ def build_project_results_table(books: Books) -> Table | None:
     items = _build_initiative_items([income])
     income_column, cost_column = _map_ore_by_row(income, items), _map_ore_by_row(cost, items)
     net = {key: ore + cost_column[key] for key, ore in income_column.items()}
-    columns = [
-        Column("Intäkter", income_column),
-        Column("Kostnader", cost_column),
-        Column("Netto", net),
-    ]
+    columns = [Column("Intäkter", income_column), Column("Kostnader", cost_column), Column("Netto", net)]
     caption = f"Insatser med egna intäkter {format_period_heading(books.now)}"
-    return build_amounts_table(
-        "projects", caption, [*items.values(), total_item("total", "Summa")], columns
-    )
+    return build_amounts_table("projects", caption, [*items.values(), total_item("total", "Summa")], columns)
 
 
 def build_initiative_amounts_table(ledger: Ledger, year: int, activity: Activity) -> Table:
     """Build the table of an initiative's granted, returned and used amounts for a year."""
     measures = (Measure.GRANTED, Measure.RETURNED, Measure.USED)
-    items = [
-        Item(measure, measure.heading(year), rare=measure is Measure.RETURNED)
-        for measure in measures
-    ]
+    items = [Item(measure, measure.heading(year), rare=measure is Measure.RETURNED) for measure in measures]
     amounts = {measure.value: ledger.amount(measure, year, activity) for measure in measures}
     column = Column(str(year), {key: ore for key, ore in amounts.items() if ore is not None})
     reported_to = ledger.reported_to(year, activity)
     is_partial = reported_to is not None and reported_to < date(year, 12, 31)
-    remark = (
-        f"Förbrukat till och med den {format_day(reported_to)}."
-        if reported_to and is_partial
-        else ""
-    )
-    return build_amounts_table(
-        f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark
-    )
+    remark = f"Förbrukat till och med den {format_day(reported_to)}." if reported_to and is_partial else ""
+    return build_amounts_table(f"amounts-{activity.key}", f"Medel till {activity.name}", items, [column], remark)
 
 
 def build_planned_chart(years: Sequence[Expected]) -> Chart:
@@ -334,9 +250,7 @@ def build_planned_chart(years: Sequence[Expected]) -> Chart:
     amounts = {year.heading: _sum_by_initiative(year.entries) for year in years}
     items = _build_initiative_items(amounts.values())
     columns = [Column(heading, _map_ore_by_row(ore, items)) for heading, ore in amounts.items()]
-    planned_table = build_amounts_table(
-        "planned", HEADINGS["planned"], [*items.values(), _TOTAL], columns
-    )
+    planned_table = build_amounts_table("planned", HEADINGS["planned"], [*items.values(), _TOTAL], columns)
     return Chart(planned_table, (0,), "Staplar för vad budgeten avsätter till varje insats.")
 
 
@@ -379,24 +293,15 @@ def _equity_sign(post: AccountPost) -> int:
 AMOUNTS = {
     "eget-kapital": AmountDefinition("Eget kapital: tillgångar minus skulder", 1, _equity_sign),
     "insatser": AmountDefinition("Insatser", -1, _is_initiative_cost),
-    "ovriga-kostnader": AmountDefinition(
-        "Administration och övriga kostnader", -1, _is_administration_cost
-    ),
-    "andra-intakter": AmountDefinition(
-        "Andra intäkter än medlemmarnas bidrag", 1, _is_other_income
-    ),
+    "ovriga-kostnader": AmountDefinition("Administration och övriga kostnader", -1, _is_administration_cost),
+    "andra-intakter": AmountDefinition("Andra intäkter än medlemmarnas bidrag", 1, _is_other_income),
     "bidrag": AmountDefinition("Medlemmarnas bidrag", 1, _is_contribution_post),
     "fordringar": AmountDefinition(
         "Förändring av fordringar", -1, _in_section(StatementSection.RECEIVABLES), is_change=True
     ),
-    "skulder": AmountDefinition(
-        "Förändring av skulder", 1, _in_section(StatementSection.LIABILITIES), is_change=True
-    ),
+    "skulder": AmountDefinition("Förändring av skulder", 1, _in_section(StatementSection.LIABILITIES), is_change=True),
     "lan": AmountDefinition(
-        "Förändring av långfristiga skulder",
-        1,
-        _in_section(StatementSection.LONG_DEBT),
-        is_change=True,
+        "Förändring av långfristiga skulder", 1, _in_section(StatementSection.LONG_DEBT), is_change=True
     ),
 }
 
@@ -410,25 +315,14 @@ def build_accounts_table(books: Books, amount: AmountDefinition) -> Table:
     """Build the table of the accounts that add up to an amount in the statements."""
     now, opening = books.now, books.opening(books.now)
     if amount.is_change and opening:
-        opening_ore, closing_ore = (
-            _sum_by_account(outcome, amount, 1) for outcome in (opening, now)
-        )
+        opening_ore, closing_ore = (_sum_by_account(outcome, amount, 1) for outcome in (opening, now))
         flow = Counter(
-            {
-                key: amount.sign * (closing_ore[key] - opening_ore[key])
-                for key in {*opening_ore, *closing_ore}
-            }
+            {key: amount.sign * (closing_ore[key] - opening_ore[key]) for key in {*opening_ore, *closing_ore}}
         )
-        ore_by_heading = {
-            "Vid årets början": opening_ore,
-            str(now.ends_on): closing_ore,
-            "Kassaflöde": flow,
-        }
+        ore_by_heading = {"Vid årets början": opening_ore, str(now.ends_on): closing_ore, "Kassaflöde": flow}
     else:
         ore_by_heading = {
-            format_period_heading(now): _sum_by_account(
-                now, amount, 1 if amount.is_change else amount.sign
-            )
+            format_period_heading(now): _sum_by_account(now, amount, 1 if amount.is_change else amount.sign)
         }
     names = sorted({name for ore_by_account in ore_by_heading.values() for name in ore_by_account})
     columns = [

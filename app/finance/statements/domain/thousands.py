@@ -7,9 +7,7 @@ from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
 
 ORE_PER_THOUSAND = 100_000
-ROUNDING_NOTE = (
-    "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
-)
+ROUNDING_NOTE = "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
 _IN_THOUSANDS = "Belopp i tkr"
 _CAPTION_UNIT = ", kronor"
 
@@ -21,9 +19,7 @@ def whole_thousands(ore: int) -> int:
 
 def convert_statements(statements: Statements) -> Statements:
     """Convert every money table and chart to tkr; prose keeps its kronor."""
-    exhibits = {
-        key: tuple(map(convert_exhibit, parts)) for key, parts in statements.exhibits.items()
-    }
+    exhibits = {key: tuple(map(convert_exhibit, parts)) for key, parts in statements.exhibits.items()}
     return replace(statements, exhibits=exhibits)
 
 

@@ -68,32 +68,25 @@ förbundet.
 - Utbetalning väntar så länge en rapport som har förfallit saknas."""
 
 CANCELLING_TERMS = (
-    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och insatsägaren lämnar inga "
-    "rapporter."
+    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och insatsägaren lämnar inga rapporter."
 )
 
 SENTENCES = {
     "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel.",
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
-    "agreement.not_draft": (
-        "Överenskommelsen är redan skickad för underskrift. Återkalla den om den ska ändras."
-    ),
+    "agreement.not_draft": ("Överenskommelsen är redan skickad för underskrift. Återkalla den om den ska ändras."),
     "agreement.budget_year": (
         "Budgeten för {year} är {sum} men {granted} är beviljat. Ändra raderna så att de stämmer."
     ),
     "agreement.budget_year_unknown": "Inget är beviljat för {year}. Ta bort beloppet.",
     "agreement.budget_negative": "Ett belopp i budgeten är mindre än noll.",
     "agreement.line": "{text} {year} ska vara {decided}, så som styrelsen har beslutat.",
-    "agreement.condition_missing": (
-        "Styrelsens villkor ska stå ordagrant bland villkoren: ”{condition}”."
-    ),
+    "agreement.condition_missing": ("Styrelsens villkor ska stå ordagrant bland villkoren: ”{condition}”."),
     "agreement.no_reports": "Ange minst ett rapportdatum.",
     "agreement.no_final_report": "Markera vilken rapport som är slutrapporten.",
     "agreement.report_twice": "Två rapporter har samma datum.",
     "agreement.report_early": "En rapport kan inte lämnas innan insatsen börjar den {day}.",
-    "agreement.payments": (
-        "Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."
-    ),
+    "agreement.payments": ("Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."),
     "agreement.payment_positive": "Varje utbetalning ska vara större än noll.",
     "agreement.no_owner_signatory": "Skriv vem som undertecknar för insatsägaren.",
     "agreement.no_our_signatory": "Skriv vem som undertecknar för förbundet.",
@@ -177,11 +170,7 @@ R = TypeVar("R", bound=ReportDay)
 
 def list_effective_agreements(agreements: Sequence[A]) -> Sequence[A]:
     """Return the agreements from the last restating one onwards, given signing order."""
-    return agreements[
-        max(
-            (index for index, agreement in enumerate(agreements) if agreement.restates), default=0
-        ) :
-    ]
+    return agreements[max((index for index, agreement in enumerate(agreements) if agreement.restates), default=0) :]
 
 
 def merge_report_days(agreements: Sequence[tuple[SignedAgreementLike, Sequence[R]]]) -> list[R]:
@@ -194,9 +183,7 @@ def merge_report_days(agreements: Sequence[tuple[SignedAgreementLike, Sequence[R
         if any(report.final for report in reports):
             cutoff = agreement.signed_on or date.min
             reports_by_day = {
-                day: report
-                for day, report in reports_by_day.items()
-                if not report.final or report.due_on <= cutoff
+                day: report for day, report in reports_by_day.items() if not report.final or report.due_on <= cutoff
             }
         reports_by_day |= {report.due_on: report for report in reports}
     return [report for _, report in sorted(reports_by_day.items())]
@@ -217,10 +204,7 @@ def sum_granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine
     for cost in (cost for budget in budgets for cost in budget.costs):
         sums[cost.words].update({int(year): ore for year, ore in cost.amounts.items()})
     return tuple(
-        GrantedLine(text, year, ore)
-        for text, years in sums.items()
-        for year, ore in sorted(years.items())
-        if ore
+        GrantedLine(text, year, ore) for text, years in sums.items() for year, ore in sorted(years.items()) if ore
     )
 
 
@@ -231,9 +215,7 @@ def cut_lines(lines: Iterable[GrantedLine], cuts: Mapping[Line, int]) -> tuple[G
     return tuple(GrantedLine(text, year, ore) for (text, year), ore in amounts.items() if ore)
 
 
-def cut_payments(
-    payments: Iterable[PlannedPayment], cuts: Mapping[int, int]
-) -> list[PlannedPayment]:
+def cut_payments(payments: Iterable[PlannedPayment], cuts: Mapping[int, int]) -> list[PlannedPayment]:
     """Deduct each year's cut (öre) from its last payments, any rest from other years."""
     plan = sorted(payments, key=lambda payment: payment.due_on)
     for year, cut in cuts.items():
@@ -254,9 +236,7 @@ def check_terms(
     ``granted`` is öre by calendar year. With ``continues_earlier``, the agreement needs no reports
     of its own.
     """
-    report_errors = (
-        _check_reports(terms.reports, starts_on) if terms.reports or not continues_earlier else []
-    )
+    report_errors = _check_reports(terms.reports, starts_on) if terms.reports or not continues_earlier else []
     return [
         *_check_budget(terms.budget, granted),
         *report_errors,
@@ -316,12 +296,7 @@ def _check_signatories(terms: Terms) -> list[DomainError]:
     return errors
 
 
-_REPORT_MONTHS = {
-    Rhythm.HALF_YEAR: (1, 8),
-    Rhythm.QUARTER: (1, 4, 7, 10),
-    Rhythm.YEAR: (1,),
-    Rhythm.FINAL: (),
-}
+_REPORT_MONTHS = {Rhythm.HALF_YEAR: (1, 8), Rhythm.QUARTER: (1, 4, 7, 10), Rhythm.YEAR: (1,), Rhythm.FINAL: ()}
 
 
 def build_default_reports(
@@ -334,20 +309,12 @@ def build_default_reports(
     days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
             for month in _REPORT_MONTHS[rhythm]]  # fmt: skip
     interim_days = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
-    return (
-        *map(PlannedReport, interim_days),
-        PlannedReport(ends_on + timedelta(days=60), final=True),
-    )
+    return (*map(PlannedReport, interim_days), PlannedReport(ends_on + timedelta(days=60), final=True))
 
 
-def build_default_payments(
-    granted: Mapping[int, int], starts_on: date
-) -> tuple[PlannedPayment, ...]:
+def build_default_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
     """Plan one payment a year, early in the year but not before the initiative starts."""
-    return tuple(
-        PlannedPayment(max(starts_on, date(year, 2, 15)), ore)
-        for year, ore in sorted(granted.items())
-    )
+    return tuple(PlannedPayment(max(starts_on, date(year, 2, 15)), ore) for year, ore in sorted(granted.items()))
 
 
 def build_changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
@@ -385,14 +352,9 @@ def build_changed_reports(
         if report.due_on > after.starts_on
         and (report.due_on <= today or (not report.final and report.due_on <= after.ends_on))
     }
-    added_days = {
-        report.due_on for report in default_reports if report.due_on > max(before.ends_on, today)
-    }
+    added_days = {report.due_on for report in default_reports if report.due_on > max(before.ends_on, today)}
     final_due_on = max(final.due_on, today + _TIME_TO_REPORT)
-    return (
-        *map(PlannedReport, sorted(kept_days | added_days)),
-        PlannedReport(final_due_on, final=True),
-    )
+    return (*map(PlannedReport, sorted(kept_days | added_days)), PlannedReport(final_due_on, final=True))
 
 
 def build_changed_payments(
@@ -403,16 +365,12 @@ def build_changed_payments(
     A year's decrease comes off its own last payments first; an increase becomes a new payment.
     """
     change_by_year = sum_by_year(compute_difference(before, after))
-    reduced_payments = cut_payments(
-        payments, {year: -ore for year, ore in change_by_year.items() if ore < 0}
-    )
+    reduced_payments = cut_payments(payments, {year: -ore for year, ore in change_by_year.items() if ore < 0})
     plan = sum_by_key((payment.due_on, payment.ore) for payment in reduced_payments)
     increases = {year: ore for year, ore in change_by_year.items() if ore > 0}
     for payment in build_default_payments(increases, max(today, after.starts_on)):
         plan[min(payment.due_on, max(today, after.ends_on))] += payment.ore
     earliest_day = after.starts_on if after.starts_on > before.starts_on else date.min
     latest_day = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
-    clamped_plan = sum_by_key(
-        (min(max(day, earliest_day), latest_day), ore) for day, ore in plan.items()
-    )
+    clamped_plan = sum_by_key((min(max(day, earliest_day), latest_day), ore) for day, ore in plan.items())
     return tuple(PlannedPayment(day, ore) for day, ore in sorted(clamped_plan.items()) if ore)

@@ -17,9 +17,7 @@ from app.kernel.database.audit_log import StateChange
 
 def get_last_signatory(session: Session) -> str:
     """Return the association's signatory on the latest signed agreement, or ""."""
-    signed = select(Agreement.our_signatory).where(
-        Agreement.signed_on.is_not(None), Agreement.our_signatory != ""
-    )
+    signed = select(Agreement.our_signatory).where(Agreement.signed_on.is_not(None), Agreement.our_signatory != "")
     latest = signed.order_by(Agreement.signed_on.desc(), Agreement.id.desc()).limit(1)
     return session.scalar(latest) or ""
 
@@ -28,10 +26,7 @@ def find_agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the application's agreement, unless there is none or it was given up."""
     return session.scalar(
         select(Agreement)
-        .where(
-            Agreement.application_id == application_id,
-            Agreement.state != AgreementState.GIVEN_UP,
-        )
+        .where(Agreement.application_id == application_id, Agreement.state != AgreementState.GIVEN_UP)
         .options(
             selectinload(Agreement.reports),
             selectinload(Agreement.payments),
@@ -58,14 +53,9 @@ def find_last_earlier_report_day(session: Session, application: Application) -> 
     return session.scalar(last_day_query.where(Agreement.application_id.in_(earlier_ids)))
 
 
-def list_changes_under_way(
-    session: Session, application_ids: Sequence[int]
-) -> Sequence[Application]:
+def list_changes_under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
     """List the submitted changes to these applications that are undecided or unsigned."""
-    unsigned = and_(
-        Application.state == ApplicationState.DECIDED,
-        Application.outcome.in_(application_domain.GRANTED),
-    )
+    unsigned = and_(Application.state == ApplicationState.DECIDED, Application.outcome.in_(application_domain.GRANTED))
     return session.scalars(
         select(Application)
         .where(
@@ -80,10 +70,7 @@ def list_draft_changes(session: Session, application_ids: Sequence[int]) -> Sequ
     """List the draft changes to these applications."""
     return session.scalars(
         select(Application)
-        .where(
-            Application.extends_id.in_(application_ids),
-            Application.state == ApplicationState.DRAFT,
-        )
+        .where(Application.extends_id.in_(application_ids), Application.state == ApplicationState.DRAFT)
         .order_by(Application.id)
     ).all()
 

@@ -57,30 +57,18 @@ class InForce:
         late_moves = self.moved_since(change)
         advances = Counter(self.paid) - Counter(self.released)
         minimums = Counter(
-            changes.reallocate_advances(
-                advances, change.before.plus(late_moves), after.plus(late_moves)
-            )
+            changes.reallocate_advances(advances, change.before.plus(late_moves), after.plus(late_moves))
         )
         # Released money cannot be moved. Ending the initiative replaces a release on an unpaid
         # line.
         ends_initiative = change.topic in {Topic.END, Topic.CANCEL}
-        minimums.update(
-            {
-                line: ore
-                for line, ore in self.released.items()
-                if line in self.paid or not ends_initiative
-            }
-        )
+        minimums.update({line: ore for line, ore in self.released.items() if line in self.paid or not ends_initiative})
         minimums.subtract(late_moves)
         return minimums
 
     def is_written_by(self, actor: Actor) -> bool:
         """Return whether the actor is one of the owner's writers, not just a commenter."""
-        writers = (
-            collaborator
-            for collaborator in self.people
-            if collaborator.part is not WriterPart.COMMENT
-        )
+        writers = (collaborator for collaborator in self.people if collaborator.part is not WriterPart.COMMENT)
         return any(collaborator.person_id == actor.person_id for collaborator in writers)
 
 
@@ -97,31 +85,22 @@ def find_in_force(session: Session, application_id: int) -> InForce | None:
     initiative = initiatives.find_initiative_for_application(session, application_id)
     if initiative is None:
         return None
-    return db.memoize(
-        session, f"in force {initiative.id}", lambda: _build_in_force(session, initiative)
-    )
+    return db.memoize(session, f"in force {initiative.id}", lambda: _build_in_force(session, initiative))
 
 
 def _build_in_force(session: Session, initiative: Initiative) -> InForce:
     agreements = initiatives.list_signed_agreements(session, initiative)
-    lines = tuple(
-        ((line.text, line.year), line.ore)
-        for line in initiatives.list_granted_lines(session, initiative)
-    )
+    lines = tuple(((line.text, line.year), line.ore) for line in initiatives.list_granted_lines(session, initiative))
     organisation_number = initiatives.get_current_owner_application(initiative).organisation_number
     paid = _without_zeros(payments.map_committed_by_line(session, initiative))
     moves = _without_zeros(payments.map_moved_by_line(session, initiative))
     used = _without_zeros(reports.map_used_so_far(session, initiative))
     released = _without_zeros(payments.map_released_by_line(session, initiative))
     return InForce(
-        grant=Grant(
-            initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines
-        ).plus(moves),
+        grant=Grant(initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines).plus(moves),
         terms=domain.Terms(
             budget=ApplicationBudget(
-                costs=tuple(
-                    cost for agreement in agreements for cost in read_budget(agreement.budget).costs
-                )
+                costs=tuple(cost for agreement in agreements for cost in read_budget(agreement.budget).costs)
             ),
             reports=tuple(
                 domain.PlannedReport(report.due_on, report.final)
@@ -132,11 +111,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
                 for payment in initiatives.list_planned_payments(session, initiative)
             ),
             terms="\n\n".join(
-                dict.fromkeys(
-                    paragraph
-                    for agreement in agreements
-                    for paragraph in agreement.terms.split("\n\n")
-                )
+                dict.fromkeys(paragraph for agreement in agreements for paragraph in agreement.terms.split("\n\n"))
             ),
             our_signatory=agreements[-1].our_signatory,
         ),
@@ -144,10 +119,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
         moved=moves,
         used=used,
         released=released,
-        applications=[
-            initiative.application,
-            *(extension.application for extension in initiative.extensions),
-        ],
+        applications=[initiative.application, *(extension.application for extension in initiative.extensions)],
         people=initiatives.list_owner_side(session, initiative),
         begun=initiative.state is not InitiativeState.AGREED or bool(used),
         over=initiative.state in FINISHED_STATES,
@@ -161,15 +133,11 @@ def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
 def find_replacing_change(session: Session, application: Application) -> Application | None:
     """Return the latest change whose agreement has replaced this application's."""
     current = find_in_force_in_chain(session, application)
-    later = [
-        other for other in (current.applications if current else ()) if other.id > application.id
-    ]
+    later = [other for other in (current.applications if current else ()) if other.id > application.id]
     return next((other for other in reversed(later) if other.topic), None)
 
 
-def check_change_allowed(
-    session: Session, earlier: Application, current: InForce | None
-) -> DomainError | None:
+def check_change_allowed(session: Session, earlier: Application, current: InForce | None) -> DomainError | None:
     """Return the error that blocks beginning or submitting a change today, or None.
 
     One change is handled at a time, so that its baseline is still valid when it is signed.
@@ -179,9 +147,7 @@ def check_change_allowed(
     ends_on = current.grant.ends_on if current else earlier.ends_on
     if ends_on and ends_on < clock.today() - CHANGE_GRACE_PERIOD:
         return DomainError("change.too_late", day=ends_on.isoformat())
-    signed_ids = [
-        application.id for application in (current.applications if current else [earlier])
-    ]
+    signed_ids = [application.id for application in (current.applications if current else [earlier])]
     for other in list_changes_under_way(session, signed_ids):
         return DomainError("change.under_way", number=other.case and other.case.number)
     return None

@@ -119,53 +119,43 @@ def _guard_attested(facts: ApplicationFacts) -> str | None:
 
 _S, _E = ApplicationState, ApplicationEvent
 
-APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, ApplicationFacts] = (
-    StateMachine(
-        "application",
-        ApplicationState.DRAFT,
-        [
-            Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_guard_complete, _guard_in_time)),
-            Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_guard_no_open_completion,)),
-            Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
-            Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_guard_no_open_completion,)),
-            Transition(
-                _S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_guard_no_open_completion,)
-            ),
-            Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
-            Transition(
-                _S.IN_PREPARATION,
-                _E.MAKE_READY,
-                _S.READY_FOR_BOARD,
-                (_guard_no_open_completion, _guard_no_open_opinions),
-            ),
-            Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
-            Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
-            Transition(
-                _S.READY_FOR_BOARD,
-                _E.PUT_ON_AGENDA,
-                _S.ON_AGENDA,
-                (_guard_no_open_completion, _guard_has_proposal),
-            ),
-            Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
-            Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
-            Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
-            Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
-            Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
-            Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
-            # A decision in effect is replaced by another.
-            Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
-            Transition(_S.REGISTERED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
-            Transition(_S.READY_FOR_BOARD, _E.REVISE, _S.DECIDED, (_guard_attested,)),
-            Transition(_S.DECIDED, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
-            Transition(_S.DECIDED, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
-        ],
-    )
+APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, ApplicationFacts] = StateMachine(
+    "application",
+    ApplicationState.DRAFT,
+    [
+        Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_guard_complete, _guard_in_time)),
+        Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_guard_no_open_completion,)),
+        Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_guard_no_open_completion,)),
+        Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_guard_no_open_completion,)),
+        Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
+        Transition(
+            _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_guard_no_open_completion, _guard_no_open_opinions)
+        ),
+        Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
+        Transition(
+            _S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_guard_no_open_completion, _guard_has_proposal)
+        ),
+        Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
+        Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
+        Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
+        Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
+        Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
+        # A decision in effect is replaced by another.
+        Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+        Transition(_S.REGISTERED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+        Transition(_S.READY_FOR_BOARD, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+        Transition(_S.DECIDED, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
+        Transition(_S.DECIDED, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
+    ],
 )
 
 COMPLETION_MACHINE: StateMachine[CompletionState, CompletionEvent, None] = StateMachine(
@@ -225,10 +215,7 @@ DECLINED_WORD = "Sökanden har avstått"
 
 
 def get_applicant_status_label(
-    state: ApplicationState,
-    *,
-    completion_open: bool = False,
-    last_decision: DecisionKind | None = None,
+    state: ApplicationState, *, completion_open: bool = False, last_decision: DecisionKind | None = None
 ) -> str:
     """Return the status shown to the applicant; ``last_decision`` is attested (rule DEC)."""
     if completion_open and state in PENDING:
@@ -316,9 +303,7 @@ class DecisionKind(StrEnum):
 
 
 # The board may read an application once it is on an agenda.
-BOARD_VISIBLE_STATES = frozenset(
-    {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
-)
+BOARD_VISIBLE_STATES = frozenset({ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED})
 
 
 @dataclass(frozen=True, slots=True)

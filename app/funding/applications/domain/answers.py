@@ -58,10 +58,7 @@ def parse_plusgiro(text: str) -> str:
         raise DomainError("application.bad_plusgiro")
     leading_digits, check_digit = digits[:-1], digits[-1]
     odd = len(leading_digits) % 2
-    pairs = [
-        leading_digits[:odd],
-        *(leading_digits[index : index + 2] for index in range(odd, len(leading_digits), 2)),
-    ]
+    pairs = [leading_digits[:odd], *(leading_digits[index : index + 2] for index in range(odd, len(leading_digits), 2))]
     return f"{' '.join(filter(None, pairs))}-{check_digit}"
 
 
@@ -149,9 +146,7 @@ def _parse_email(field: Field, value: Any, path: Path, errors: AnswerErrorList) 
         return text
 
 
-def _parse_checked_number(
-    field: Field, value: Any, path: Path, errors: AnswerErrorList
-) -> str | None:
+def _parse_checked_number(field: Field, value: Any, path: Path, errors: AnswerErrorList) -> str | None:
     """Normalise an organisation, bankgiro, plusgiro or CFAR number, or add an error."""
     if not isinstance(value, str):
         errors.add(path, "application.not_text")
@@ -173,9 +168,7 @@ def _parse_day(_field: Field, value: Any, path: Path, errors: AnswerErrorList) -
         return None
 
 
-def _parse_whole_number(
-    _field: Field, value: Any, path: Path, errors: AnswerErrorList
-) -> int | None:
+def _parse_whole_number(_field: Field, value: Any, path: Path, errors: AnswerErrorList) -> int | None:
     if not isinstance(value, int) or isinstance(value, bool):
         errors.add(path, "application.not_whole")
         return None
@@ -194,9 +187,7 @@ def _parse_choice(field: Field, value: Any, path: Path, errors: AnswerErrorList)
     return value
 
 
-def _parse_choices(
-    field: Field, value: Any, path: Path, errors: AnswerErrorList
-) -> list[str] | None:
+def _parse_choices(field: Field, value: Any, path: Path, errors: AnswerErrorList) -> list[str] | None:
     choices = field.choices or {}
     if not isinstance(value, list) or any(choice not in list(choices) for choice in value):
         errors.add(path, "application.not_choice")
@@ -204,9 +195,7 @@ def _parse_choices(
     return list(dict.fromkeys(value))
 
 
-def _parse_municipalities(
-    field: Field, value: Any, path: Path, errors: AnswerErrorList
-) -> list[str] | None:
+def _parse_municipalities(field: Field, value: Any, path: Path, errors: AnswerErrorList) -> list[str] | None:
     if not isinstance(value, list):
         errors.add(path, "application.not_choice")
         return None
@@ -240,9 +229,7 @@ _YEAR = re.compile(r"(19|20|21)\d{2}", re.ASCII)
 
 
 def parse_budget(
-    raw_answers: Mapping[str, Any],
-    errors: AnswerErrorList,
-    categories: Collection[str] = COST_CATEGORIES,
+    raw_answers: Mapping[str, Any], errors: AnswerErrorList, categories: Collection[str] = COST_CATEGORIES
 ) -> dict[str, Any]:
     """Return the budget answers in their stored form; problems go to ``errors``.
 
@@ -251,20 +238,14 @@ def parse_budget(
     """
     _check_unknown_fields(raw_answers, (), set(_TABLES), errors)
     tables = {
-        name: _parse_row_list(raw_answers.get(name), (name,), errors, MAX_COSTS)
-        for name in ("costs", "financing")
+        name: _parse_row_list(raw_answers.get(name), (name,), errors, MAX_COSTS) for name in ("costs", "financing")
     }
     periods = _parse_periods(raw_answers.get("periods") or [], tables["costs"], errors)
-    costs = [
-        _parse_cost_row(row, ("costs", i), periods, errors) for i, row in enumerate(tables["costs"])
-    ]
+    costs = [_parse_cost_row(row, ("costs", i), periods, errors) for i, row in enumerate(tables["costs"])]
     for index, row in enumerate(costs):
         if row and row["category"] not in list(categories):
             errors.add(("costs", index, "category"), "application.no_category")
-    payers = [
-        _parse_financing_row(row, ("financing", i), errors)
-        for i, row in enumerate(tables["financing"])
-    ]
+    payers = [_parse_financing_row(row, ("financing", i), errors) for i, row in enumerate(tables["financing"])]
     return {
         "periods": periods,
         "costs": [row for row in costs if row],
@@ -273,9 +254,7 @@ def parse_budget(
     }
 
 
-def _parse_row_list(
-    raw_rows: Any, path: Path, errors: AnswerErrorList, limit: int | None
-) -> list[Mapping[str, Any]]:
+def _parse_row_list(raw_rows: Any, path: Path, errors: AnswerErrorList, limit: int | None) -> list[Mapping[str, Any]]:
     """Return a table's raw rows; add an error if they are malformed or too many."""
     rows = raw_rows or []
     if not isinstance(rows, list) or not all(isinstance(row, Mapping) for row in rows):
@@ -286,9 +265,7 @@ def _parse_row_list(
     return rows
 
 
-def _parse_periods(
-    raw_periods: Any, costs: Sequence[Mapping[str, Any]], errors: AnswerErrorList
-) -> list[str]:
+def _parse_periods(raw_periods: Any, costs: Sequence[Mapping[str, Any]], errors: AnswerErrorList) -> list[str]:
     """Return the period (column) names; an unnamed column must have no amounts."""
     if not isinstance(raw_periods, list):
         errors.add(("periods",), "application.not_rows")
@@ -344,9 +321,7 @@ def _parse_amounts(
     return ore_by_period
 
 
-def _parse_financing_row(
-    row: Mapping[str, Any], path: Path, errors: AnswerErrorList
-) -> dict[str, Any] | None:
+def _parse_financing_row(row: Mapping[str, Any], path: Path, errors: AnswerErrorList) -> dict[str, Any] | None:
     """Parse one financing row; None when it is empty."""
     _check_unknown_fields(row, path, {"financier", "form", "ore"}, errors)
     name = parse_text(FINANCIER, row.get("financier") or "", (*path, "financier"), errors) or ""
@@ -381,9 +356,7 @@ def _parse_applied_amounts(raw_amounts: Any, errors: AnswerErrorList) -> dict[st
     return dict(sorted(ore_by_year.items()))
 
 
-def _check_unknown_fields(
-    row: Mapping[str, Any], path: Path, known_names: set[str], errors: AnswerErrorList
-) -> None:
+def _check_unknown_fields(row: Mapping[str, Any], path: Path, known_names: set[str], errors: AnswerErrorList) -> None:
     for name in row.keys() - known_names:
         errors.add((*path, name), "application.unknown_field", name=name)
 
@@ -426,14 +399,9 @@ def _parse_fields(
     return answers
 
 
-def _parse_rows(
-    field: Field, value: Any, path: Path, errors: AnswerErrorList
-) -> list[dict[str, Any]] | None:
+def _parse_rows(field: Field, value: Any, path: Path, errors: AnswerErrorList) -> list[dict[str, Any]] | None:
     raw_rows = _parse_row_list(value, path, errors, MAX_ROWS)
-    rows = [
-        _parse_fields(field.fields, row, (*path, index), errors)
-        for index, row in enumerate(raw_rows)
-    ]
+    rows = [_parse_fields(field.fields, row, (*path, index), errors) for index, row in enumerate(raw_rows)]
     return [row for row in rows if row] or None
 
 

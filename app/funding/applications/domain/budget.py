@@ -9,14 +9,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from app.funding.applications.domain import INHERITING
-from app.funding.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    Answers,
-    Column,
-    DisplayAnswer,
-    DisplayTable,
-)
+from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Column, DisplayAnswer, DisplayTable
 from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.cleaning import fold_for_search
@@ -92,16 +85,11 @@ class ApplicationBudget:
     @property
     def is_all_ours(self) -> bool:
         """Whether the whole cost is applied for and no row names a financier."""
-        return self.total_cost == self.total_applied and not any(
-            cost.financier for cost in self.costs
-        )
+        return self.total_cost == self.total_applied and not any(cost.financier for cost in self.costs)
 
     def by_period(self) -> dict[str, int]:
         """Return the costs of each period in öre."""
-        return {
-            period: sum(cost.amounts.get(period, 0) for cost in self.costs)
-            for period in self.periods
-        }
+        return {period: sum(cost.amounts.get(period, 0) for cost in self.costs) for period in self.periods}
 
     def by_category(self) -> dict[str, int]:
         """Return the costs of each category that has any, in öre, in the form's order."""
@@ -124,8 +112,7 @@ def read_budget(answers: Mapping[str, Any] | None) -> ApplicationBudget:
             for row in budget_answers.get("costs") or ()
         ),
         financing=tuple(
-            Financing(row["financier"], row["form"], row["ore"])
-            for row in budget_answers.get("financing") or ()
+            Financing(row["financier"], row["form"], row["ore"]) for row in budget_answers.get("financing") or ()
         ),
         applied={int(year): ore for year, ore in (budget_answers.get("applied") or {}).items()},
     )
@@ -167,10 +154,7 @@ def check_budget(answers: Answers | None, initiative: Answers) -> Iterator[FormP
 def _build_new_money_warning(budget: ApplicationBudget) -> FormProblem:
     """Build the warning that says how much new money is applied for, even if none."""
     if budget.total_applied:
-        text = (
-            f"Ni söker {format_kronor(budget.total_applied)} till, "
-            "utöver det som redan är beviljat."
-        )
+        text = f"Ni söker {format_kronor(budget.total_applied)} till, utöver det som redan är beviljat."
     else:
         text = "Ni söker inga nya medel. Fyll i budgeten om ni behöver mer än det beviljade."
     return build_warning(BUDGET, "applied", "budget.new_money", text)
@@ -208,19 +192,12 @@ def format_budget(answers: Answers, *, costs_asked: bool = True) -> list[Display
     if not costs_asked:
         return [DisplayAnswer("Söks av förbundet", table=_build_applied_table(budget))]
     if not (budget.costs or budget.financing or budget.applied):
-        return [
-            DisplayAnswer("Kostnader"),
-            DisplayAnswer("Finansiering"),
-            DisplayAnswer("Söks av förbundet"),
-        ]
+        return [DisplayAnswer("Kostnader"), DisplayAnswer("Finansiering"), DisplayAnswer("Söks av förbundet")]
     return [
         DisplayAnswer("Kostnader", table=_build_costs_table(budget)),
         DisplayAnswer("Finansiering", table=_build_financing_table(budget)),
         DisplayAnswer("Söks av förbundet", table=_build_applied_table(budget)),
-        DisplayAnswer(
-            "Avstämning",
-            describe_imbalance(budget) or "Kostnader och finansiering stämmer överens.",
-        ),
+        DisplayAnswer("Avstämning", describe_imbalance(budget) or "Kostnader och finansiering stämmer överens."),
     ]
 
 
@@ -234,9 +211,7 @@ def format_financier_input(financier: str) -> str:
     return "" if financier == TOGETHER else get_financier_label(financier)
 
 
-_ASSOCIATION_PATTERN = re.compile(
-    r"förbundet|(?:samordningsförbund(?:et)?|finsam(?:förbundet)?|sof)(?: .*)?"
-)
+_ASSOCIATION_PATTERN = re.compile(r"förbundet|(?:samordningsförbund(?:et)?|finsam(?:förbundet)?|sof)(?: .*)?")
 _TOGETHER_WORDS = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
 
 
@@ -296,11 +271,7 @@ def _build_financing_table(budget: ApplicationBudget) -> DisplayTable:
         (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
         (
             *(
-                (
-                    contribution.financier,
-                    get_financing_form_label(contribution.form),
-                    format_kronor(contribution.ore),
-                )
+                (contribution.financier, get_financing_form_label(contribution.form), format_kronor(contribution.ore))
                 for contribution in budget.financing
             ),
             ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied)),

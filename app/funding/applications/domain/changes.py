@@ -12,15 +12,7 @@ from itertools import product
 from typing import Any, Self
 
 from app.funding.applications.domain import ApplicationKind
-from app.funding.applications.domain.form import (
-    Answers,
-    Column,
-    Content,
-    DisplayTable,
-    Field,
-    FieldType,
-    Section,
-)
+from app.funding.applications.domain.form import Answers, Column, Content, DisplayTable, Field, FieldType, Section
 from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
 
@@ -78,12 +70,10 @@ SENTENCES = {
     ),
     "change.over": "Insatsen är avslutad eller genomförs inte, och kan därför inte ändras.",
     "change.awaits_signatures": (
-        "Ett nytt beslut om insatsen väntar på justering. Ändringen kan skickas in när det är "
-        "justerat."
+        "Ett nytt beslut om insatsen väntar på justering. Ändringen kan skickas in när det är justerat."
     ),
     "change.under_way": (
-        "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller "
-        "återta den."
+        "En annan ändring av insatsen behandlas i ärende {number}. Vänta tills den är klar, eller återta den."
     ),
     "change.outdated": (
         "Insatsen har ändrats sedan utkastet påbörjades. Återta utkastet och börja om från "
@@ -95,16 +85,14 @@ SENTENCES = {
         "stå kvar, eller be kansliet återkräva medlen eller makulera sin post på raden."
     ),
     "change.whole": (
-        "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "
-        "ska vara andra."
+        "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen ska vara andra."
     ),
     "change.cannot_decline": (
         "Det går att avstå från det som är beviljat fram till att överenskommelsen är "
         "undertecknad. Därefter söks en ändring från insatsens sida."
     ),
     "change.given_back": (
-        "Beslutet har återfört medel till förbundets ram. Kontakta kansliet om ni inte längre "
-        "vill ha ändringen."
+        "Beslutet har återfört medel till förbundets ram. Kontakta kansliet om ni inte längre vill ha ändringen."
     ),
     "change.declined": "Sökanden har avstått från det som beviljades.",
 }
@@ -205,8 +193,7 @@ class Change:
         """Return the years that amounts can be written for."""
         granted_years = [*self.before.years, *sum_by_year(self.before.amounts)]
         return range(
-            min(granted_years),
-            max(granted_years) + 1 + (_NEW_YEARS if self.topic in _EXTENDING_TOPICS else 0),
+            min(granted_years), max(granted_years) + 1 + (_NEW_YEARS if self.topic in _EXTENDING_TOPICS else 0)
         )
 
     @property
@@ -247,9 +234,7 @@ def deserialize_change(stored: Mapping[str, Any]) -> Change:
         date.fromisoformat(stored["ends_on"]),
         _deserialize_lines(stored["lines"]),
     )
-    return Change(
-        Topic(stored["topic"]), before, stored["begun"], _deserialize_lines(stored.get("moved", ()))
-    )
+    return Change(Topic(stored["topic"]), before, stored["begun"], _deserialize_lines(stored.get("moved", ())))
 
 
 def get_amount_field_name(year: int, row: int) -> str:
@@ -266,9 +251,7 @@ def build_change_pages(change: Change, full_form: tuple[Section, ...]) -> tuple[
     if change.topic is Topic.OWNER:
         lead = "Uppgifterna gäller den organisation som tar över insatsen."
         owner_pages = (page for page in full_form if page.key in NEW_OWNERS_PAGES)
-        sections += [
-            replace(page, title=NEW_OWNERS_PAGES[page.key], lead=lead) for page in owner_pages
-        ]
+        sections += [replace(page, title=NEW_OWNERS_PAGES[page.key], lead=lead) for page in owner_pages]
     return tuple(sections)
 
 
@@ -290,12 +273,7 @@ def _iter_amount_fields(change: Change) -> Iterator[Field]:
         if not text:
             yield Field(f"text_{row}", label, FieldType.LINE, required=False, limit=300)
         for year in change.years:
-            yield Field(
-                get_amount_field_name(year, row),
-                f"{label}, {year}",
-                FieldType.MONEY,
-                required=False,
-            )
+            yield Field(get_amount_field_name(year, row), f"{label}, {year}", FieldType.MONEY, required=False)
 
 
 def label_new_cost_fields(page: Section, answers: Answers) -> Iterator[Field]:
@@ -309,10 +287,7 @@ def label_new_cost_fields(page: Section, answers: Answers) -> Iterator[Field]:
 def build_initial_amounts(change: Change) -> dict[str, int]:
     """Build the initial answers of the amounts page, equal to the current grant."""
     row_by_text = {text: row for row, text in change.rows}
-    return {
-        get_amount_field_name(year, row_by_text[text]): ore
-        for (text, year), ore in change.before.lines
-    }
+    return {get_amount_field_name(year, row_by_text[text]): ore for (text, year), ore in change.before.lines}
 
 
 def _iter_entered_amounts(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]]:
@@ -334,9 +309,7 @@ def compute_requested_grant(change: Change, content: Content) -> Grant:
         return replace(after, owner=name, owner_number=number) if owner else after
     after = replace(
         after,
-        starts_on=date.fromisoformat(
-            change_answers.get("starts_on") or after.starts_on.isoformat()
-        ),
+        starts_on=date.fromisoformat(change_answers.get("starts_on") or after.starts_on.isoformat()),
         ends_on=date.fromisoformat(change_answers.get("ends_on") or after.ends_on.isoformat()),
         lines=(),
     )
@@ -349,14 +322,10 @@ def sum_applied_by_year(change: Change, content: Content) -> dict[int, int]:
     return sum_by_year(compute_difference(change.before, compute_requested_grant(change, content)))
 
 
-def check_change(
-    change: Change, content: Content, paid: Mapping[Line, int]
-) -> Iterator[FormProblem]:
+def check_change(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterator[FormProblem]:
     """Yield the problems of a change that does not match its topic or cannot be made."""
     after = compute_requested_grant(change, content)
-    if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (
-        text := _describe_date_error(change, after)
-    ):
+    if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (text := _describe_date_error(change, after)):
         yield build_error(CHANGE, "ends_on", "change.days", text)
     if content.get("organisation") and change.topic is Topic.OWNER and after == change.before:
         text = f"{after.owner} är redan insatsägare. Fyll i den organisation som tar över."
@@ -368,17 +337,12 @@ def check_change(
         yield build_error(page, field, "change.paid", SENTENCES["change.paid"].format(**details))
 
 
-def list_change_warnings(
-    change: Change, content: Content, used: Mapping[Line, int]
-) -> Iterator[FormProblem]:
+def list_change_warnings(change: Change, content: Content, used: Mapping[Line, int]) -> Iterator[FormProblem]:
     """Yield warnings that do not block submission; ``used`` is the reported spending."""
     after = compute_requested_grant(change, content)
     for (cost, year), ore in compute_difference(change.before, after).items():
         if ore < 0 and after.amounts.get((cost, year), 0) < (used_ore := used.get((cost, year), 0)):
-            text = (
-                f"{cost} {year} sänks under de {format_kronor(used_ore)} "
-                "som är rapporterade som använda."
-            )
+            text = f"{cost} {year} sänks under de {format_kronor(used_ore)} som är rapporterade som använda."
             yield build_warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
     if change.topic is Topic.OWNER:
         text = (
@@ -409,10 +373,7 @@ def check_full_form_change(
         (ends_on and ends_on < str(before.ends_on), "initiative", "ends_on", "Avslut i förtid"),
     ):
         if is_wrong:
-            text = (
-                f"{change_label} söks för sig, från insatsens sida. Låt det som gäller nu stå "
-                "kvar här."
-            )
+            text = f"{change_label} söks för sig, från insatsens sida. Låt det som gäller nu stå kvar här."
             yield build_error(page, field, "change.own_form", text)
 
 
@@ -425,10 +386,7 @@ def reallocate_advances(paid: Mapping[Line, int], before: Grant, after: Grant) -
         ore = min(paid_by_line.get(source, 0) - new_amounts.get(source, 0), increases[target])
         if ore > 0 and source[1] == target[1]:
             increases[target] -= ore
-            paid_by_line |= {
-                source: paid_by_line[source] - ore,
-                target: paid_by_line.get(target, 0) + ore,
-            }
+            paid_by_line |= {source: paid_by_line[source] - ore, target: paid_by_line.get(target, 0) + ore}
     return paid_by_line
 
 
@@ -448,25 +406,16 @@ def _describe_date_error(change: Change, after: Grant) -> str:
     if after.ends_on < after.starts_on:
         return f"Slutdatumet {after.ends_on} ligger före startdatumet {after.starts_on}."
     if change.topic is Topic.END:
-        return (
-            f"Ange ett slutdatum före {current_end}, som gäller nu."
-            if after.ends_on >= current_end
-            else ""
-        )
+        return f"Ange ett slutdatum före {current_end}, som gäller nu." if after.ends_on >= current_end else ""
     if after.ends_on < current_end or (after.ends_on == current_end and change.topic is Topic.TIME):
         return f"Ange ett slutdatum efter {current_end}, som gäller nu."
     first_year, last_year = change.years[0], change.years[-1]
     if after.starts_on.year < first_year or after.ends_on.year > last_year:
-        return (
-            f"Insatsens tid ska ligga inom åren {first_year}–{last_year}. Skapa annars en "
-            "ny ansökan."
-        )
+        return f"Insatsens tid ska ligga inom åren {first_year}–{last_year}. Skapa annars en ny ansökan."
     return ""
 
 
-def _check_amounts(
-    change: Change, after: Grant, answers: Answers, paid: Mapping[Line, int]
-) -> Iterator[FormProblem]:
+def _check_amounts(change: Change, after: Grant, answers: Answers, paid: Mapping[Line, int]) -> Iterator[FormProblem]:
     """Yield problems with unnamed costs, years, the total and moves between lines."""
     entered_amounts = [entry for entry in _iter_entered_amounts(change, answers) if entry[2]]
     for row in dict.fromkeys(row for row, (text, _), _ in entered_amounts if not text):
@@ -482,10 +431,7 @@ def _check_amounts(
             yield build_error(AMOUNTS, AMOUNTS, "change.year_outside", text)
     if text := _describe_total_error(change, after) or _describe_move_error(change, after):
         yield build_error(AMOUNTS, AMOUNTS, "change.sum", text)
-    empty_years = set(change.years) & set(after.years) - {
-        *change.before.years,
-        *sum_by_year(after.amounts),
-    }
+    empty_years = set(change.years) & set(after.years) - {*change.before.years, *sum_by_year(after.amounts)}
     for year in sorted(empty_years):
         text = f"Inga medel är budgeterade för {year}. Flytta dit det som ni vill använda det året."
         yield build_warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
@@ -494,17 +440,11 @@ def _check_amounts(
 def _describe_total_error(change: Change, after: Grant) -> str:
     """Describe why the new total does not suit the change's topic; empty if it does."""
     increase = after.total - change.before.total
-    totals_text = (
-        f"Summan är {format_kronor(after.total)} och "
-        f"{format_kronor(change.before.total)} är beviljat."
-    )
+    totals_text = f"Summan är {format_kronor(after.total)} och {format_kronor(change.before.total)} är beviljat."
     if change.topic is Topic.MONEY:
         return f"{totals_text} Höj de belopp som inte räcker." if increase <= 0 else ""
     if increase > 0:
-        return (
-            f"{totals_text} Sänk med {format_kronor(increase)}, eller ansök i stället om "
-            "ytterligare medel."
-        )
+        return f"{totals_text} Sänk med {format_kronor(increase)}, eller ansök i stället om ytterligare medel."
     return (
         f"{totals_text} Fördela {format_kronor(-increase)} till."
         if increase and change.topic in _SAME_TOTAL_TOPICS
@@ -536,10 +476,7 @@ def build_comparison_table(change: Change, after: Grant) -> DisplayTable:
         ("Insatsägare", before.owner_words, after.owner_words),
         ("Tid", _format_period(before), period_text),
         *(
-            (
-                f"{line[0] or 'Ny kostnad'}, {line[1]}",
-                *(format_kronor(amounts.get(line, 0)) for amounts in (old, new)),
-            )
+            (f"{line[0] or 'Ny kostnad'}, {line[1]}", *(format_kronor(amounts.get(line, 0)) for amounts in (old, new)))
             for line in compute_difference(before, after)
         ),
     ]
@@ -550,20 +487,12 @@ def build_comparison_table(change: Change, after: Grant) -> DisplayTable:
             for year in sum_by_year(compute_difference(before, after))
         ]
     increase = after.total - before.total
-    note = (
-        f"{format_kronor(abs(increase))} {'mer' if increase > 0 else 'mindre'}"
-        if increase
-        else "oförändrat"
-    )
+    note = f"{format_kronor(abs(increase))} {'mer' if increase > 0 else 'mindre'}" if increase else "oförändrat"
     return DisplayTable(
         _COLUMNS,
         (
             *((label, was, "Oförändrad" if now == was else now) for label, was, now in rows),
-            (
-                "Beviljat sammanlagt",
-                format_kronor(before.total),
-                f"{format_kronor(after.total)} ({note})",
-            ),
+            ("Beviljat sammanlagt", format_kronor(before.total), f"{format_kronor(after.total)} ({note})"),
         ),
     )
 
@@ -576,11 +505,7 @@ def build_declined_table(granted: Mapping[int, int]) -> DisplayTable:
     """Build a before/after table of a decision's yearly amounts when it is declined."""
     sums = {f"för {year}": ore for year, ore in granted.items()}
     rows = (
-        (
-            f"{'Återfört' if ore < 0 else 'Beviljat'} {label}",
-            format_kronor(abs(ore)),
-            format_kronor(0),
-        )
+        (f"{'Återfört' if ore < 0 else 'Beviljat'} {label}", format_kronor(abs(ore)), format_kronor(0))
         for label, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
         if ore
     )
@@ -593,6 +518,4 @@ _MARKUP_REPLACEMENTS = str.maketrans("|[]*_\t\n", "/()×-  ")
 def format_table_markup(table: DisplayTable) -> str:
     """Format a table as pipe-separated text, neutralising markup characters in cells."""
     rows = [[column.label for column in table.columns], *table.rows]
-    return "\n".join(
-        f"| {' | '.join(cell.translate(_MARKUP_REPLACEMENTS) for cell in row)} |" for row in rows
-    )
+    return "\n".join(f"| {' | '.join(cell.translate(_MARKUP_REPLACEMENTS) for cell in row)} |" for row in rows)

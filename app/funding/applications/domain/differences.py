@@ -19,11 +19,7 @@ from app.funding.applications.domain.form import (
     FieldType,
     Section,
 )
-from app.funding.applications.domain.tailoring import (
-    TailoredForm,
-    list_sections,
-    narrow_form_to_answers,
-)
+from app.funding.applications.domain.tailoring import TailoredForm, list_sections, narrow_form_to_answers
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day
 
@@ -46,48 +42,30 @@ class SectionChange:
     fields: tuple[FieldChange, ...]
 
 
-def compare_answers(
-    form: TailoredForm, before: Content, after: Content
-) -> tuple[SectionChange, ...]:
+def compare_answers(form: TailoredForm, before: Content, after: Content) -> tuple[SectionChange, ...]:
     """Return the changed answers per page in form order, omitting unchanged pages."""
     pairs = zip(
-        format_answers(form, before, include_empty=True),
-        format_answers(form, after, include_empty=True),
-        strict=True,
+        format_answers(form, before, include_empty=True), format_answers(form, after, include_empty=True), strict=True
     )
-    section_changes = [
-        SectionChange(old.key, old.title, _compare_section(old, new)) for old, new in pairs
-    ]
+    section_changes = [SectionChange(old.key, old.title, _compare_section(old, new)) for old, new in pairs]
     return tuple(change for change in section_changes if change.fields)
 
 
-def compare_with_granted(
-    form: TailoredForm, before: Content, after: Content
-) -> tuple[FieldChange, ...]:
+def compare_with_granted(form: TailoredForm, before: Content, after: Content) -> tuple[FieldChange, ...]:
     """Return the answers in which an extension or change differs from what was granted.
 
     The budget is skipped, since it is new money and not a replacement; so is the kind, which always
     differs.
     """
     old, new = (
-        {
-            key: {**page_answers, "kind": None}
-            for key, page_answers in content.items()
-            if key != BUDGET
-        }
+        {key: {**page_answers, "kind": None} for key, page_answers in content.items() if key != BUDGET}
         for content in (before, after)
     )
-    return tuple(
-        field
-        for section_change in compare_answers(form, old, new)
-        for field in section_change.fields
-    )
+    return tuple(field for section_change in compare_answers(form, old, new) for field in section_change.fields)
 
 
 def _compare_section(old: DisplaySection, new: DisplaySection) -> tuple[FieldChange, ...]:
-    before, after = (
-        {answer.label: answer.words for answer in section.answers} for section in (old, new)
-    )
+    before, after = ({answer.label: answer.words for answer in section.answers} for section in (old, new))
     labels = dict.fromkeys([*before, *after])
     return tuple(
         FieldChange(label, before.get(label, ""), after.get(label, ""))
@@ -96,18 +74,14 @@ def _compare_section(old: DisplaySection, new: DisplaySection) -> tuple[FieldCha
     )
 
 
-def format_answers(
-    form: TailoredForm, content: Content, *, include_empty: bool = False
-) -> tuple[DisplaySection, ...]:
+def format_answers(form: TailoredForm, content: Content, *, include_empty: bool = False) -> tuple[DisplaySection, ...]:
     """Format every page's answers for display, as label and text or table.
 
     ``include_empty`` also gives unanswered questions, with an empty text.
     """
     return tuple(
         DisplaySection(
-            page.key,
-            page.title,
-            format_section_answers(page, content.get(page.key), include_empty=include_empty),
+            page.key, page.title, format_section_answers(page, content.get(page.key), include_empty=include_empty)
         )
         for page in list_sections(narrow_form_to_answers(form, content))
     )
@@ -124,8 +98,7 @@ def format_section_answers(
         )
     else:
         formatted = [
-            _format_field(field, page_answers.get(field.name))
-            for field in label_new_cost_fields(section, page_answers)
+            _format_field(field, page_answers.get(field.name)) for field in label_new_cost_fields(section, page_answers)
         ]
     return tuple(answer for answer in formatted if include_empty or answer.words)
 
@@ -137,16 +110,12 @@ def _format_field(field: Field, value: Any) -> DisplayAnswer:
 
 
 def _build_rows_table(field: Field, rows: Sequence[Mapping[str, Any]]) -> DisplayTable | None:
-    columns = [
-        column for column in field.fields if any(row.get(column.name) is not None for row in rows)
-    ]
+    columns = [column for column in field.fields if any(row.get(column.name) is not None for row in rows)]
     if not columns:
         return None
     return DisplayTable(
         tuple(Column(column.label, column.sort in _NUMERIC) for column in columns),
-        tuple(
-            tuple(format_answer(column, row.get(column.name)) for column in columns) for row in rows
-        ),
+        tuple(tuple(format_answer(column, row.get(column.name)) for column in columns) for row in rows),
     )
 
 

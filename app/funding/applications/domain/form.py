@@ -110,9 +110,7 @@ class Section:
 
 
 def _build_line_field(name: str, label: str, **options: Any) -> Field:
-    return Field(
-        name, label, options.pop("sort", FieldType.LINE), limit=options.pop("limit", 300), **options
-    )
+    return Field(name, label, options.pop("sort", FieldType.LINE), limit=options.pop("limit", 300), **options)
 
 
 ORGANISATION_FORMS = {
@@ -142,9 +140,7 @@ PARTY_CHOICES = {
 # Rule F3, FinsamL 7 §: what an initiative may be for.
 PURPOSES = {
     "support_cooperation": "Stödja samverkan mellan parterna",
-    "finance_efforts": (
-        "Finansiera insatser för rehabilitering inom parternas samlade ansvarsområde"
-    ),
+    "finance_efforts": ("Finansiera insatser för rehabilitering inom parternas samlade ansvarsområde"),
     "goals_and_guidelines": "Ta fram mål och riktlinjer för den finansiella samordningen",
     "follow_up": "Följa upp och utvärdera rehabiliteringsinsatser",
 }
@@ -226,9 +222,7 @@ _CONTACTS = Section(
             row_word="person",
             at_least=2,
             help="Minst en kontaktperson och en behörig firmatecknare.",
-            help_when_optional=(
-                "Anger ni personer behövs både en kontaktperson och en behörig firmatecknare."
-            ),
+            help_when_optional=("Anger ni personer behövs både en kontaktperson och en behörig firmatecknare."),
             fields=(
                 Field("role", "Uppgift", FieldType.CHOICE, choices=CONTACT_ROLES),
                 _build_line_field("name", "Namn"),
@@ -260,19 +254,10 @@ _INITIATIVE = Section(
             choices={str(k): v for k, v in DIRECTION_WORDS.items()},
             help="En insats som är både och söks som två.",
         ),
-        Field(
-            "municipalities",
-            "Kommuner där insatsen pågår",
-            FieldType.MUNICIPALITIES,
-        ),
+        Field("municipalities", "Kommuner där insatsen pågår", FieldType.MUNICIPALITIES),
         _build_line_field("starts_on", "Startdatum", sort=FieldType.DAY),
         _build_line_field("ends_on", "Slutdatum", sort=FieldType.DAY),
-        Field(
-            "summary",
-            "Sammanfattning",
-            help="Högst 1 500 tecken. Publiceras om insatsen beviljas.",
-            limit=1_500,
-        ),
+        Field("summary", "Sammanfattning", help="Högst 1 500 tecken. Publiceras om insatsen beviljas.", limit=1_500),
     ),
 )
 
@@ -298,9 +283,7 @@ _TARGET_GROUP = Section(
         _build_line_field("age_to", "Ålder till", sort=FieldType.WHOLE, help="Vanligen 16–64 år."),
         _build_line_field("women", "Antal kvinnor", sort=FieldType.WHOLE),
         _build_line_field("men", "Antal män", sort=FieldType.WHOLE),
-        _build_line_field(
-            "other", "Antal övriga eller okänt", sort=FieldType.WHOLE, required=False
-        ),
+        _build_line_field("other", "Antal övriga eller okänt", sort=FieldType.WHOLE, required=False),
     ),
 )
 
@@ -308,10 +291,7 @@ _PURPOSE = Section(
     "purpose",
     "Syfte",
     "Hur insatsen hör ihop med förbundets uppgift enligt 7 § lagen om finansiell samordning.",
-    (
-        Field("purposes", "Insatsen ska", FieldType.CHOICES, choices=PURPOSES),
-        Field("text", "Syftet med egna ord"),
-    ),
+    (Field("purposes", "Insatsen ska", FieldType.CHOICES, choices=PURPOSES), Field("text", "Syftet med egna ord")),
 )
 
 _GOALS = Section(
@@ -411,10 +391,7 @@ _EQUALITY = Section(
     "equality",
     "Jämställdhet och tillgänglighet",
     "Hur insatsen når kvinnor och män lika och kan användas av alla.",
-    (
-        Field("equality", "Jämställdhet"),
-        Field("accessibility", "Tillgänglighet"),
-    ),
+    (Field("equality", "Jämställdhet"), Field("accessibility", "Tillgänglighet")),
 )
 
 _RISKS = Section(
@@ -428,10 +405,7 @@ _RISKS = Section(
             FieldType.ROWS,
             row_word="risk",
             at_least=1,
-            fields=(
-                Field("risk", "Risk", limit=1_000),
-                Field("measure", "Åtgärd", limit=1_000),
-            ),
+            fields=(Field("risk", "Risk", limit=1_000), Field("measure", "Åtgärd", limit=1_000)),
         ),
     ),
 )
@@ -501,15 +475,11 @@ SECTIONS = (
 def _upgrade_field_to_version_2(page: Section, question: Field) -> Field:
     if question.choices is FOLLOW_UP_METHODS:
         return replace(question, choices=_FOLLOW_UP_SINCE_2023)
-    return replace(
-        question, of_participants=page is _TARGET_GROUP and question.sort is FieldType.WHOLE
-    )
+    return replace(question, of_participants=page is _TARGET_GROUP and question.sort is FieldType.WHOLE)
 
 
 _VERSION_2 = tuple(
-    replace(
-        page, fields=tuple(_upgrade_field_to_version_2(page, question) for question in page.fields)
-    )
+    replace(page, fields=tuple(_upgrade_field_to_version_2(page, question) for question in page.fields))
     for page in SECTIONS
 )
 
@@ -527,7 +497,5 @@ BUDGET = "budget"
 
 def get_cost_categories(page: Section | None) -> Mapping[str, str]:
     """Return the cost categories that can be chosen on a budget page."""
-    cost_choices = (
-        field.choices for field in (page.fields if page else ()) if field.name == "costs"
-    )
+    cost_choices = (field.choices for field in (page.fields if page else ()) if field.name == "costs")
     return next(cost_choices, None) or COST_CATEGORIES

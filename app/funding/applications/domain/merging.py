@@ -98,17 +98,13 @@ def build_conflict_rows(
         stored = theirs.get(field.name)
         field_rows = _build_field_conflict_rows(field, raw_answers.get(field.name), stored)
         if field.name in merged.taken:
-            conflict_rows += _replace_conflict_rows(
-                field_rows, _build_field_conflict_rows(field, stored, stored)
-            )
+            conflict_rows += _replace_conflict_rows(field_rows, _build_field_conflict_rows(field, stored, stored))
         elif field.name in merged.disputed and field.name not in linked:
             conflict_rows += field_rows
     return tuple(conflict_rows)
 
 
-def _replace_conflict_rows(
-    typed_rows: list[ConflictRow], merged_rows: list[ConflictRow]
-) -> tuple[ConflictRow, ...]:
+def _replace_conflict_rows(typed_rows: list[ConflictRow], merged_rows: list[ConflictRow]) -> tuple[ConflictRow, ...]:
     """Return the merged rows, plus blanks for cells that only the typed rows had."""
     emptied = {name: (name, label, "", "") for name, label, *_ in typed_rows}
     return tuple((emptied | {row[0]: row for row in merged_rows}).values())
@@ -116,14 +112,7 @@ def _replace_conflict_rows(
 
 def _build_field_conflict_rows(field: Field, mine: Any, theirs: Any) -> list[ConflictRow]:
     if field.sort is not FieldType.ROWS:
-        return [
-            (
-                field.name,
-                field.label,
-                _format_as_input(field, mine),
-                _format_as_input(field, theirs),
-            )
-        ]
+        return [(field.name, field.label, _format_as_input(field, mine), _format_as_input(field, theirs))]
     conflict_rows = []
     mine, theirs = mine or [], theirs or []
     for index in range(max(len(mine), len(theirs))):
@@ -158,9 +147,7 @@ def _format_linked(section: Section, answers: Answers) -> str:
         if field.sort is FieldType.ROWS and value:
             lines.append(f"{field.label}:")
             lines += [
-                _join_cells(
-                    *(_format_as_input(column, row.get(column.name)) for column in field.fields)
-                )
+                _join_cells(*(_format_as_input(column, row.get(column.name)) for column in field.fields))
                 for row in value
             ]
         elif field.sort in _LINKED_SORTS and value is not None:
@@ -179,18 +166,11 @@ def _format_budget(version: budget.ApplicationBudget) -> str:
         for cost in version.costs
     ]
     financing = [
-        _join_cells(
-            payer.financier, budget.get_financing_form_label(payer.form), format_kronor(payer.ore)
-        )
+        _join_cells(payer.financier, budget.get_financing_form_label(payer.form), format_kronor(payer.ore))
         for payer in version.financing
     ]
     applied = [f"{year}: {format_kronor(ore)}" for year, ore in sorted(version.applied.items())]
-    tables = {
-        "Perioder": version.periods,
-        "Kostnader": costs,
-        "Finansiering": financing,
-        "Söks av förbundet": applied,
-    }
+    tables = {"Perioder": version.periods, "Kostnader": costs, "Finansiering": financing, "Söks av förbundet": applied}
     return "\n\n".join("\n".join([f"{title}:", *rows]) for title, rows in tables.items() if rows)
 
 

@@ -19,10 +19,7 @@ class Unity(StrEnum):
     INCOMPLETE = "incomplete"
 
 
-UNITY_WORDS = {
-    Unity.AGREED: "eniga",
-    Unity.DIVIDED: "delade meningar",
-}
+UNITY_WORDS = {Unity.AGREED: "eniga", Unity.DIVIDED: "delade meningar"}
 
 
 class Channel(StrEnum):
@@ -45,9 +42,7 @@ CHANNEL_WORDS = {
 def format_receipt(channel: Channel, day: date, given_by: str) -> str:
     """Describe how, when and from whom the office received an opinion that it entered."""
     sender = f" av {given_by}" if given_by else ""
-    return (
-        f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
-    )
+    return f"Lämnat {CHANNEL_WORDS[channel]} den {format_day(day)}{sender}. Registrerat av kansliet."
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,11 +111,7 @@ def propose_position(opinions: Iterable[CountedOpinion]) -> tuple[Stance | None,
     if not ranked or (len(ranked) > 1 and ranked[0][1] == ranked[1][1]):
         return None, None
     stance = ranked[0][0]
-    amounts = [
-        opinion.ore
-        for opinion in sent
-        if opinion.stance is Stance.GRANT_IN_PART and opinion.ore is not None
-    ]
+    amounts = [opinion.ore for opinion in sent if opinion.stance is Stance.GRANT_IN_PART and opinion.ore is not None]
     return stance, min(amounts) if stance is Stance.GRANT_IN_PART else None
 
 
@@ -130,9 +121,7 @@ def describe_position(group: str, stance: Stance | None, ore: int | None = None)
         return f"{group} har inte tagit ställning."
     return {
         Stance.GRANT: f"{group} tillstyrker ansökan.",
-        Stance.GRANT_IN_PART: (
-            f"{group} tillstyrker ansökan delvis, med högst {format_kronor(ore or 0)}."
-        ),
+        Stance.GRANT_IN_PART: (f"{group} tillstyrker ansökan delvis, med högst {format_kronor(ore or 0)}."),
         Stance.REJECT: f"{group} avstyrker ansökan.",
         Stance.REFER_BACK: f"{group} föreslår att ansökan återremitteras.",
     }[stance]

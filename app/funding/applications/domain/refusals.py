@@ -9,17 +9,12 @@ from app.kernel.core.errors import DomainError
 SENTENCES = {
     "application.already_collaborator": "{name} arbetar redan med ansökan.",
     "application.last_to_submit": (
-        "Någon måste kunna skicka in ansökan. Ge först en kollega den rollen, eller be kansliet "
-        "byta kontakt."
+        "Någon måste kunna skicka in ansökan. Ge först en kollega den rollen, eller be kansliet byta kontakt."
     ),
     "application.replaced_by_same": "{name} är den som ska ersättas. Ange någon annan.",
     "application.collaborator_email_missing": "Fyll i kollegans e-postadress.",
-    "application.login_closed": (
-        "Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna det."
-    ),
-    "application.incomplete": (
-        "Ansökan är inte komplett. Kontrollsidan visar vad som saknas i varje del."
-    ),
+    "application.login_closed": ("Kontot för den här adressen är stängt. Kontakta kansliet, som kan öppna det."),
+    "application.incomplete": ("Ansökan är inte komplett. Kontrollsidan visar vad som saknas i varje del."),
     "application.after_last_day": (
         "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
     ),
@@ -31,15 +26,9 @@ SENTENCES = {
     ),
     "application.no_proposal": "Skriv ett förslag till beslut innan ärendet läggs på dagordningen.",
     "application.view_without_name": "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",
-    "application.several": (
-        "Det finns flera ansökningar som heter {name}. Ange diarienumret i stället: {numbers}."
-    ),
-    "application.not_attested": (
-        "Beslutet gäller när paragrafen är justerad. Vänta på att protokollet justeras."
-    ),
-    "application.not_pending": (
-        "Ansökan är redan avgjord eller avslutad, så det här går inte att ändra längre."
-    ),
+    "application.several": ("Det finns flera ansökningar som heter {name}. Ange diarienumret i stället: {numbers}."),
+    "application.not_attested": ("Beslutet gäller när paragrafen är justerad. Vänta på att protokollet justeras."),
+    "application.not_pending": ("Ansökan är redan avgjord eller avslutad, så det här går inte att ändra längre."),
     "application.bad_organisation_number": (
         "Organisationsnumret stämmer inte. Kontrollera de tio siffrorna; den sista är en "
         "kontrollsiffra. Exempel: 222000-1933."
@@ -88,9 +77,7 @@ SENTENCES = {
     "application.no_category": "Välj vad kostnaden gäller.",
     "application.no_financier": "Skriv vem som betalar.",
     "application.no_financing_form": "Välj hur finansiären bidrar.",
-    "application.not_money": (
-        "Skriv beloppet i kronor med högst två decimaler, till exempel 600 000 eller 1 250,50."
-    ),
+    "application.not_money": ("Skriv beloppet i kronor med högst två decimaler, till exempel 600 000 eller 1 250,50."),
     "application.negative_money": "Beloppet kan inte vara mindre än noll.",
     "application.no_period_name": "Skriv vad perioden heter, till exempel 2027 eller Genomförande.",
     "application.same_period": "Två perioder heter {name}. Ge dem olika namn.",
@@ -98,27 +85,18 @@ SENTENCES = {
     "application.bad_year": "Skriv året med fyra siffror, till exempel 2027.",
     "application.same_year": "Året {name} står två gånger. Slå ihop raderna.",
     "application.answers_refused": "Det går inte att spara delen. {reasons}",
-    "application.not_writable": (
-        "Ansökan kan inte ändras nu. Kontakta kansliet om något behöver rättas."
-    ),
-    "application.section_not_asked": (
-        "Den här delen ingår inte i begäran om komplettering och kan inte ändras."
-    ),
-    "application.cannot_extend": (
-        "Det går bara att förlänga eller ändra en insats som styrelsen har beviljat."
-    ),
+    "application.not_writable": ("Ansökan kan inte ändras nu. Kontakta kansliet om något behöver rättas."),
+    "application.section_not_asked": ("Den här delen ingår inte i begäran om komplettering och kan inte ändras."),
+    "application.cannot_extend": ("Det går bara att förlänga eller ändra en insats som styrelsen har beviljat."),
     "application.comment_missing": "Skriv en kommentar innan du sparar.",
     "application.too_many_drafts": (
         "Du har redan {limit} utkast som inte är inskickade. Skicka in eller återta något av dem "
         "innan du börjar på ett nytt."
     ),
     "application.too_many_new_drafts": (
-        "Du har börjat på {limit} ansökningar det senaste dygnet. Försök igen i morgon, eller "
-        "kontakta kansliet."
+        "Du har börjat på {limit} ansökningar det senaste dygnet. Försök igen i morgon, eller kontakta kansliet."
     ),
-    "application.too_many_files": (
-        "Ansökan kan ha högst {limit} bilagor. Slå ihop filer eller ta bort någon."
-    ),
+    "application.too_many_files": ("Ansökan kan ha högst {limit} bilagor. Slå ihop filer eller ta bort någon."),
 }
 
 

@@ -72,9 +72,7 @@ class CustomQuestion:
         """The question as a form Field."""
         choices = {choice: choice for choice in self.choices} or None
         limit = 10_000 if self.sort is FieldType.TEXT else 300
-        return Field(
-            self.name, self.label, self.sort, self.help, self.required, limit, choices=choices
-        )
+        return Field(self.name, self.label, self.sort, self.help, self.required, limit, choices=choices)
 
 
 Place = tuple[str, str]
@@ -95,9 +93,7 @@ class TailoredForm:
     categories: tuple[str, ...] = ()
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
-    has_participants: bool = (
-        True  # follows from the answers (``narrow_form_to_answers``), and is never kept
-    )
+    has_participants: bool = True  # follows from the answers (``narrow_form_to_answers``), and is never kept
     change: changes.Change | None = None  # then only what changes is asked
 
     def get_requirement(self, page: str, name: str) -> Requirement | None:
@@ -133,9 +129,7 @@ def list_sections(form: TailoredForm) -> tuple[Section, ...]:
         return changes.build_change_pages(form.change, whole.FORMS[form.version])
     pages = (_tailor_page(form, page) for page in list_selectable_sections(form.version))
     included_pages = (page for page in pages if page.fields and page.key not in form.left_out)
-    return tuple(
-        included_pages if form.has_participants else map(_without_participants, included_pages)
-    )
+    return tuple(included_pages if form.has_participants else map(_without_participants, included_pages))
 
 
 def _without_participants(page: Section) -> Section:
@@ -143,11 +137,7 @@ def _without_participants(page: Section) -> Section:
 
 
 def _tailor_page(form: TailoredForm, page: Section) -> Section:
-    custom_fields = (
-        question.field
-        for question in form.list_custom_questions(page.key)
-        if page.key != whole.BUDGET
-    )
+    custom_fields = (question.field for question in form.list_custom_questions(page.key) if page.key != whole.BUDGET)
     return replace(page, fields=(*_iter_tailored_fields(form, page), *custom_fields))
 
 
@@ -160,9 +150,7 @@ def _iter_tailored_fields(form: TailoredForm, page: Section) -> Iterator[Field]:
         if requirement is Requirement.REQUIRED:
             yield replace(field, required=True, at_least=max(1, field.at_least))
         elif requirement is Requirement.OPTIONAL:
-            yield replace(
-                field, required=False, at_least=0, help=field.help_when_optional or field.help
-            )
+            yield replace(field, required=False, at_least=0, help=field.help_when_optional or field.help)
         elif requirement is None:
             yield field
 
@@ -172,9 +160,7 @@ def list_requested_attachments(form: TailoredForm) -> tuple[CustomQuestion, ...]
     return () if form.change else form.list_custom_questions(FILES)
 
 
-def list_missing_attachments(
-    form: TailoredForm, attached_titles: Collection[str]
-) -> list[CustomQuestion]:
+def list_missing_attachments(form: TailoredForm, attached_titles: Collection[str]) -> list[CustomQuestion]:
     """List the required attachments whose titles are not among those attached."""
     return [
         attachment
@@ -266,10 +252,7 @@ def serialize_form(form: TailoredForm) -> dict[str, Any] | None:
         asks.setdefault(page, {})[name] = str(ask)
     custom_by_page: dict[str, list[dict[str, Any]]] = {}
     for page, question in form.custom_questions:
-        stored_question = asdict(question) | {
-            "sort": str(question.sort),
-            "choices": list(question.choices),
-        }
+        stored_question = asdict(question) | {"sort": str(question.sort), "choices": list(question.choices)}
         custom_by_page.setdefault(page, []).append(stored_question)
     return {
         "start": str(form.start),
@@ -297,9 +280,7 @@ def deserialize_form(version: int, stored: Mapping[str, Any] | None) -> Tailored
             FormPreset(stored["start"]),
             frozenset(stored["left_out"]),
             frozenset(
-                ((page, name), Requirement(ask))
-                for page, asks in stored["asks"].items()
-                for name, ask in asks.items()
+                ((page, name), Requirement(ask)) for page, asks in stored["asks"].items() for name, ask in asks.items()
             ),
             tuple(
                 (page, _deserialize_question(question))
@@ -317,11 +298,7 @@ def deserialize_form(version: int, stored: Mapping[str, Any] | None) -> Tailored
 
 def _deserialize_question(stored: Mapping[str, Any]) -> CustomQuestion:
     return CustomQuestion(
-        stored["label"],
-        FieldType(stored["sort"]),
-        stored["required"],
-        stored["help"],
-        tuple(stored["choices"]),
+        stored["label"], FieldType(stored["sort"]), stored["required"], stored["help"], tuple(stored["choices"])
     )
 
 

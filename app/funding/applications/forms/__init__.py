@@ -85,37 +85,25 @@ class NumbersForm(Form):
         def run_with_explanation(session: Session, /, *args: P.args, **kwargs: P.kwargs) -> T:
             reason = self.what_number.data or ""
             approve_false_positives(
-                session,
-                actor=require_actor(),
-                place=place,
-                where=self.where,
-                texts=self.texts(),
-                reason=reason,
+                session, actor=require_actor(), place=place, where=self.where, texts=self.texts(), reason=reason
             )
             return service(session, *args, **kwargs)
 
         return run_with_explanation
 
-    def save_on_submit(
-        self, service: Callable[..., T], application: Application, /, **extra_kwargs: Any
-    ) -> T | None:
+    def save_on_submit(self, service: Callable[..., T], application: Application, /, **extra_kwargs: Any) -> T | None:
         """On a valid submit, run the service for the application and return its result."""
         if not self.validate_on_submit():
             return None
         wrapped_service = self.with_number_explanation(get_screening_place(application), service)
         return self.run_for_result(
-            wrapped_service,
-            actor=require_actor(),
-            application_id=application.id,
-            **self.service_kwargs | extra_kwargs,
+            wrapped_service, actor=require_actor(), application_id=application.id, **self.service_kwargs | extra_kwargs
         )
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The field values by name, without the explanation of the number."""
-        return {
-            name: value for name, value in super().service_kwargs.items() if name != "what_number"
-        }
+        return {name: value for name, value in super().service_kwargs.items() if name != "what_number"}
 
     def texts(self) -> dict[str, Any]:
         """Return the field values that may contain a personnummer."""

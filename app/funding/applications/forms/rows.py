@@ -64,9 +64,7 @@ def renumber_rows(posted: Posted, name: str, renumber: Callable[[int], int | Non
     return updated
 
 
-def rebuild_form_after_row_action(
-    form: SectionForm, posted: Posted, action: str
-) -> SectionForm | None:
+def rebuild_form_after_row_action(form: SectionForm, posted: Posted, action: str) -> SectionForm | None:
     """Return the form with a row or period added, removed or moved; None for other actions."""
     updated = apply_row_action(posted, action, form.tables())
     if updated is None:

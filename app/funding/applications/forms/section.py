@@ -15,11 +15,7 @@ from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
 from app.funding.applications.domain import merging, refusals, tailoring
-from app.funding.applications.domain.answers import (
-    YES_NO_WORDS,
-    list_personal_numbers,
-    parse_answers,
-)
+from app.funding.applications.domain.answers import YES_NO_WORDS, list_personal_numbers, parse_answers
 from app.funding.applications.domain.form import Answers, Field, FieldType, Section
 from app.funding.applications.domain.refusals import KIND_CODE
 from app.kernel.database import db
@@ -179,12 +175,8 @@ class SectionForm(Form):
         approved_numbers = {*self.vouched, *(self.no_personal_numbers.data or ())}
         _, errors = parse_answers(self.page, self.content(), approved_numbers)
         self.show_errors(errors)
-        unapproved_numbers = [
-            number for number in list_personal_numbers(self.content()) if number not in self.vouched
-        ]
-        self.no_personal_numbers.choices = dict(
-            zip(unapproved_numbers, unapproved_numbers, strict=True)
-        )
+        unapproved_numbers = [number for number in list_personal_numbers(self.content()) if number not in self.vouched]
+        self.no_personal_numbers.choices = dict(zip(unapproved_numbers, unapproved_numbers, strict=True))
         self.what_number.flags.optional = True
         return is_parsed and not errors
 
@@ -195,9 +187,7 @@ class SectionForm(Form):
         self.show_errors(parse_answers(self.page, self.content())[1])
         skipped_names = {skipped_field["name"] for skipped_field in self.skipped_fields}
         self.skipped_fields += [
-            field
-            for field in autosave.list_invalid_fields(self)
-            if field["name"] not in skipped_names
+            field for field in autosave.list_invalid_fields(self) if field["name"] not in skipped_names
         ]
         self._reset_invalid_fields()
         return not parse_answers(self.page, self.content())[1]
@@ -246,10 +236,7 @@ def _find_child_field(parent: Any, step: str | int) -> Any:
 def _get_field_value(field: Field, bound_field: Any) -> Any:
     if field.sort is FieldType.ROWS:
         return [
-            {
-                column.name: _get_field_value(column, entry.form[column.name])
-                for column in field.fields
-            }
+            {column.name: _get_field_value(column, entry.form[column.name]) for column in field.fields}
             for entry in bound_field.entries
         ]
     value = bound_field.data
@@ -265,18 +252,11 @@ def _get_cached_form_class(
 
 
 def build_section_form(
-    tailored_form: tailoring.TailoredForm,
-    key: str,
-    *,
-    places: Sequence[str],
-    answers: Answers,
-    version: int,
+    tailored_form: tailoring.TailoredForm, key: str, *, places: Sequence[str], answers: Answers, version: int
 ) -> SectionForm:
     """Return the form of a page filled from stored answers, or from what was posted."""
     chosen = dict.fromkeys([*places, *(answers.get(_PLACES) or ())]) if places else ()
-    return build_filled_form(
-        _get_cached_form_class(tailored_form, key, tuple(chosen)), answers, version
-    )
+    return build_filled_form(_get_cached_form_class(tailored_form, key, tuple(chosen)), answers, version)
 
 
 def build_form_class(page: Section, places: tuple[str, ...] = ()) -> type[SectionForm]:
@@ -308,9 +288,7 @@ def _build_choice_field(field: Field) -> Any:
 def _build_municipalities_field(field: Field, places: tuple[str, ...]) -> Any:
     if not places:
         return LinesField(field.label, description="En kommun på varje rad.")
-    return CheckboxChoicesField(
-        field.label, {name: name for name in places}, description=field.help
-    )
+    return CheckboxChoicesField(field.label, {name: name for name in places}, description=field.help)
 
 
 _FIELD_BUILDERS: Mapping[FieldType, Callable[[Field], Any]] = {

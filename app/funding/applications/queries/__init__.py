@@ -7,14 +7,7 @@ from sqlalchemy import ColumnElement, and_, false, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain, models
-from app.funding.applications.domain import (
-    Access,
-    ApplicationKind,
-    CompletionState,
-    WriterPart,
-    changes,
-    form,
-)
+from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
@@ -43,9 +36,7 @@ def load_access(session: Session, application: Application) -> Access:
         find_open_completion_request(session, application.id),
         {"application_id": application.id},
     )
-    parts = session.execute(
-        select(Collaborator.person_id, Collaborator.part).filter_by(**by_application)
-    ).all()
+    parts = session.execute(select(Collaborator.person_id, Collaborator.part).filter_by(**by_application)).all()
     return Access(
         application_id=application.id,
         state=application.state,
@@ -53,22 +44,14 @@ def load_access(session: Session, application: Application) -> Access:
         completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
         former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
-        body_ids=frozenset(
-            session.scalars(select(models.Preparation.body_id).filter_by(**by_application))
-        ),
-        pages_to_complete=frozenset(point.key for point in open_completion.points)
-        if open_completion
-        else frozenset(),
+        body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**by_application))),
+        pages_to_complete=frozenset(point.key for point in open_completion.points) if open_completion else frozenset(),
     )
 
 
-def map_section_rows_by_key(
-    session: Session, application_id: int
-) -> dict[str, models.ApplicationSection]:
+def map_section_rows_by_key(session: Session, application_id: int) -> dict[str, models.ApplicationSection]:
     """Return the application's saved form sections by key."""
-    rows = session.scalars(
-        select(models.ApplicationSection).filter_by(application_id=application_id)
-    )
+    rows = session.scalars(select(models.ApplicationSection).filter_by(application_id=application_id))
     return {row.key: row for row in rows}
 
 
@@ -88,22 +71,16 @@ def map_answers_by_application(
     return by_id
 
 
-def find_section_row(
-    session: Session, application_id: int, key: str
-) -> models.ApplicationSection | None:
+def find_section_row(session: Session, application_id: int, key: str) -> models.ApplicationSection | None:
     """Return the stored answers of one page of the form, or None before the first save."""
-    return session.scalar(
-        select(models.ApplicationSection).filter_by(application_id=application_id, key=key)
-    )
+    return session.scalar(select(models.ApplicationSection).filter_by(application_id=application_id, key=key))
 
 
 def list_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """List the applicant's current collaborators, in the order they were added."""
     return session.scalars(
         select(Collaborator)
-        .where(
-            Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER
-        )
+        .where(Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()
@@ -111,9 +88,7 @@ def list_collaborators(session: Session, application_id: int) -> Sequence[Collab
 
 def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int]:
     """Return the person ids of the applicant's current collaborators."""
-    return frozenset(
-        collaborator.person_id for collaborator in list_collaborators(session, application_id)
-    )
+    return frozenset(collaborator.person_id for collaborator in list_collaborators(session, application_id))
 
 
 def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:
@@ -157,9 +132,7 @@ def list_completion_requests(
     return list(session.scalars(query.order_by(models.CompletionRequest.number.desc())).unique())
 
 
-def find_open_completion_request(
-    session: Session, application_id: int
-) -> models.CompletionRequest | None:
+def find_open_completion_request(session: Session, application_id: int) -> models.CompletionRequest | None:
     requests = list_completion_requests(session, application_id, state=CompletionState.OPEN)
     return next(iter(requests), None)
 
@@ -182,11 +155,7 @@ def list_all_attachments(session: Session, application_id: int) -> Sequence[Appl
 
 def list_attachments(session: Session, application_id: int) -> list[ApplicationFile]:
     """List the attachments that have not been removed, in the order they were added."""
-    return [
-        attachment
-        for attachment in list_all_attachments(session, application_id)
-        if attachment.removed_at is None
-    ]
+    return [attachment for attachment in list_all_attachments(session, application_id) if attachment.removed_at is None]
 
 
 def list_submitted_attachments(session: Session, submission: Submission) -> list[ApplicationFile]:
@@ -201,9 +170,7 @@ def list_submitted_attachments(session: Session, submission: Submission) -> list
 
 def list_effective_attachments(session: Session, access: Access) -> list[ApplicationFile]:
     """List the current attachments, or the last submitted ones during a completion."""
-    past_submissions = (
-        list_submissions(session, access.application_id) if access.completion_open else ()
-    )
+    past_submissions = list_submissions(session, access.application_id) if access.completion_open else ()
     return (
         list_submitted_attachments(session, past_submissions[0])
         if past_submissions
@@ -213,9 +180,7 @@ def list_effective_attachments(session: Session, access: Access) -> list[Applica
 
 def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     """Build the SQL condition for applications that READ_APPLICATION lets an actor read."""
-    registered = and_(
-        Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
-    )
+    registered = and_(Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None))
     conditions: list[ColumnElement[bool]] = [false()]
     if is_office(actor, None):
         conditions += [registered, Application.on_paper.is_(True)]
@@ -224,27 +189,17 @@ def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     if is_board(actor, None):
         conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = select(models.Preparation.application_id).where(
-            models.Preparation.body_id.in_(body_ids)
-        )
-        conditions.append(
-            and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
-        )
+        assigned = select(models.Preparation.application_id).where(models.Preparation.body_id.in_(body_ids))
+        conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = models.Collaborator.person_id == actor.person_id
-        conditions.append(
-            Application.id.in_(select(models.Collaborator.application_id).where(is_own))
-        )
+        conditions.append(Application.id.in_(select(models.Collaborator.application_id).where(is_own)))
     return and_(~Application.moved_in, or_(*conditions))
 
 
-def filter_readable_ids(
-    session: Session, actor: Actor, application_ids: Collection[int]
-) -> set[int]:
+def filter_readable_ids(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
     """Return those of the application ids that the actor may open."""
-    query = select(Application.id).where(
-        Application.id.in_(application_ids), build_visibility_filter(actor)
-    )
+    query = select(Application.id).where(Application.id.in_(application_ids), build_visibility_filter(actor))
     return set(session.scalars(query))
 
 

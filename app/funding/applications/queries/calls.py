@@ -27,11 +27,7 @@ def list_calls(session: Session, today: date) -> list[CallRow]:
     """Return every call, the latest opened first, with the number of applications."""
     is_draft = Application.state == domain.ApplicationState.DRAFT
     rows = session.execute(
-        select(
-            Call,
-            func.count(Application.id).filter(is_draft),
-            func.count(Application.id).filter(~is_draft),
-        )
+        select(Call, func.count(Application.id).filter(is_draft), func.count(Application.id).filter(~is_draft))
         .outerjoin(Application, Application.call_id == Call.id)
         .group_by(Call.id)
         .order_by(Call.opens_on.desc(), Call.id.desc())
@@ -46,9 +42,7 @@ def get_call(session: Session, call_id: int) -> Call:
 
 def list_open_calls(session: Session, today: date) -> Sequence[Call]:
     """List the published calls that are open on a date, including those by invitation."""
-    published = session.scalars(
-        select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id)
-    )
+    published = session.scalars(select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id))
     return [call for call in published if call.state_on(today) is CallState.OPEN]
 
 

@@ -37,15 +37,8 @@ class ExpectedSchedule:
 
 def build_receipt_sentences(case_number: str, schedule: ExpectedSchedule) -> tuple[str, ...]:
     """Build a receipt's sentences: received, the case number, and any known dates."""
-    sentences = [
-        "Vi har tagit emot er ansökan.",
-        f"Den har fått diarienummer {case_number}.",
-    ]
-    return (
-        (*sentences, next_steps)
-        if (next_steps := describe_next_steps(schedule))
-        else tuple(sentences)
-    )
+    sentences = ["Vi har tagit emot er ansökan.", f"Den har fått diarienummer {case_number}."]
+    return (*sentences, next_steps) if (next_steps := describe_next_steps(schedule)) else tuple(sentences)
 
 
 def describe_next_steps(schedule: ExpectedSchedule) -> str:

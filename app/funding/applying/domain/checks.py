@@ -14,32 +14,14 @@ from typing import Any
 
 from app.funding.applications.domain import ApplicationKind, budget, tailoring
 from app.funding.applications.domain.answers import TRUNCATION_MARK
-from app.funding.applications.domain.form import (
-    BUDGET,
-    PURPOSES,
-    Answers,
-    Content,
-    Field,
-    FieldType,
-    Section,
-)
-from app.funding.applications.domain.refusals import (
-    KIND_CODE,
-    FormProblem,
-    build_error,
-    build_warning,
-)
+from app.funding.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, FieldType, Section
+from app.funding.applications.domain.refusals import KIND_CODE, FormProblem, build_error, build_warning
 from app.funding.applications.domain.tailoring import Requirement, TailoredForm, find_section
 from app.kernel.core.money import NBSP
 
 
 def check_application(
-    form: TailoredForm,
-    content: Content,
-    *,
-    today: date,
-    continues_grant: bool,
-    attached_titles: Collection[str] = (),
+    form: TailoredForm, content: Content, *, today: date, continues_grant: bool, attached_titles: Collection[str] = ()
 ) -> tuple[FormProblem, ...]:
     """Return an application's errors and warnings, in the form's order.
 
@@ -54,11 +36,7 @@ def check_application(
         cross_page_problems += [*_check_kind(content), *_check_start(content, today)]
     problems += [problem for problem in cross_page_problems if _applies_to_form(form, problem)]
     for attachment in tailoring.list_missing_attachments(form, attached_titles):
-        problems.append(
-            build_error(
-                tailoring.FILES, "file", "attachment", f"Lägg till bilagan ”{attachment.label}”."
-            )
-        )
+        problems.append(build_error(tailoring.FILES, "file", "attachment", f"Lägg till bilagan ”{attachment.label}”."))
     order = [*(page.key for page in pages), tailoring.FILES]
     return tuple(sorted(problems, key=lambda problem: order.index(problem.section)))
 
@@ -70,9 +48,7 @@ def _applies_to_form(form: TailoredForm, problem: FormProblem) -> bool:
     if problem.code == budget.DISAGREES:  # about two tables, of which the costs may be there alone
         return "costs" in names
     is_optional = form.get_requirement(problem.section, problem.field) is Requirement.OPTIONAL
-    return problem.field.partition("-")[0] in names and not (
-        is_optional and problem.level == "error"
-    )
+    return problem.field.partition("-")[0] in names and not (is_optional and problem.level == "error")
 
 
 def _check_required(section: Section, content: Content) -> Iterator[FormProblem]:
@@ -80,10 +56,7 @@ def _check_required(section: Section, content: Content) -> Iterator[FormProblem]
     answers = content.get(section.key) or {}
     for field in section.fields:
         if TRUNCATION_MARK in str(answers.get(field.name)):
-            text = (
-                f"Svaret under ”{field.label}” var för långt. Korta det, och ta bort "
-                f"{TRUNCATION_MARK}."
-            )
+            text = f"Svaret under ”{field.label}” var för långt. Korta det, och ta bort {TRUNCATION_MARK}."
             yield build_error(section.key, field.name, "cut", text)
         if section.key != BUDGET:
             yield from _check_required_field(section, field, answers.get(field.name))
@@ -97,9 +70,7 @@ def _check_required_field(section: Section, field: Field, value: Any) -> Iterato
         yield build_error(section.key, field.name, "required", _describe_missing_answer(field))
 
 
-def _check_required_rows(
-    section: Section, field: Field, rows: Sequence[Answers]
-) -> Iterator[FormProblem]:
+def _check_required_rows(section: Section, field: Field, rows: Sequence[Answers]) -> Iterator[FormProblem]:
     """Yield errors for too few rows and for empty required cells."""
     if len(rows) < field.at_least:
         minimum_text = _AT_LEAST[min(field.at_least, len(_AT_LEAST) - 1)]
@@ -109,10 +80,7 @@ def _check_required_rows(
         for column in field.fields:
             if column.required and row.get(column.name) in (None, "", []):
                 path = f"{field.name}-{index}-{column.name}"
-                text = (
-                    f"{_describe_missing_answer(column)[:-1]} på rad {index + 1} under "
-                    f"”{field.label}”."
-                )
+                text = f"{_describe_missing_answer(column)[:-1]} på rad {index + 1} under ”{field.label}”."
                 yield build_error(section.key, path, "required", text)
 
 
@@ -168,8 +136,7 @@ def _check_owner(content: Content, _today: date) -> Iterator[FormProblem]:
             "organisation",
             "form",
             "owner.association",
-            "Sökanden är ett samordningsförbund. Ett förbund bör inte självt äga ett projekt som "
-            "får ESF-stöd.",
+            "Sökanden är ett samordningsförbund. Ett förbund bör inte självt äga ett projekt som får ESF-stöd.",
         )
 
 
@@ -179,9 +146,7 @@ def _check_contacts(content: Content, _today: date) -> Iterator[FormProblem]:
     roles = {row.get("role") for row in people}
     for role, role_label in (("contact", "kontaktperson"), ("signatory", "behörig firmatecknare")):
         if people and role not in roles:
-            yield build_error(
-                "contacts", "people", f"contacts.no_{role}", f"Ange minst en {role_label}."
-            )
+            yield build_error("contacts", "people", f"contacts.no_{role}", f"Ange minst en {role_label}.")
 
 
 _MIN_AGE, _MAX_AGE = 16, 64
@@ -262,10 +227,7 @@ def _check_state_aid(content: Content, today: date) -> Iterator[FormProblem]:
     euro = sum(row.get("euro") or 0 for row in aids if (row.get("granted_on") or since) >= since)
     if euro > AID_CEILING:
         amount = f"{euro:,}".replace(",", NBSP)
-        text = (
-            f"Stöden de senaste tre åren är {amount} euro. Taket för stöd av mindre betydelse är "
-            f"300{NBSP}000 euro."
-        )
+        text = f"Stöden de senaste tre åren är {amount} euro. Taket för stöd av mindre betydelse är 300{NBSP}000 euro."
         yield build_warning("state_aid", "aids", "aid.above_ceiling", text)
 
 
@@ -346,28 +308,21 @@ SENTENCES = {
     "application.only_paper": (
         "Ansökan skrivs av den sökande själv. Bara en ansökan på papper skickas in av kansliet."
     ),
-    "application.received_in_future": (
-        "Datumet {day} ligger i framtiden. Ange den dag då ansökan kom in."
-    ),
+    "application.received_in_future": ("Datumet {day} ligger i framtiden. Ange den dag då ansökan kom in."),
     "application.received_missing": "Ange vilken dag ansökan kom in.",
     "application.scan_missing": "Välj den inskannade filen, så som ansökan kom in.",
     "application.reason_missing": "Skriv skälet. Det antecknas i ärendets logg.",
     "application.reopen_past": "Datumet {day} har passerat. Ange en dag från och med i dag.",
-    "application.only_drafts": (
-        "Ansökan är redan inskickad. Be i stället om komplettering, så kan den sökande ändra."
-    ),
+    "application.only_drafts": ("Ansökan är redan inskickad. Be i stället om komplettering, så kan den sökande ändra."),
     "application.board_treats_it": (
-        "Styrelsen behandlar ansökan på sitt sammanträde, och då kan den inte återtas här. "
-        "Kontakta kansliet."
+        "Styrelsen behandlar ansökan på sitt sammanträde, och då kan den inte återtas här. Kontakta kansliet."
     ),
 }
 
 
 def to_canonical_json(content: Mapping[str, Any]) -> bytes:
     """Return the snapshot as bytes: JSON with sorted names and no spaces, in UTF-8."""
-    return json.dumps(
-        content, ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False
-    ).encode()
+    return json.dumps(content, ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False).encode()
 
 
 def hash_submission(content: Mapping[str, Any]) -> str:
@@ -387,9 +342,7 @@ def compute_earliest_board_day(received_on: date) -> date:
     return received_on + timedelta(days=PREPARATION_DAYS)
 
 
-def list_blocking_problems(
-    problems: Iterable[FormProblem], *, parties_override: bool
-) -> tuple[FormProblem, ...]:
+def list_blocking_problems(problems: Iterable[FormProblem], *, parties_override: bool) -> tuple[FormProblem, ...]:
     """Return the errors that block submission.
 
     One party type is enough when the office has said so (rule F5).

@@ -5,12 +5,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from app.funding.applications.domain import PENDING, ApplicationState, changes
-from app.funding.applications.domain.tailoring import (
-    FILES,
-    TailoredForm,
-    list_sections,
-    list_selectable_sections,
-)
+from app.funding.applications.domain.tailoring import FILES, TailoredForm, list_sections, list_selectable_sections
 from app.kernel.core.days import working_day_on_or_after
 from app.kernel.core.errors import DomainError
 
@@ -24,12 +19,10 @@ SENTENCES = {
         "tills den finns på styrelsens dagordning."
     ),
     "completion.already_open": (
-        "En begäran om komplettering väntar redan på svar. Återkalla den först, om du vill "
-        "skriva en ny."
+        "En begäran om komplettering väntar redan på svar. Återkalla den först, om du vill skriva en ny."
     ),
     "completion.no_points": (
-        "Skriv vid minst en del vad som saknas och varför det behövs. Det är det som den sökande "
-        "får läsa."
+        "Skriv vid minst en del vad som saknas och varför det behövs. Det är det som den sökande får läsa."
     ),
     "completion.unknown_section": "Ansökan har ingen sådan del. Ladda om sidan och försök igen.",
     "completion.personal_number": (
@@ -38,27 +31,17 @@ SENTENCES = {
     ),
     "completion.twice": "Skriv det som gäller samma del i en och samma punkt.",
     "completion.too_long": "En punkt får ha högst {most} tecken. Dela upp den eller korta den.",
-    "completion.due_past": (
-        "Dagen {day} ger den sökande ingen tid. Välj en dag efter i dag, gärna två veckor fram."
-    ),
-    "completion.none_open": (
-        "Ingen begäran om komplettering väntar på svar. Den kan ha besvarats eller återkallats."
-    ),
-    "completion.still_missing": (
-        "Något saknas ännu i de delar som ska kompletteras. Se listan, och skicka sedan."
-    ),
+    "completion.due_past": ("Dagen {day} ger den sökande ingen tid. Välj en dag efter i dag, gärna två veckor fram."),
+    "completion.none_open": ("Ingen begäran om komplettering väntar på svar. Den kan ha besvarats eller återkallats."),
+    "completion.still_missing": ("Något saknas ännu i de delar som ska kompletteras. Se listan, och skicka sedan."),
     "completion.nothing_changed": (
         "Ingenting är ändrat i de delar som ska kompletteras. Ändra där, eller skriv i svaret "
         "varför ansökan redan är som den ska vara."
     ),
-    "completion.no_idea": (
-        "Det här är redan en ansökan. Begär komplettering om något saknas i den."
-    ),
+    "completion.no_idea": ("Det här är redan en ansökan. Begär komplettering om något saknas i den."),
     "completion.not_answered": "Kompletteringen har inte kommit ännu.",
     "question.empty": "Skriv något innan du skickar.",
-    "question.no_more_time": (
-        "Datumet {day} innebär ingen förlängning. Välj en senare dag, eller lämna tomt."
-    ),
+    "question.no_more_time": ("Datumet {day} innebär ingen förlängning. Välj en senare dag, eller lämna tomt."),
     "question.answered": "Frågan är redan besvarad. Ladda om sidan, så ser du svaret.",
     "question.day_over": "Datumet {day} har passerat. Ange en dag från och med i dag.",
     "question.nothing_to_extend": ("Den sökande har ingen tidsfrist just nu. Lämna fältet tomt."),
@@ -82,12 +65,7 @@ def suggest_due_date(today: date) -> date:
 
 
 def validate_request(
-    *,
-    form: TailoredForm,
-    state: ApplicationState,
-    points: Sequence[tuple[str, str]],
-    due_on: date,
-    today: date,
+    *, form: TailoredForm, state: ApplicationState, points: Sequence[tuple[str, str]], due_on: date, today: date
 ) -> None:
     """Refuse a request for completion in the wrong state, or with bad points or date.
 
@@ -127,9 +105,7 @@ class CompletionEmail:
 
 def format_lead_in(due_on: str) -> str:
     """Return the opening sentence of a request for completion."""
-    return (
-        f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
-    )
+    return f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
 
 
 def validate_requested_extension(until: date, last_day: date | None, today: date) -> None:

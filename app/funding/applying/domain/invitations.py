@@ -20,9 +20,7 @@ class InvitationState(StrEnum):
     WITHDRAWN = "withdrawn"
 
 
-def require_within_limits(
-    *, waiting: int, by_login: int, by_everybody: int, is_office: bool
-) -> None:
+def require_within_limits(*, waiting: int, by_login: int, by_everybody: int, is_office: bool) -> None:
     """Refuse another invitation when a limit is reached; the office has no daily limit.
 
     Strangers must not be able to use up the office's share.
@@ -41,9 +39,7 @@ SENTENCES = {
     "invitation.too_many_waiting": (
         "Högst {limit} inbjudningar per ansökan kan vänta på svar. Återkalla någon av dem först."
     ),
-    "invitation.too_many_by_login": (
-        "Du kan skicka högst {limit} inbjudningar per dygn. Försök igen i morgon."
-    ),
+    "invitation.too_many_by_login": ("Du kan skicka högst {limit} inbjudningar per dygn. Försök igen i morgon."),
     "invitation.too_many_today": (
         "Förbundet skickar högst {limit} inbjudningar per dygn, och gränsen är nådd. Försök igen "
         "i morgon, eller kontakta kansliet."
@@ -51,9 +47,7 @@ SENTENCES = {
     "invitation.already_waiting": (
         "Adressen har redan en inbjudan som väntar på svar. Återkalla den om du vill skicka en ny."
     ),
-    "invitation.unusable": (
-        "Inbjudan är besvarad, återkallad eller har gått ut. Be den som bjöd in dig om en ny."
-    ),
+    "invitation.unusable": ("Inbjudan är besvarad, återkallad eller har gått ut. Be den som bjöd in dig om en ny."),
     "invitation.office": "Den som arbetar på förbundets kansli kan inte medverka i en ansökan.",
     "invitation.other_login": "Logga in med adressen som inbjudan gäller för att tacka ja.",
 }

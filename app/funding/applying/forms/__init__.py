@@ -11,13 +11,7 @@ from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
-from app.funding.applications.domain import (
-    INHERITING,
-    KIND_WORDS,
-    PART_WORDS,
-    WriterPart,
-    tailoring,
-)
+from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, tailoring
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call, Collaborator
@@ -49,11 +43,7 @@ class StartForm(Form):
     ) -> Self:
         """Build the form with its kinds and calls; an extension or change needs no call."""
         form = cls(data={"call_id": chosen_call_id})
-        form.kind.choices = {
-            str(kind): label
-            for kind, label in KIND_WORDS.items()
-            if (kind in INHERITING) is inherits
-        }
+        form.kind.choices = {str(kind): label for kind, label in KIND_WORDS.items() if (kind in INHERITING) is inherits}
         no_call_choice = {_NO_CALL: "Ingen utlysning"} if without_call else {}
         form.call_id.choices = no_call_choice | {str(call.id): call.title for call in calls}
         return form
@@ -67,9 +57,7 @@ class ColleagueForm(NamedForm):
         [InputRequired("Välj vad kollegan ska kunna göra.")],
         choices={str(part): words for part, words in PART_WORDS.items()},
         default=str(WriterPart.WRITE),
-        description=(
-            "Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."
-        ),
+        description=("Om ansökan beviljas kan alla som skriver också skicka in rapporter och rekvisitioner."),
     )
 
 
@@ -120,9 +108,7 @@ class PaperForm(SubmitForm):
     received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
     scan = FileField("Inkommen ansökan", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}.")
     late_reason = LongTextField(
-        "Skäl att ta emot den efter sista dagen",
-        limit=2000,
-        description="Fyll bara i om ansökan kom in för sent.",
+        "Skäl att ta emot den efter sista dagen", limit=2000, description="Fyll bara i om ansökan kom in för sent."
     )
     confirmed = BooleanField("Svaren är registrerade så som de står i ansökan")
 
@@ -162,8 +148,7 @@ class AttachmentForm(NumbersForm):
     title = TextField(
         "Titel",
         limit=200,
-        description="Beskriv filen. Lämnas den tom används filens namn, och väljer du flera står "
-        "titeln före namnen.",
+        description="Beskriv filen. Lämnas den tom används filens namn, och väljer du flera står titeln före namnen.",
     )
 
     @classmethod
@@ -207,11 +192,7 @@ class TopicForm(forms.Form):
         """Build the form; an initiative that has ``begun`` can end early but not be cancelled."""
         form = cls()
         form.topic.choices = {
-            **{
-                str(topic): label
-                for topic, label in TOPIC_WORDS.items()
-                if not begun or topic != Topic.CANCEL
-            },
+            **{str(topic): label for topic, label in TOPIC_WORDS.items() if not begun or topic != Topic.CANCEL},
             WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
         }
         return form
@@ -234,8 +215,6 @@ class ContactForm(NamedForm):
     def with_choices(cls, collaborators: Iterable[Collaborator]) -> Self:
         """Build the form with the collaborators who can be replaced."""
         form = cls()
-        name_by_id = {
-            collaborator.person_id: collaborator.person.name for collaborator in collaborators
-        }
+        name_by_id = {collaborator.person_id: collaborator.person.name for collaborator in collaborators}
         form.leaving.choices = [(0, "Ingen, alla är kvar"), *name_by_id.items()]
         return form

@@ -36,9 +36,7 @@ class CompletionForm(NumbersForm):
     )
 
     @classmethod
-    def for_parts(
-        cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]
-    ) -> Self:
+    def for_parts(cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]) -> Self:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
             f"{_PREFIX}{key}": PrintedTextField(
@@ -57,11 +55,7 @@ class CompletionForm(NumbersForm):
 
     def parts(self) -> dict[str, Field]:
         """Return the field of each part, by its key."""
-        return {
-            field.name.removeprefix(_PREFIX): field
-            for field in self
-            if field.name.startswith(_PREFIX)
-        }
+        return {field.name.removeprefix(_PREFIX): field for field in self if field.name.startswith(_PREFIX)}
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
@@ -90,9 +84,7 @@ class FullApplicationRequestForm(NumbersForm):
     def with_choices(cls, calls: Iterable[Call], due_on: date) -> Self:
         """Build the form, offering the preset forms and the calls' customised forms."""
         form = cls(due_on=due_on)
-        preset_choices = {
-            str(start): START_WORDS[start] for start in (FormPreset.WHOLE, FormPreset.SHORT)
-        }
+        preset_choices = {str(start): START_WORDS[start] for start in (FormPreset.WHOLE, FormPreset.SHORT)}
         form.asks.choices = preset_choices | {
             str(call.id): f"Som i utlysningen {call.title}"
             for call in calls
@@ -118,9 +110,7 @@ class QuestionForm(NumbersForm):
 
     where = "frågan"
 
-    text = LongTextField(
-        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_MAX_MESSAGE_LENGTH
-    )
+    text = LongTextField("Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_MAX_MESSAGE_LENGTH)
     wanted_until = DateField("Vi behöver tid till och med")
 
 

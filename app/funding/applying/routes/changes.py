@@ -6,13 +6,7 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, models, policies, queries
 from app.funding.applications.domain.changes import TOPIC_HELP, Topic, build_declined_table
-from app.funding.applications.routes import (
-    ONE,
-    application_view,
-    get_application_or_404,
-    pages,
-    redirect_to_page,
-)
+from app.funding.applications.routes import ONE, application_view, get_application_or_404, pages, redirect_to_page
 from app.funding.applying.forms import WHOLE_FORM, DeclineForm, TopicForm
 from app.funding.applying.routes import redirect_to_section
 from app.funding.applying.services import changes
@@ -26,9 +20,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 
-def get_changeable_or_404(
-    application_id: int,
-) -> tuple[models.Application, in_force.InForce | None]:
+def get_changeable_or_404(application_id: int) -> tuple[models.Application, in_force.InForce | None]:
     """Return an application and its current terms; 404 unless office or owner's writer."""
     session, actor = db.session(), require_actor()
     application = queries.get_application(session, application_id)
@@ -65,16 +57,10 @@ def change(application_id: int) -> ViewResponse:
             )
         )
     ):
-        return redirect_to_section(
-            draft.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver."
-        )
+        return redirect_to_section(draft.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
     session = db.session()
-    drafts = agreement_queries.list_draft_changes(
-        session, [current.applications[-1].id if current else application.id]
-    )
-    readable_ids = queries.filter_readable_ids(
-        session, require_actor(), [candidate.id for candidate in drafts]
-    )
+    drafts = agreement_queries.list_draft_changes(session, [current.applications[-1].id if current else application.id])
+    readable_ids = queries.filter_readable_ids(session, require_actor(), [candidate.id for candidate in drafts])
     initiative = initiative_routes.build_initiative_link(session, application.id, require_actor())
     return form.render(
         "funding/applying/change.html",
@@ -84,9 +70,7 @@ def change(application_id: int) -> ViewResponse:
         obstacle=obstacle and format_error(obstacle),
         helps={**TOPIC_HELP, WHOLE_FORM: "Hela ansökan öppnas med era tidigare svar."},
         on_paper=is_office(require_actor(), None),
-        back=initiative.href
-        if initiative
-        else url_for("applications.workspace", application_id=application.id),
+        back=initiative.href if initiative else url_for("applications.workspace", application_id=application.id),
     )
 
 
@@ -95,8 +79,6 @@ def decline(application: models.Application, _: domain.Access) -> ViewResponse:
     """Ask for a reason, then record that the applicant declines the grant."""
     form = DeclineForm()
     if form.save_on_submit(services.decline_grant, application):
-        return redirect_to_page(
-            "applications.workspace", application.id, "Avståendet är registrerat."
-        )
+        return redirect_to_page("applications.workspace", application.id, "Avståendet är registrerat.")
     table = build_declined_table(ruling_queries.sum_granted_by_year(db.session(), [application.id]))
     return form.render("funding/applying/decline.html", application=application, comparison=table)

@@ -32,9 +32,7 @@ def collaborators(application: Application, access: Access) -> ViewResponse:
         application_routes.get_application_or_404(application.id, policies.SUBMIT_APPLICATION)
     if form.run_on_submit(invitations.invite, application_id=application.id):
         message = f"Inbjudan till {form.email.data} väntar på svar."
-        return application_routes.redirect_to_page(
-            "applications.collaborators", application.id, message
-        )
+        return application_routes.redirect_to_page("applications.collaborators", application.id, message)
     return _render_collaborators_page(application, access, form)
 
 
@@ -46,15 +44,10 @@ def collaborators(application: Application, access: Access) -> ViewResponse:
 def withdraw_invitation(application: Application, _: Access, invitation_id: int) -> ViewResponse:
     with db.transaction() as session:
         invitations.withdraw_invitation(
-            session,
-            actor=require_actor(),
-            application_id=application.id,
-            invitation_id=invitation_id,
+            session, actor=require_actor(), application_id=application.id, invitation_id=invitation_id
         )
     message = "Inbjudan gäller inte längre."
-    return application_routes.redirect_to_page(
-        "applications.collaborators", application.id, message
-    )
+    return application_routes.redirect_to_page("applications.collaborators", application.id, message)
 
 
 def _build_invitation_kwargs(application_id: int) -> dict[str, Any]:
@@ -67,9 +60,7 @@ def _build_invitation_kwargs(application_id: int) -> dict[str, Any]:
     }
 
 
-def _render_collaborators_page(
-    application: Application, access: Access, form: ColleagueForm
-) -> ViewResponse:
+def _render_collaborators_page(application: Application, access: Access, form: ColleagueForm) -> ViewResponse:
     current_collaborators = application_queries.list_collaborators(db.session(), application.id)
     forms = {
         collaborator.person_id: PartForm(
@@ -89,9 +80,7 @@ def _render_collaborators_page(
     )
 
 
-@application_routes.application_view(
-    f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST
-)
+@application_routes.application_view(f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST)
 def collaborator_part(application: Application, access: Access, person_id: int) -> ViewResponse:
     """Change one collaborator's part: submit, write or comment."""
     form, page_form = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
@@ -102,9 +91,7 @@ def collaborator_part(application: Application, access: Access, person_id: int) 
         person_id=person_id,
         part=WriterPart(form.part.data),
     ):
-        return application_routes.redirect_to_page(
-            "applications.collaborators", application.id, "Uppgiften är ändrad."
-        )
+        return application_routes.redirect_to_page("applications.collaborators", application.id, "Uppgiften är ändrad.")
     page_form.general_errors += [text for _, text in form.summary_errors]
     return _render_collaborators_page(application, access, page_form)
 
@@ -117,9 +104,7 @@ def collaborator_remove(application: Application, _: Access, person_id: int) -> 
         application_routes.get_application_or_404(application.id, policies.SUBMIT_APPLICATION)
     person = services.get_collaborator(db.session(), application.id, person_id).person
     form = Form()
-    if form.run_on_submit(
-        services.remove_collaborator, application_id=application.id, person_id=person_id
-    ):
+    if form.run_on_submit(services.remove_collaborator, application_id=application.id, person_id=person_id):
         if is_self:
             flash("Du har lämnat ansökan.", "success")
             return redirect_to("applications.index")
@@ -137,13 +122,9 @@ def change_contact(application_id: int) -> ViewResponse:
     application = application_queries.get_application(session, application_id)
     form = ContactForm.with_choices(application_queries.list_collaborators(session, application_id))
     if form.run_on_submit(
-        replace_contact,
-        leaving_id=form.leaving.data or None,
-        **_build_invitation_kwargs(application.id),
+        replace_contact, leaving_id=form.leaving.data or None, **_build_invitation_kwargs(application.id)
     ):
-        return application_routes.redirect_to_workspace_or_back(
-            "applications.change_contact", application, form.mailed
-        )
+        return application_routes.redirect_to_workspace_or_back("applications.change_contact", application, form.mailed)
     return form.render("funding/applying/contact.html", application=application)
 
 
@@ -154,17 +135,13 @@ def load_comments_context(application_id: int, key: str) -> dict[str, object]:
 
 
 @application_routes.application_view(
-    f"{application_routes.ONE}/del/<key>/kommentar",
-    policies.COMMENT_APPLICATION,
-    application_routes.POST,
+    f"{application_routes.ONE}/del/<key>/kommentar", policies.COMMENT_APPLICATION, application_routes.POST
 )
 def comment(application: Application, _: Access, key: str) -> ViewResponse:
     """Add a comment on one page of the form."""
     title = db.or_404(completions.map_section_titles(application.form).get(key))
     form = SectionCommentForm()
-    add_comment = form.with_number_explanation(
-        get_comments_place(application.id), services.add_comment
-    )
+    add_comment = form.with_number_explanation(get_comments_place(application.id), services.add_comment)
     if form.run_on_submit(add_comment, application_id=application.id, key=key):
         return routes.redirect_to_section(application.id, key, "Kommentaren är sparad.")
     return form.render(
@@ -177,9 +154,7 @@ def comment(application: Application, _: Access, key: str) -> ViewResponse:
 
 
 @application_routes.application_view(
-    f"{application_routes.ONE}/kommentar/<int:comment_id>/klar",
-    policies.COMMENT_APPLICATION,
-    application_routes.POST,
+    f"{application_routes.ONE}/kommentar/<int:comment_id>/klar", policies.COMMENT_APPLICATION, application_routes.POST
 )
 def settle_comment(application: Application, _: Access, comment_id: int) -> ViewResponse:
     """Mark a comment as settled."""
@@ -187,6 +162,4 @@ def settle_comment(application: Application, _: Access, comment_id: int) -> View
         settled = services.settle_comment(
             session, actor=require_actor(), application_id=application.id, comment_id=comment_id
         )
-    return routes.redirect_to_section(
-        application.id, settled.key, "Kommentaren är markerad som klar."
-    )
+    return routes.redirect_to_section(application.id, settled.key, "Kommentaren är markerad som klar.")

@@ -18,11 +18,7 @@ from app.funding.applying.domain.completions import (
     map_section_titles,
     suggest_due_date,
 )
-from app.funding.applying.forms.completions import (
-    CompletionForm,
-    CompletionReplyForm,
-    FullApplicationRequestForm,
-)
+from app.funding.applying.forms.completions import CompletionForm, CompletionReplyForm, FullApplicationRequestForm
 from app.funding.applying.services import completions, submissions
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -40,22 +36,14 @@ def completion_new(application: Application, _: Access) -> ViewResponse:
     session = db.session()
     if open_request := application_queries.find_open_completion_request(session, application.id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
-        return routes.redirect_to_page(
-            "applications.completion", application.id, number=open_request.number
-        )
+        return routes.redirect_to_page("applications.completion", application.id, number=open_request.number)
     title_by_key = map_section_titles(application.form)
     form = CompletionForm.for_parts(
-        title_by_key,
-        due_on=suggest_due_date(clock.today()),
-        suggested=_suggest_points(session, application),
+        title_by_key, due_on=suggest_due_date(clock.today()), suggested=_suggest_points(session, application)
     )
     if new_request := form.save_on_submit(completions.request_completion, application):
-        message = routes.message_if_emailed(
-            application, "Begäran är skickad och registrerad i ärendet."
-        )
-        return routes.redirect_to_page(
-            "applications.completion", application.id, message, number=new_request.number
-        )
+        message = routes.message_if_emailed(application, "Begäran är skickad och registrerad i ärendet.")
+        return routes.redirect_to_page("applications.completion", application.id, message, number=new_request.number)
     return form.render(
         "funding/applying/completion_new.html",
         application=application,
@@ -84,9 +72,7 @@ def ask_for_whole(application: Application, _: Access) -> ViewResponse:
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):
-            message = routes.message_if_emailed(
-                application, "Begäran är skickad. Idéns svar följer med till ansökan."
-            )
+            message = routes.message_if_emailed(application, "Begäran är skickad. Idéns svar följer med till ansökan.")
             return routes.redirect_to_page(
                 "applications.completion", application.id, message, number=new_request.number
             )
@@ -119,10 +105,7 @@ def completion(application: Application, access: Access, number: int) -> ViewRes
 
 
 def _render_completion_page(
-    application: Application,
-    access: Access,
-    completion_request: CompletionRequest,
-    form: CompletionReplyForm,
+    application: Application, access: Access, completion_request: CompletionRequest, form: CompletionReplyForm
 ) -> ViewResponse:
     session, actor = db.session(), require_actor()
     is_waiting = completion_request.state is CompletionState.OPEN and access.can_be_written
@@ -138,19 +121,11 @@ def _render_completion_page(
         today=clock.today(),
         lead_in=format_lead_in(format_day(completion_request.due_on)),
         titles=map_all_section_titles(application.form_version),
-        changed=completions.list_changed_page_keys(session, application, completion_request)
-        if can_write
-        else (),
+        changed=completions.list_changed_page_keys(session, application, completion_request) if can_write else (),
         missing=[
-            {
-                "text": problem.text,
-                "href": routes.build_section_url(application.id, problem.section),
-                "kind": "missing",
-            }
+            {"text": problem.text, "href": routes.build_section_url(application.id, problem.section), "kind": "missing"}
             for problem in (
-                completions.list_remaining_problems(session, application, completion_request)
-                if can_write
-                else ()
+                completions.list_remaining_problems(session, application, completion_request) if can_write else ()
             )
         ],
         part_address=routes.build_section_url,
@@ -174,13 +149,9 @@ def completion_withdraw(application: Application, _: Access, number: int) -> Vie
         return routes.redirect_to_page("applications.completion", application.id, number=number)
     if request.method == "GET":
         template = "funding/applying/completion_withdraw.html"
-        return render_template(
-            template, application=application, completion_request=completion_request
-        )
+        return render_template(template, application=application, completion_request=completion_request)
     with db.transaction() as session:
-        completions.withdraw_request(
-            session, actor=require_actor(), application_id=application.id, number=number
-        )
+        completions.withdraw_request(session, actor=require_actor(), application_id=application.id, number=number)
     message = "Begäran är återkallad. Den sökande har fått ett e-postmeddelande om det."
     return routes.redirect_to_page("applications.workspace", application.id, message)
 
@@ -194,17 +165,12 @@ def completion_answer(application: Application, access: Access, number: int) -> 
     reply_text = form.text.data
     # When an idea becomes an application, an unchanged page has not been forgotten.
     is_same_form = (
-        queries.get_submission(session, application.id, completion_request.before_number).form
-        == application.form
+        queries.get_submission(session, application.id, completion_request.before_number).form == application.form
     )
     if access.completion_open and is_same_form and not reply_text and "anyway" not in request.form:
         title_by_key = map_section_titles(application.form)
         changed_keys = completions.list_changed_page_keys(session, application, completion_request)
-        untouched = [
-            title_by_key[point.key]
-            for point in completion_request.points
-            if point.key not in changed_keys
-        ]
+        untouched = [title_by_key[point.key] for point in completion_request.points if point.key not in changed_keys]
         if (
             changed_keys
             and untouched
@@ -212,10 +178,7 @@ def completion_answer(application: Application, access: Access, number: int) -> 
         ):
             template = "funding/applying/completion_send.html"
             return form.render(
-                template,
-                application=application,
-                completion_request=completion_request,
-                untouched=untouched,
+                template, application=application, completion_request=completion_request, untouched=untouched
             )
     if not form.save_on_submit(completions.submit_completion, application):
         return _render_completion_page(application, access, completion_request, form)
@@ -227,12 +190,8 @@ def completion_answer(application: Application, access: Access, number: int) -> 
 def completion_read(application: Application, _: Access, number: int) -> ViewResponse:
     """Note that the office has looked at the answer."""
     with db.transaction() as session:
-        completions.mark_read(
-            session, actor=require_actor(), application_id=application.id, number=number
-        )
-    return routes.redirect_to_page(
-        "applications.workspace", application.id, "Kompletteringen är granskad."
-    )
+        completions.mark_read(session, actor=require_actor(), application_id=application.id, number=number)
+    return routes.redirect_to_page("applications.workspace", application.id, "Kompletteringen är granskad.")
 
 
 @routes.application_view(f"{routes.ONE}/skillnad/<int:number>", policies.READ_APPLICATION)
@@ -242,9 +201,7 @@ def difference(application: Application, access: Access, number: int) -> str:
     after = queries.get_submission(session, application.id, number)
     before = queries.get_submission(session, application.id, number - 1)
     requests = application_queries.list_completion_requests(session, application.id)
-    answered_request = next(
-        (candidate for candidate in requests if candidate.answer_number == number), None
-    )
+    answered_request = next((candidate for candidate in requests if candidate.answer_number == number), None)
     is_unread = answered_request is not None and answered_request.read_at is None
     return render_template(
         "funding/applying/difference.html",
@@ -261,16 +218,11 @@ def difference(application: Application, access: Access, number: int) -> str:
 
 def _diff_sections(before: Submission, after: Submission) -> list[dict[str, Any]]:
     """Return the changed pages with a word-level diff of each changed answer."""
-    section_changes = compare_answers(
-        after.form, before.content["sections"], after.content["sections"]
-    )
+    section_changes = compare_answers(after.form, before.content["sections"], after.content["sections"])
     return [
         {
             "title": section_change.title,
-            "rows": [
-                (field.label, *diff_words(field.before, field.after))
-                for field in section_change.fields
-            ],
+            "rows": [(field.label, *diff_words(field.before, field.after)) for field in section_change.fields],
         }
         for section_change in section_changes
     ]

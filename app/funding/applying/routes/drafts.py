@@ -12,20 +12,9 @@ from app.documents.files import services as file_services
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import (
-    Access,
-    differences,
-    merging,
-    refusals,
-    tailoring,
-)
+from app.funding.applications.domain import Access, differences, merging, refusals, tailoring
 from app.funding.applications.domain.budget import describe_imbalance
-from app.funding.applications.domain.changes import (
-    AMOUNTS,
-    Change,
-    get_amount_field_name,
-    sum_by_year,
-)
+from app.funding.applications.domain.changes import AMOUNTS, Change, get_amount_field_name, sum_by_year
 from app.funding.applications.domain.form import BUDGET, Answers, FieldType, Section
 from app.funding.applications.domain.tailoring import (
     FILES,
@@ -34,17 +23,9 @@ from app.funding.applications.domain.tailoring import (
     narrow_form_to_answers,
 )
 from app.funding.applications.forms.rows import rebuild_form_after_row_action
-from app.funding.applications.forms.section import (
-    SectionForm,
-    build_section_form,
-    pack_fingerprints,
-)
+from app.funding.applications.forms.section import SectionForm, build_section_form, pack_fingerprints
 from app.funding.applications.models import Application, ApplicationSection
-from app.funding.applications.policies import (
-    COMMENT_APPLICATION,
-    READ_APPLICATION,
-    WRITE_APPLICATION,
-)
+from app.funding.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
 from app.funding.applying import queries, routes
 from app.funding.applying.domain.checks import Progress, SectionState, compute_progress
 from app.funding.applying.domain.completions import map_section_titles
@@ -101,9 +82,7 @@ class FormNavigation:
         return {
             "application": self.application,
             "parts": self,
-            "items": [
-                self._build_menu_item(page_key, current=page_key == key) for page_key in self.titles
-            ],
+            "items": [self._build_menu_item(page_key, current=page_key == key) for page_key in self.titles],
             "remarks": collaborators.load_comments_context(self.application.id, key),
             "requested_change": self.completion_requests.get(key, ""),
             "previous": self._build_link(keys[index - 1]),
@@ -112,18 +91,12 @@ class FormNavigation:
 
     def _build_link(self, key: str | None) -> tuple[str, str] | None:
         """Return (URL, title) of a page, or None without a key."""
-        return (
-            (application_routes.build_section_url(self.application.id, key), self.titles[key])
-            if key
-            else None
-        )
+        return (application_routes.build_section_url(self.application.id, key), self.titles[key]) if key else None
 
     def _build_menu_item(self, key: str, *, current: bool) -> dict[str, Any]:
         kind, label = self._get_status(key)
         if comment_count := self.waiting.get(key, 0):
-            label = (
-                f"{label}, {comment_count} {'kommentar' if comment_count == 1 else 'kommentarer'}"
-            )
+            label = f"{label}, {comment_count} {'kommentar' if comment_count == 1 else 'kommentarer'}"
         url = application_routes.build_section_url(self.application.id, key)
         text = self.titles[key]
         return {"href": url, "text": text, "state": kind, "word": label, "current": current}
@@ -131,11 +104,7 @@ class FormNavigation:
     def _get_status(self, key: str) -> tuple[str, str]:
         """Return a page's state key and Swedish label for the menu."""
         if self.completion_requests:
-            return (
-                ("missing", "ska kompletteras")
-                if key in self.completion_requests
-                else ("locked", "låst")
-            )
+            return ("missing", "ska kompletteras") if key in self.completion_requests else ("locked", "låst")
         if key == FILES and self.list_problems(FILES):
             return "missing", "något saknas"
         if key == FILES:
@@ -149,9 +118,7 @@ def _load_navigation(application: Application, access: Access, rows: Rows) -> Fo
     session = db.session()
     checked = check_answers(session, application, {key: row.content for key, row in rows.items()})
     open_request = (
-        application_queries.find_open_completion_request(session, application.id)
-        if access.completion_open
-        else None
+        application_queries.find_open_completion_request(session, application.id) if access.completion_open else None
     )
     return FormNavigation(
         application=application,
@@ -159,9 +126,7 @@ def _load_navigation(application: Application, access: Access, rows: Rows) -> Fo
         states=checked.states,
         lacks=checked.lacks,
         writable=access.can_be_written,
-        completion_requests={point.key: point.text for point in open_request.points}
-        if open_request
-        else {},
+        completion_requests={point.key: point.text for point in open_request.points} if open_request else {},
         waiting=queries.count_unsettled_comments(session, application.id),
         files=len(application_queries.list_attachments(session, application.id)),
     )
@@ -190,9 +155,7 @@ def section(application: Application, access: Access, key: str) -> ViewResponse:
 @requires(WRITE_APPLICATION)
 def save_section(application_id: int, key: str) -> ViewResponse:
     """Save one form page, manually or by autosave; also handles the row buttons."""
-    application, access = application_routes.get_application_or_404(
-        application_id, COMMENT_APPLICATION
-    )
+    application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = application_queries.map_section_rows_by_key(db.session(), application.id)
     page = db.or_404(tailoring.find_section(_get_narrowed_form(application, rows), key))
@@ -245,9 +208,7 @@ def _build_page_form(application: Application, page: Section, rows: Rows) -> Sec
     asks_places = any(field.sort is FieldType.MUNICIPALITIES for field in page.fields)
     places = queries.list_municipality_names(db.session(), clock.today()) if asks_places else []
     tailored_form = _get_narrowed_form(application, rows)
-    return build_section_form(
-        tailored_form, page.key, places=places, answers=answers, version=version
-    )
+    return build_section_form(tailored_form, page.key, places=places, answers=answers, version=version)
 
 
 def _build_autosave_response(form: SectionForm, row: ApplicationSection) -> ViewResponse:
@@ -271,17 +232,11 @@ def _redirect_to_next_page(application: Application, access: Access, key: str) -
             return application_routes.redirect_to_page("applications.check", application.id)
         if access.can_edit_page(next_key):
             return routes.redirect_to_section(application.id, next_key)
-    number = db.or_404(
-        application_queries.find_open_completion_request(session, application.id)
-    ).number
-    return application_routes.redirect_to_page(
-        "applications.completion", application.id, number=number
-    )
+    number = db.or_404(application_queries.find_open_completion_request(session, application.id)).number
+    return application_routes.redirect_to_page("applications.completion", application.id, number=number)
 
 
-def _render_section_page(
-    page: Section, navigation: FormNavigation, form: SectionForm
-) -> ViewResponse:
+def _render_section_page(page: Section, navigation: FormNavigation, form: SectionForm) -> ViewResponse:
     if not form.summary_errors:
         form.show_kind_problems(navigation.list_problems(page.key))
     context = navigation.build_page_context(page.key)
@@ -306,17 +261,10 @@ def _render_section_page(
     )
 
 
-def _sum_visible_years(
-    change: Change, application: Application, form: SectionForm
-) -> dict[int, int]:
+def _sum_visible_years(change: Change, application: Application, form: SectionForm) -> dict[int, int]:
     """Sum the entered amounts per visible year: the requested period, and any in use."""
-    last_year = max(
-        (application.ends_on or change.before.ends_on).year, *sum_by_year(change.before.amounts), 0
-    )
-    columns = {
-        year: [form[get_amount_field_name(year, row)] for row, _ in change.rows]
-        for year in change.years
-    }
+    last_year = max((application.ends_on or change.before.ends_on).year, *sum_by_year(change.before.amounts), 0)
+    columns = {year: [form[get_amount_field_name(year, row)] for row, _ in change.rows] for year in change.years}
     return {
         year: sum(field.data or 0 for field in column)
         for year, column in columns.items()
@@ -332,9 +280,7 @@ _FILE = f"{_FILES}/<int:file_id>"
 def files(application: Application, access: Access) -> ViewResponse:
     """Show the attachments and the upload form."""
     return _render_files_page(
-        application,
-        access,
-        AttachmentForm.for_requested(list_requested_attachments(application.form)),
+        application, access, AttachmentForm.for_requested(list_requested_attachments(application.form))
     )
 
 
@@ -342,18 +288,14 @@ def files(application: Application, access: Access) -> ViewResponse:
 @requires(WRITE_APPLICATION)
 def add_files(application_id: int) -> ViewResponse:
     """Attach several uploaded files, either all of them or none."""
-    application, access = application_routes.get_application_or_404(
-        application_id, COMMENT_APPLICATION
-    )
+    application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     form = AttachmentForm.for_requested(list_requested_attachments(application.form))
     if (
         form.validate_on_submit()
         and _validate_uploads(form)
         and form.run_service(
-            form.with_number_explanation(
-                drafts.get_attachment_names_place(application.id), _add_files
-            ),
+            form.with_number_explanation(drafts.get_attachment_names_place(application.id), _add_files),
             form,
             application.id,
         )
@@ -399,9 +341,7 @@ def file(application: Application, access: Access, file_id: int) -> ViewResponse
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> ViewResponse:
     """Ask for confirmation, then remove an attachment."""
-    application, access = application_routes.get_application_or_404(
-        application_id, COMMENT_APPLICATION
-    )
+    application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if not access.can_edit_page(FILES):
         raise NotFound
@@ -409,18 +349,12 @@ def remove_file(application_id: int, file_id: int) -> ViewResponse:
     if request.method == "POST":
         message = f"Bilagan ”{attachment.title}” är borttagen."
         with db.transaction() as session:
-            drafts.remove_file(
-                session, actor=require_actor(), application_id=application_id, file_id=file_id
-            )
+            drafts.remove_file(session, actor=require_actor(), application_id=application_id, file_id=file_id)
         return application_routes.redirect_to_page("applications.files", application_id, message)
-    return render_template(
-        "funding/applying/remove_file.html", application=application, attached=attachment
-    )
+    return render_template("funding/applying/remove_file.html", application=application, attached=attachment)
 
 
-def _render_files_page(
-    application: Application, access: Access, form: AttachmentForm
-) -> ViewResponse:
+def _render_files_page(application: Application, access: Access, form: AttachmentForm) -> ViewResponse:
     session = db.session()
     navigation = _load_navigation(
         application, access, application_queries.map_section_rows_by_key(session, application.id)

@@ -42,9 +42,7 @@ def answer(token: str) -> ViewResponse:
         joined_id = queries.find_joined_application_id(db.session(), hash_token(token))
         if joined_id is not None and request.method == "GET":
             return redirect_to("applications.workspace", application_id=joined_id)
-        return render_template(
-            "funding/applying/invitation_lapsed.html", reason=format_error(error)
-        ), 410
+        return render_template("funding/applying/invitation_lapsed.html", reason=format_error(error)), 410
     application_id = invitation.application_id
     user, actor = accounts.find_user_by_email(db.session(), invitation.email), current_actor()
     has_login = user is not None and user.is_activated
@@ -64,9 +62,7 @@ def answer(token: str) -> ViewResponse:
         elif actor is None:
             form.add_domain_error(DomainError("invitation.other_login"))
         elif form.run_service(invitations.accept_signed_in, actor=actor, token=token):
-            return redirect_to_page(
-                "applications.workspace", application_id, "Du medverkar nu i ansökan."
-            )
+            return redirect_to_page("applications.workspace", application_id, "Du medverkar nu i ansökan.")
     return form.render(
         "funding/applying/invitation.html",
         invitation=invitation,

@@ -3,12 +3,7 @@
 from flask import flash
 
 from app.funding.applications import domain, models, policies
-from app.funding.applications.routes import (
-    ONE,
-    application_view,
-    get_application_or_404,
-    redirect_to_page,
-)
+from app.funding.applications.routes import ONE, application_view, get_application_or_404, redirect_to_page
 from app.funding.applying import queries
 from app.funding.applying.forms.completions import AnswerForm, QuestionForm
 from app.funding.applying.services import questions as services
@@ -30,9 +25,7 @@ def questions(application: models.Application, access: domain.Access) -> ViewRes
     if deadline is None:
         del form.wanted_until
     else:
-        form.wanted_until.description = (
-            f"Fyll bara i om ni inte hinner till den {format_day(deadline)}."
-        )
+        form.wanted_until.description = f"Fyll bara i om ni inte hinner till den {format_day(deadline)}."
     if form.save_on_submit(services.ask_question, application):
         message = "Frågan är skickad. Ni får svaret med e-post, och det står här."
         return redirect_to_page("applications.questions", application.id, message)
@@ -43,9 +36,7 @@ def questions(application: models.Application, access: domain.Access) -> ViewRes
     )
 
 
-def _build_page_context(
-    application: models.Application, access: domain.Access
-) -> dict[str, object]:
+def _build_page_context(application: models.Application, access: domain.Access) -> dict[str, object]:
     """Build the context that both pages share; of a draft the office sees only the name."""
     actor = require_actor()
     return {
@@ -57,9 +48,7 @@ def _build_page_context(
 
 
 @application_view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
-def question(
-    application: models.Application, access: domain.Access, question_id: int
-) -> ViewResponse:
+def question(application: models.Application, access: domain.Access, question_id: int) -> ViewResponse:
     """Let the office answer a question, optionally extending the deadline."""
     open_question = queries.get_question(db.session(), application.id, question_id)
     if open_question.answered_at is not None:

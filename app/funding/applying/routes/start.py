@@ -27,15 +27,9 @@ def start() -> ViewResponse:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), is_office(require_actor(), None)
     earlier = _find_earlier_application()
-    if earlier and in_force.check_change_allowed(
-        session, earlier, in_force.find_in_force_in_chain(session, earlier)
-    ):
+    if earlier and in_force.check_change_allowed(session, earlier, in_force.find_in_force_in_chain(session, earlier)):
         return routes.redirect_to_page("applications.change", earlier.id)  # which says why not
-    calls = [
-        call
-        for call in call_queries.list_open_calls(session, clock.today())
-        if on_paper or call.open_to_all
-    ]
+    calls = [call for call in call_queries.list_open_calls(session, clock.today()) if on_paper or call.open_to_all]
     if on_paper:  # what came in time may be entered after the last day
         calls += call_queries.list_recently_closed_calls(session, clock.today())
     form = StartForm.with_choices(
@@ -58,10 +52,7 @@ def start() -> ViewResponse:
     ):
         message = "Ansökan är påbörjad. Allt sparas medan du skriver."
         if draft.organisation and earlier is None:
-            message += (
-                " Organisation och kontakter kommer från er förra ansökan. Kontrollera att de "
-                "stämmer."
-            )
+            message += " Organisation och kontakter kommer från er förra ansökan. Kontrollera att de stämmer."
         return routes.redirect_to_page("applications.workspace", draft.id, message)
     return form.render(
         "funding/applying/start.html",
@@ -69,9 +60,7 @@ def start() -> ViewResponse:
         earlier=earlier,
         on_paper=on_paper,
         may_begin=calls or on_paper or earlier,
-        extendable=()
-        if earlier or on_paper
-        else queries.list_changeable_applications(session, require_actor()),
+        extendable=() if earlier or on_paper else queries.list_changeable_applications(session, require_actor()),
     )
 
 

@@ -10,11 +10,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications import routes
 from app.funding.applications.domain import Access, ApplicationState, refusals
 from app.funding.applications.models import Application
-from app.funding.applications.policies import (
-    READ_APPLICATION,
-    SUBMIT_APPLICATION,
-    WRITE_APPLICATION,
-)
+from app.funding.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.funding.applying import domain, queries
 from app.funding.applying.documents import rebuild_submission_context
 from app.funding.applying.domain import checks, completions
@@ -49,13 +45,7 @@ def check(application_id: int) -> ViewResponse:
         "funding/applying/check.html",
         application=application,
         groups=[
-            (
-                title_by_key[key],
-                [
-                    _format_problem(application_id, problem, linked=may_write)
-                    for problem in problems
-                ],
-            )
+            (title_by_key[key], [_format_problem(application_id, problem, linked=may_write) for problem in problems])
             for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
         ],
         blockers=len(outcome.blockers),
@@ -69,24 +59,18 @@ def check(application_id: int) -> ViewResponse:
     )
 
 
-def _build_override_url(
-    application_id: int, blocking_problems: Sequence[refusals.FormProblem]
-) -> str:
+def _build_override_url(application_id: int, blocking_problems: Sequence[refusals.FormProblem]) -> str:
     """Return the URL where the office overrides the two-party rule, if it blocks (F5)."""
     if not any(problem.code == checks.PARTIES_CODE for problem in blocking_problems):
         return ""
     return routes.build_absolute_url("applications.override_parties", application_id=application_id)
 
 
-def _format_problem(
-    application_id: int, problem: refusals.FormProblem, *, linked: bool = True
-) -> dict[str, str]:
+def _format_problem(application_id: int, problem: refusals.FormProblem, *, linked: bool = True) -> dict[str, str]:
     is_error = problem.level == "error"
     return {
         "text": problem.text if is_error else f"Anmärkning: {problem.text}",
-        "href": routes.build_section_url(application_id, problem.section, problem.field)
-        if linked
-        else "",
+        "href": routes.build_section_url(application_id, problem.section, problem.field) if linked else "",
         "kind": "missing" if is_error else "warning",
     }
 
@@ -120,9 +104,7 @@ def submit(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.receipt", application.id)
     form_class = PaperForm if application.on_paper else SubmitForm
     version = queries.compute_draft_version(session, application.id)
-    form = form_class.for_version(
-        version, changes_nothing=queries.is_empty_change(session, application)
-    )
+    form = form_class.for_version(version, changes_nothing=queries.is_empty_change(session, application))
     if form.is_stale():
         return routes.redirect_to_page("applications.submit", application.id)
     if form.validate_on_submit() and form.run_service(
@@ -138,16 +120,10 @@ def submit(application: Application, _: Access) -> ViewResponse:
         "funding/applying/submit.html",
         application=application,
         blockers=[_format_problem(application.id, problem) for problem in outcome.blockers],
-        warnings=[
-            _format_problem(application.id, problem)
-            for problem in outcome.lacks
-            if problem.level == "warning"
-        ],
+        warnings=[_format_problem(application.id, problem) for problem in outcome.lacks if problem.level == "warning"],
         comparison=ruling_queries.build_comparison(session, application),
         late=not application.on_paper and services.is_late(application, clock.today()),
-        way=domain.describe_next_steps(
-            services.get_expected_schedule(session, application, if_sent_now=True)
-        ),
+        way=domain.describe_next_steps(services.get_expected_schedule(session, application, if_sent_now=True)),
     )
 
 
@@ -190,8 +166,7 @@ def submission(application: Application, _: Access, number: int) -> ViewResponse
         "funding/applying/submission.html",
         application=application,
         submission=frozen_submission,
-        d=frozen_submission.file_version.data
-        or rebuild_submission_context(session, application, frozen_submission),
+        d=frozen_submission.file_version.data or rebuild_submission_context(session, application, frozen_submission),
         newest=application_queries.list_submissions(session, application.id)[0].number,
     )
 
@@ -199,9 +174,7 @@ def submission(application: Application, _: Access, number: int) -> ViewResponse
 @routes.application_view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
 def submission_document(application: Application, _: Access, number: int) -> ViewResponse:
     """Download the stored Word document of one submission."""
-    return routes.download_file_or_404(
-        queries.get_submission(db.session(), application.id, number).file_version
-    )
+    return routes.download_file_or_404(queries.get_submission(db.session(), application.id, number).file_version)
 
 
 @routes.application_view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
@@ -209,11 +182,7 @@ def withdraw(application: Application, _: Access) -> ViewResponse:
     """Ask for confirmation, then withdraw the application."""
     form = WithdrawForm()
     if form.run_on_submit(services.withdraw_application, application_id=application.id):
-        return routes.redirect_to_page(
-            "applications.workspace", application.id, "Ansökan är återtagen."
-        )
+        return routes.redirect_to_page("applications.workspace", application.id, "Ansökan är återtagen.")
     too_late_error = services.check_withdrawal_allowed(db.session(), application)
     template = "funding/applying/withdraw.html"
-    return form.render(
-        template, application=application, too_late=too_late_error and format_error(too_late_error)
-    )
+    return form.render(template, application=application, too_late=too_late_error and format_error(too_late_error))

@@ -22,30 +22,20 @@ def begin_change(
         DomainError: ``agreement.no_initiative``, ``change.begun``; see
             ``in_force.check_change_allowed``.
     """
-    current = in_force.find_in_force_in_chain(
-        session, queries.get_application(session, application_id)
-    )
+    current = in_force.find_in_force_in_chain(session, queries.get_application(session, application_id))
     if current is None:
         raise DomainError("agreement.no_initiative")
     if topic is Topic.CANCEL and current.begun:
         raise DomainError("change.begun")
     change = Change(topic, current.grant, current.begun, tuple(current.moved.items()))
     draft = drafts.create_draft(
-        session,
-        actor=actor,
-        kind=change.kind,
-        extends_id=application_id,
-        on_paper=on_paper,
-        change=change,
+        session, actor=actor, kind=change.kind, extends_id=application_id, on_paper=on_paper, change=change
     )
     collaborator_by_person = {
-        collaborator.person_id: collaborator
-        for collaborator in queries.list_collaborators(session, draft.id)
+        collaborator.person_id: collaborator for collaborator in queries.list_collaborators(session, draft.id)
     }
     for collaborator in current.people:
-        if (
-            collaborator.person_id in collaborator_by_person
-        ):  # beginning a change gives nobody the right to send it
+        if collaborator.person_id in collaborator_by_person:  # beginning a change gives nobody the right to send it
             collaborator_by_person[collaborator.person_id].part = collaborator.part
         else:
             services.add_collaborator(session, actor, draft, collaborator.person, collaborator.part)

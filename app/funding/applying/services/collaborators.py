@@ -34,13 +34,7 @@ if TYPE_CHECKING:
 
 
 def notify_added_collaborator(
-    session: Session,
-    application: Application,
-    person: Person,
-    colleague: Colleague,
-    url: str,
-    *,
-    actor: Actor | None,
+    session: Session, application: Application, person: Person, colleague: Colleague, url: str, *, actor: Actor | None
 ) -> None:
     """E-mail a person that they have been added to an application, with its URL."""
     email = render_email(
@@ -59,16 +53,11 @@ def get_collaborator(session: Session, application_id: int, person_id: int) -> C
     """Return an application's collaborator by person id; raises NotFound."""
     collaborators = application_queries.list_collaborators(session, application_id)
     return db.or_404(
-        next(
-            (collaborator for collaborator in collaborators if collaborator.person_id == person_id),
-            None,
-        )
+        next((collaborator for collaborator in collaborators if collaborator.person_id == person_id), None)
     )
 
 
-def change_part(
-    session: Session, *, actor: Actor, application_id: int, person_id: int, part: WriterPart
-) -> None:
+def change_part(session: Session, *, actor: Actor, application_id: int, person_id: int, part: WriterPart) -> None:
     """Change what a colleague may do; somebody who can submit must remain.
 
     Raises:
@@ -87,9 +76,7 @@ def change_part(
     record_audit(session, actor, application, "change_part", log_text, **details)
 
 
-def remove_collaborator(
-    session: Session, *, actor: Actor, application_id: int, person_id: int
-) -> None:
+def remove_collaborator(session: Session, *, actor: Actor, application_id: int, person_id: int) -> None:
     """Remove a collaborator; what they wrote stays.
 
     Raises:
@@ -97,9 +84,7 @@ def remove_collaborator(
         NotFound: the person does not work with the application.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    collaborator = _get_collaborator_to_change(
-        session, application_id, person_id, loses_submit=True
-    )
+    collaborator = _get_collaborator_to_change(session, application_id, person_id, loses_submit=True)
     is_self = person_id == actor.person_id
     log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
     session.delete(collaborator)
@@ -142,9 +127,7 @@ def replace_contact(
     """
     application = application_queries.get_application_for_update(session, application_id)
     earlier_recipients = notifications.list_recipients(session, application)
-    person = ensure_applicant_login(
-        session, actor=actor, colleague=colleague, build_link=build_link
-    )
+    person = ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
     collaborator_by_person = {
@@ -166,14 +149,9 @@ def replace_contact(
     record_audit(session, actor, application, "replace_contact", log_text, **details)
     notify_added_collaborator(session, application, person, colleague, page, actor=actor)
     email = render_email(
-        "funding/applying/email/contact_replaced.txt",
-        application=application,
-        editor=actor.name,
-        change=log_text,
+        "funding/applying/email/contact_replaced.txt", application=application, editor=actor.name, change=log_text
     )
-    others = [
-        row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()
-    ]
+    others = [row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()]
     notifications.queue_emails(session, application, email, to=others)
     return new_contact
 
@@ -183,9 +161,7 @@ def get_comments_place(application_id: int) -> str:
     return f"{SectionComment.__tablename__}:{application_id}"
 
 
-def add_comment(
-    session: Session, *, actor: Actor, application_id: int, key: str, text: str
-) -> SectionComment:
+def add_comment(session: Session, *, actor: Actor, application_id: int, key: str, text: str) -> SectionComment:
     """Add a comment on one form page, within the quota; it is never submitted.
 
     Raises:
@@ -211,9 +187,7 @@ def add_comment(
     return comment
 
 
-def settle_comment(
-    session: Session, *, actor: Actor, application_id: int, comment_id: int
-) -> SectionComment:
+def settle_comment(session: Session, *, actor: Actor, application_id: int, comment_id: int) -> SectionComment:
     """Mark a comment as settled, idempotently; raises NotFound."""
     comment = queries.get_comment(session, application_id, comment_id)
     if comment.settled_at is None:

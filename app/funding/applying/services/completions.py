@@ -26,11 +26,7 @@ from app.funding.applying import queries
 from app.funding.applying.documents import build_completion_context
 from app.funding.applying.domain import completions
 from app.funding.applying.services.drafts import sync_summary_columns
-from app.funding.applying.services.submissions import (
-    check_answers,
-    create_submission,
-    register_submission,
-)
+from app.funding.applying.services.submissions import check_answers, create_submission, register_submission
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -41,9 +37,7 @@ from app.kernel.text.swedish import format_day, pluralize
 _record_audit = audit_log.Recorder("completion")
 
 
-def restore_last_submission(
-    session: Session, *, actor: Actor, completion: CompletionRequest
-) -> None:
+def restore_last_submission(session: Session, *, actor: Actor, completion: CompletionRequest) -> None:
     """Reset answers and attachments to the last submission, logging the discarded text.
 
     Without this, half-written answers would go on to the groups and the board unsent.
@@ -52,9 +46,7 @@ def restore_last_submission(
     submitted = queries.get_submission(session, application.id, completion.before_number)
     submitted_content = submitted.content
     current_answers = application_queries.get_answers(session, application.id)
-    unsent_changes = compare_answers(
-        application.form, submitted_content["sections"], current_answers
-    )
+    unsent_changes = compare_answers(application.form, submitted_content["sections"], current_answers)
     # An idea that was to become an application gets its original form back.
     application.form_version, application.own_form = submitted.form_version, submitted.own_form
     replaced_texts = [
@@ -82,11 +74,7 @@ def _restore_attachments(
     added = [file for file in attached if file.file_version.sha256 not in submitted_hashes]
     missing_hashes = submitted_hashes - {file.file_version.sha256 for file in attached}
     # The same file may have been removed and added more than once; restore its latest row.
-    to_restore = {
-        file.file_version.sha256: file
-        for file in files
-        if file.file_version.sha256 in missing_hashes
-    }
+    to_restore = {file.file_version.sha256: file for file in files if file.file_version.sha256 in missing_hashes}
     for file in added:
         file.removed_at = clock.now()
     for file in to_restore.values():
@@ -116,16 +104,10 @@ def request_completion(
     """
     application = application_queries.get_application_for_update(session, application_id)
     completions.validate_request(
-        form=application.form,
-        state=application.state,
-        points=points,
-        due_on=due_on,
-        today=clock.today(),
+        form=application.form, state=application.state, points=points, due_on=due_on, today=clock.today()
     )
     text = "\n\n".join([*(text for _, text in points), message])
-    require_no_personal_numbers(
-        session, get_screening_place(application), services.IN_LETTER, points=text
-    )
+    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, points=text)
     earlier = application_queries.list_completion_requests(session, application.id)
     if any(earlier_request.state is CompletionState.OPEN for earlier_request in earlier):
         raise DomainError("completion.already_open")
@@ -148,15 +130,7 @@ def request_completion(
     parts_text = pluralize(len(points), "en del", "delar")
     log_text = f"begärde komplettering av {parts_text} senast {due_on.isoformat()}"
     text_by_key = {point.key: point.text for point in completion.points}
-    _record_audit(
-        session,
-        actor,
-        completion,
-        "request",
-        log_text,
-        number=completion.number,
-        points=text_by_key,
-    )
+    _record_audit(session, actor, completion, "request", log_text, number=completion.number, points=text_by_key)
     return completion
 
 
@@ -182,12 +156,9 @@ def request_full_application(
     application.form_version, application.own_form = form.version, tailoring.serialize_form(form)
     points = [(page.key, page.lead) for page in tailoring.list_sections(form)]
     attachments_text = "\n".join(
-        f"Lägg till bilagan ”{attachment.label}”."
-        for attachment in tailoring.list_requested_attachments(form)
+        f"Lägg till bilagan ”{attachment.label}”." for attachment in tailoring.list_requested_attachments(form)
     )
-    points.append(
-        (tailoring.FILES, attachments_text or "Lägg till de bilagor som ni vill skicka med.")
-    )
+    points.append((tailoring.FILES, attachments_text or "Lägg till de bilagor som ni vill skicka med."))
     return request_completion(
         session,
         actor=actor,
@@ -199,9 +170,7 @@ def request_full_application(
     )
 
 
-def _send_request(
-    session: Session, actor: Actor, completion: CompletionRequest, *, after_idea: bool
-) -> None:
+def _send_request(session: Session, actor: Actor, completion: CompletionRequest, *, after_idea: bool) -> None:
     """Write the request in Word, register it and mail it."""
     application, due_on = completion.application, completion.due_on.isoformat()
     context = build_completion_context(session, application, completion)
@@ -211,9 +180,7 @@ def _send_request(
         context,
         KOMPLETTERING.properties(context, completion.sent_at),
         actor=actor,
-        filename=(
-            f"Begäran om komplettering {context['dnr'].replace('/', '-')} {completion.number}.docx"
-        ),
+        filename=(f"Begäran om komplettering {context['dnr'].replace('/', '-')} {completion.number}.docx"),
         title=f"Begäran om komplettering {completion.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
@@ -248,9 +215,7 @@ def build_email_content(completion: CompletionRequest) -> completions.Completion
     )
 
 
-def withdraw_request(
-    session: Session, *, actor: Actor, application_id: int, number: int
-) -> CompletionRequest:
+def withdraw_request(session: Session, *, actor: Actor, application_id: int, number: int) -> CompletionRequest:
     """Withdraw a completion request, discard unsent edits and e-mail the applicant.
 
     Raises:
@@ -267,9 +232,7 @@ def withdraw_request(
     return completion
 
 
-def submit_completion(
-    session: Session, *, actor: Actor, application_id: int, text: str = ""
-) -> CompletionRequest:
+def submit_completion(session: Session, *, actor: Actor, application_id: int, text: str = "") -> CompletionRequest:
     """Answer the open request with a new, registered submission; e-mail both sides.
 
     ``text`` is the applicant's free-text reply; it may be the whole answer.
@@ -289,31 +252,21 @@ def submit_completion(
         raise DomainError("completion.still_missing")
     if not changed_pages and not text:
         raise DomainError("completion.nothing_changed")
-    require_no_personal_numbers(
-        session, get_screening_place(application), services.IN_ANSWERS, text=text
-    )
+    require_no_personal_numbers(session, get_screening_place(application), services.IN_ANSWERS, text=text)
     submission = create_submission(session, actor=actor, application=application)
     for point in completion.points:
-        sync_summary_columns(
-            session, application, point.key, submission.content["sections"].get(point.key) or {}
-        )
+        sync_summary_columns(session, application, point.key, submission.content["sections"].get(point.key) or {})
     completion.answered_at, completion.answer_number = submission.submitted_at, submission.number
     completion.answer_text = text
     log_text = f"kompletterade ansökan, version {submission.number}"
     advance_request(session, actor, completion, CompletionEvent.ANSWER, log_text)
     content = f"Komplettering av ansökan, version {submission.number}"
     reply_file_ids = (
-        [services.store_text_file(session, actor, "Svar på begäran om komplettering", text).id]
-        if text
-        else []
+        [services.store_text_file(session, actor, "Svar på begäran om komplettering", text).id] if text else []
     )
-    register_submission(
-        session, actor, application, submission, content, extra_file_ids=reply_file_ids
-    )
+    register_submission(session, actor, application, submission, content, extra_file_ids=reply_file_ids)
     email = render_email(
-        "funding/applying/email/completion_receipt.txt",
-        application=application,
-        submission=submission,
+        "funding/applying/email/completion_receipt.txt", application=application, submission=submission
     )
     notifications.queue_emails(session, application, email)
     log_text = f"Komplettering av ansökan {application.name}"
@@ -327,36 +280,25 @@ def list_remaining_problems(
     """Return the blocking problems on the pages that the request asks about."""
     requested_keys = {point.key for point in completion.points}
     return tuple(
-        problem
-        for problem in check_answers(session, application).blockers
-        if problem.section in requested_keys
+        problem for problem in check_answers(session, application).blockers if problem.section in requested_keys
     )
 
 
-def list_changed_page_keys(
-    session: Session, application: Application, completion: CompletionRequest
-) -> frozenset[str]:
+def list_changed_page_keys(session: Session, application: Application, completion: CompletionRequest) -> frozenset[str]:
     """Return the keys of the changed requested pages, plus "files" if those changed."""
     before = queries.get_submission(session, application.id, completion.before_number).content
     current_answers = application_queries.get_answers(session, application.id)
     submitted_hashes = [file_entry["sha256"] for file_entry in before["files"]]
     current_hashes = [
-        attachment.file_version.sha256
-        for attachment in application_queries.list_attachments(session, application.id)
+        attachment.file_version.sha256 for attachment in application_queries.list_attachments(session, application.id)
     ]
     requested_keys = {point.key for point in completion.points}
-    changed = {
-        key
-        for key in requested_keys
-        if (before["sections"].get(key) or {}) != (current_answers.get(key) or {})
-    }
+    changed = {key for key in requested_keys if (before["sections"].get(key) or {}) != (current_answers.get(key) or {})}
     # An attachment may be what was asked for on any page.
     return frozenset(changed | ({tailoring.FILES} if current_hashes != submitted_hashes else set()))
 
 
-def mark_read(
-    session: Session, *, actor: Actor, application_id: int, number: int
-) -> CompletionRequest:
+def mark_read(session: Session, *, actor: Actor, application_id: int, number: int) -> CompletionRequest:
     """Record that the office has reviewed a completion's changes.
 
     Raises:

@@ -36,9 +36,7 @@ def may_decline(session: Session, actor: Actor, application: Application) -> boo
     return is_office(actor, None) or all(ore > 0 for ore in ore_by_year.values())
 
 
-def decline_grant(
-    session: Session, *, actor: Actor, application_id: int, reason: str
-) -> Application:
+def decline_grant(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Decline a grant before it is signed, returning the money to the frame (rule FRAME).
 
     It is the applicant's own act and needs no §. It is registered, both sides are notified, and it
@@ -58,13 +56,9 @@ def decline_grant(
     if agreement_queries.find_agreement(session, application.id) is not None:
         agreement_services.give_up_agreement(session, actor=actor, application_id=application.id)
     log_text = "anmälde att sökanden avstår från det som beviljades"
-    services.advance_application(
-        session, actor, application, ApplicationEvent.CLOSE, log_text, reason=reason
-    )
+    services.advance_application(session, actor, application, ApplicationEvent.CLOSE, log_text, reason=reason)
     application.declined_on = clock.today()
-    context = documents.build_decline_context(
-        session, application, reported_by=actor.name, reason=reason
-    )
+    context = documents.build_decline_context(session, application, reported_by=actor.name, reason=reason)
     title = f"{context['dokumenttyp']}, {application.name}"
     file = files.render_and_store(
         session,
@@ -77,9 +71,7 @@ def decline_grant(
     )
     services.register_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
     attachments = notifications.screen_attachment(session, application, file)
-    email = render_email(
-        "funding/applying/email/declined.txt", application=application, attachments=attachments
-    )
+    email = render_email("funding/applying/email/declined.txt", application=application, attachments=attachments)
     notifications.queue_emails(session, application, email, attachments=attachments)
     services.notify_office(session, actor, application, title)
     return application
@@ -99,9 +91,7 @@ def list_declines_awaiting_agenda(session: Session) -> tuple[AgendaMatter, ...]:
 
 
 def _build_agenda_matter(session: Session, application: Application, day: date) -> AgendaMatter:
-    table = format_table_markup(
-        build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id]))
-    )
+    table = format_table_markup(build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id])))
     return AgendaMatter(
         case_id=application_queries.get_case_id(application),
         heading=f"Meddelande om avstående, {application.title}",

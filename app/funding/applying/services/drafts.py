@@ -28,19 +28,8 @@ from app.funding.applications.domain.changes import (
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
 from app.funding.applications.domain.merging import ConflictRow, build_conflict_rows, merge_answers
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import (
-    FILES,
-    FormPreset,
-    build_preset_form,
-    find_section,
-    serialize_form,
-)
-from app.funding.applications.models import (
-    Application,
-    ApplicationPlace,
-    ApplicationSection,
-    AppliedYear,
-)
+from app.funding.applications.domain.tailoring import FILES, FormPreset, build_preset_form, find_section, serialize_form
+from app.funding.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.funding.applications.queries import calls
 from app.funding.applications.services import (
     create_collaborator,
@@ -87,12 +76,8 @@ def create_draft(
         NotFound: when there is no such earlier application.
     """
     _enforce_draft_limits(session, actor)
-    earlier = (
-        application_queries.get_application(session, extends_id) if extends_id is not None else None
-    )
-    if (earlier is None and kind in domain.INHERITING) or (
-        earlier and earlier.outcome not in domain.GRANTED
-    ):
+    earlier = application_queries.get_application(session, extends_id) if extends_id is not None else None
+    if (earlier is None and kind in domain.INHERITING) or (earlier and earlier.outcome not in domain.GRANTED):
         raise DomainError("application.cannot_extend")
     earlier = earlier and _get_latest_changeable(session, earlier)
     form_source = earlier or (calls.get_call(session, call_id) if call_id is not None else None)
@@ -143,18 +128,14 @@ def _copy_organisation_and_contacts(
     answers = application_queries.get_answers(session, last_submitted.id)
     for key in NEW_OWNERS_PAGES:
         old_page, new_page = find_section(last_submitted.form, key), find_section(draft.form, key)
-        earlier_questions = {
-            (field.name, field.label) for field in (old_page.fields if old_page else ())
-        }
+        earlier_questions = {(field.name, field.label) for field in (old_page.fields if old_page else ())}
         shared_names = {
             field.name
             for field in (new_page.fields if new_page else ())
             if (field.name, field.label) in earlier_questions
         }
         shared_names -= {"bankgiro", "plusgiro"}
-        if content := {
-            name: answer for name, answer in answers.get(key, {}).items() if name in shared_names
-        }:
+        if content := {name: answer for name, answer in answers.get(key, {}).items() if name in shared_names}:
             _add_section_row(session, actor, draft, key, deepcopy(content))
             sync_summary_columns(session, draft, key, content)
 
@@ -170,9 +151,7 @@ def _get_latest_changeable(session: Session, earlier: Application) -> Applicatio
 _NEW_FOR_AN_EXTENSION = ("starts_on", "ends_on")
 
 
-def _inherit_answers(
-    session: Session, actor: Actor, earlier: Application, draft: Application
-) -> None:
+def _inherit_answers(session: Session, actor: Actor, earlier: Application, draft: Application) -> None:
     """Copy the earlier answers except the budget; an extension starts the day after."""
     change = draft.form.change
     if change and change.has_amounts:
@@ -184,11 +163,7 @@ def _inherit_answers(
         if key == "initiative":
             content["kind"] = str(draft.kind)
         if draft.kind is domain.ApplicationKind.EXTENSION and not change:
-            content = {
-                name: answer
-                for name, answer in content.items()
-                if name not in _NEW_FOR_AN_EXTENSION
-            }
+            content = {name: answer for name, answer in content.items() if name not in _NEW_FOR_AN_EXTENSION}
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
         _add_section_row(session, actor, draft, key, content)
@@ -199,11 +174,7 @@ def _add_section_row(
     session: Session, actor: Actor, application: Application, key: str, content: dict[str, Any]
 ) -> ApplicationSection:
     row = ApplicationSection(
-        application_id=application.id,
-        key=key,
-        content=content,
-        saved_at=clock.now(),
-        saved_by=actor.name,
+        application_id=application.id, key=key, content=content, saved_at=clock.now(), saved_by=actor.name
     )
     session.add(row)
     session.flush()
@@ -255,15 +226,11 @@ def save_section(
     if row is not None and row.version_id != version:
         merged = merge_answers(page, answers, row.content, base_fingerprints)
         if merged.disputed:
-            raise _build_edit_conflict(
-                row, actor, build_conflict_rows(page, merged, content, row.content)
-            )
+            raise _build_edit_conflict(row, actor, build_conflict_rows(page, merged, content, row.content))
         _require_consistent_merge(page, merged.answers, answers, row.content)
         answers = merged.answers
     now, has_changes = clock.now(), row is None or answers != row.content
-    is_same_sitting = (
-        row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
-    )
+    is_same_sitting = row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
     if has_changes and not is_same_sitting:  # one log row per sitting
         log_text = f"skrev i delen {page.title}"
         record_audit(session, actor, application, "section_saved", log_text, section=key)
@@ -281,9 +248,7 @@ def save_section(
 def _require_consistent_merge(page: Section, merged: Answers, *sides: Answers) -> None:
     """Refuse a merge of valid answers that is invalid, such as an end before a start."""
     existing_errors = [error for side in sides for error in parse_answers(page, side)[1]]
-    if new_errors := tuple(
-        error for error in parse_answers(page, merged)[1] if error not in existing_errors
-    ):
+    if new_errors := tuple(error for error in parse_answers(page, merged)[1] if error not in existing_errors):
         raise AnswersRefused(new_errors)
 
 
@@ -300,14 +265,10 @@ def require_editable_page(session: Session, application: Application, key: str) 
         raise DomainError("application.section_not_asked")
 
 
-def _build_edit_conflict(
-    row: ApplicationSection, actor: Actor, texts: Iterable[ConflictRow]
-) -> EditConflict:
+def _build_edit_conflict(row: ApplicationSection, actor: Actor, texts: Iterable[ConflictRow]) -> EditConflict:
     # The latest to save this part may be oneself, in another field.
     other_person = row.saved_by if row.saved_by != actor.name else ""
-    return EditConflict(
-        texts, version=row.version_id, other_person=other_person, other_time=row.saved_at
-    )
+    return EditConflict(texts, version=row.version_id, other_person=other_person, other_time=row.saved_at)
 
 
 def _describe_approved_numbers(page: Section, numbers: Collection[str], reason: str) -> str:
@@ -318,9 +279,7 @@ def _describe_approved_numbers(page: Section, numbers: Collection[str], reason: 
     return f"angav att {count_text} i delen {page.title} inte är personnummer{reason_text}"
 
 
-def sync_summary_columns(
-    session: Session, application: Application, key: str, content: Answers
-) -> None:
+def sync_summary_columns(session: Session, application: Application, key: str, content: Answers) -> None:
     """Copy the answers that lists, charts and searches need onto the application row."""
     if key == "organisation":
         application.organisation = content.get("name") or ""
@@ -379,13 +338,7 @@ def get_attachment_names_place(application_id: int) -> str:
 
 
 def add_file(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    filename: str,
-    content: bytes,
-    title: str = "",
+    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes, title: str = ""
 ) -> models.ApplicationFile:
     """Store an upload as an attachment; the title defaults to the file's name.
 
@@ -400,9 +353,7 @@ def add_file(
     if len(application_queries.list_attachments(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
-    require_no_personal_numbers(
-        session, get_attachment_names_place(application_id), code, file=names
-    )
+    require_no_personal_numbers(session, get_attachment_names_place(application_id), code, file=names)
     attachment_title = choose_annex_title(title, filename)
     file = files.store_applicant_upload(
         session,
@@ -419,9 +370,7 @@ def add_file(
     return attachment
 
 
-def remove_file(
-    session: Session, *, actor: Actor, application_id: int, file_id: int
-) -> models.ApplicationFile:
+def remove_file(session: Session, *, actor: Actor, application_id: int, file_id: int) -> models.ApplicationFile:
     """Remove an attachment. Its bytes and name are kept only if it has been submitted.
 
     Raises:
@@ -433,13 +382,6 @@ def remove_file(
     attachment = queries.get_attachment(session, application_id, file_id)
     attachment.removed_at = clock.now()
     log_text = f"tog bort en bilaga (fil {attachment.file_version_id})"
-    record_audit(
-        session,
-        actor,
-        application,
-        "file_removed",
-        log_text,
-        file_version_id=attachment.file_version_id,
-    )
+    record_audit(session, actor, application, "file_removed", log_text, file_version_id=attachment.file_version_id)
     files.files_detached(session, actor, [attachment.file_version_id])
     return attachment

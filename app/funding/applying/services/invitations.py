@@ -30,9 +30,7 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 # Goes to any address, so it holds nothing that an applicant has typed.
 
 
-def invite(
-    session: Session, *, actor: Actor, application_id: int, colleague: Colleague
-) -> ColleagueInvitation:
+def invite(session: Session, *, actor: Actor, application_id: int, colleague: Colleague) -> ColleagueInvitation:
     """Create an invitation, and e-mail it unless to the office or a closed login.
 
     The inviter sees the same result whoever owns the address, unless they are already a
@@ -65,9 +63,7 @@ def invite(
     return invitation
 
 
-def _validate_new_invitation(
-    session: Session, actor: Actor, application_id: int, email: str
-) -> None:
+def _validate_new_invitation(session: Session, actor: Actor, application_id: int, email: str) -> None:
     """Refuse an empty, collaborating or already invited address, or a reached limit."""
     if not email:
         raise DomainError("application.collaborator_email_missing", field="email")
@@ -107,18 +103,14 @@ def _send_invitation(session: Session, invitation: ColleagueInvitation, token: s
     )
 
 
-def withdraw_invitation(
-    session: Session, *, actor: Actor, application_id: int, invitation_id: int
-) -> None:
+def withdraw_invitation(session: Session, *, actor: Actor, application_id: int, invitation_id: int) -> None:
     """Withdraw and log a waiting invitation; do nothing if it is no longer waiting."""
     invitation = session.get(ColleagueInvitation, invitation_id, with_for_update=True)
     if invitation is None or invitation.application_id != application_id:
         raise NotFound
     if invitation.state is InvitationState.WAITING:
         invitation.state = InvitationState.WITHDRAWN
-        record_audit(
-            session, actor, invitation.application, "withdraw_invitation", "återkallade en inbjudan"
-        )
+        record_audit(session, actor, invitation.application, "withdraw_invitation", "återkallade en inbjudan")
 
 
 def get_open_invitation(session: Session, token: str) -> ColleagueInvitation:
@@ -155,9 +147,7 @@ def accept_signed_in(session: Session, *, actor: Actor, token: str) -> None:
     accept_invitation(session, actor=actor, invitation=get_open_invitation(session, token))
 
 
-def accept_with_new_login(
-    session: Session, *, token: str, given_name: str, family_name: str
-) -> str:
+def accept_with_new_login(session: Session, *, token: str, given_name: str, family_name: str) -> str:
     """Create the login and join the application; return the link where a password is chosen.
 
     Raises:
@@ -179,7 +169,5 @@ def delete_old_invitations(session: Session) -> None:
     is_old = ColleagueInvitation.created_at < clock.now() - rules.RETENTION
     session.execute(delete(ColleagueInvitation).where(is_old))
     outbox.delete_orphans(
-        session,
-        subject_type=ColleagueInvitation.__tablename__,
-        existing_ids=select(ColleagueInvitation.id),
+        session, subject_type=ColleagueInvitation.__tablename__, existing_ids=select(ColleagueInvitation.id)
     )

@@ -18,10 +18,7 @@ from app.funding.applications.services import (
 )
 from app.funding.applying import queries as rows
 from app.funding.applying.domain import limits
-from app.funding.applying.domain.completions import (
-    validate_granted_extension,
-    validate_requested_extension,
-)
+from app.funding.applying.domain.completions import validate_granted_extension, validate_requested_extension
 from app.funding.applying.models import Question
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -39,12 +36,7 @@ def find_current_deadline(session: Session, application: Application) -> date | 
 
 
 def ask_question(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    text: str,
-    wanted_until: date | None = None,
+    session: Session, *, actor: Actor, application_id: int, text: str, wanted_until: date | None = None
 ) -> Question:
     """Store a question or request for more time, within the quota; e-mail the office.
 
@@ -58,9 +50,7 @@ def ask_question(
     application = queries.get_application(session, application_id)
     _validate_text(session, application, text)
     if wanted_until is not None:
-        validate_requested_extension(
-            wanted_until, find_current_deadline(session, application), clock.today()
-        )
+        validate_requested_extension(wanted_until, find_current_deadline(session, application), clock.today())
     quotas.spend_unless_office(session, limits.QUESTIONS, actor)
     question = Question(
         application=application,
@@ -78,9 +68,7 @@ def ask_question(
         _register_question(session, actor, question)
     subject = "Önskan om mer tid" if wanted_until else "Fråga"
     name = application.name or "utan namn"
-    notify_office(
-        session, actor, application, f"{subject} om ansökan {name}", f"/fragor/{question.id}"
-    )
+    notify_office(session, actor, application, f"{subject} om ansökan {name}", f"/fragor/{question.id}")
     return question
 
 
@@ -88,25 +76,19 @@ def _validate_text(session: Session, application: Application, text: str) -> Non
     """Refuse a text that is empty or has an unapproved personnummer."""
     if not text.strip():
         raise DomainError("question.empty", field="text")
-    require_no_personal_numbers(
-        session, get_screening_place(application), services.IN_LETTER, text=text
-    )
+    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, text=text)
 
 
 def _register_question(session: Session, actor: Actor | None, question: Question) -> None:
     file = store_text_file(session, actor, _ASKED, question.registered_text)
     dated = clock.local_date(question.asked_at)
-    register_in_case(
-        session, None, question.application, RecordDirection.IN, _ASKED, [file.id], dated=dated
-    )
+    register_in_case(session, None, question.application, RecordDirection.IN, _ASKED, [file.id], dated=dated)
 
 
 def _register_answer(session: Session, actor: Actor | None, question: Question) -> None:
     file = store_text_file(session, actor, _ANSWERED, question.registered_answer)
     dated = clock.local_date(question.answered_at or clock.now())
-    register_in_case(
-        session, actor, question.application, RecordDirection.OUT, _ANSWERED, [file.id], dated=dated
-    )
+    register_in_case(session, actor, question.application, RecordDirection.OUT, _ANSWERED, [file.id], dated=dated)
 
 
 def register_draft_questions(session: Session, application: Application) -> None:
@@ -118,13 +100,7 @@ def register_draft_questions(session: Session, application: Application) -> None
 
 
 def answer_question(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    question_id: int,
-    text: str,
-    given_until: date | None = None,
+    session: Session, *, actor: Actor, application_id: int, question_id: int, text: str, given_until: date | None = None
 ) -> Question:
     """Answer a question, register and e-mail it; ``given_until`` is a new deadline.
 

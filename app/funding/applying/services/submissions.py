@@ -48,9 +48,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def create_submission(
-    session: Session, *, actor: Actor | None, application: Application
-) -> Submission:
+def create_submission(session: Session, *, actor: Actor | None, application: Application) -> Submission:
     """Snapshot the answers as the next submission, with its SHA-256 and Word document.
 
     The content is ``{"sections": …, "files": [{"title", "sha256", "filename"}]}``; its hash is of
@@ -61,12 +59,8 @@ def create_submission(
     content = {"sections": sections, "files": [asdict(file) for file in files]}
     number = queries.get_last_submission_number(session, application.id) + 1
     submitted_by = actor.name if actor else audit_log.SYSTEM_NAME
-    details = documents.SubmissionDetails(
-        number, clock.now(), submitted_by, checks.hash_submission(content)
-    )
-    context = documents.build_application_context(
-        session, application, sections, files, submission=details
-    )
+    details = documents.SubmissionDetails(number, clock.now(), submitted_by, checks.hash_submission(content))
+    context = documents.build_application_context(session, application, sections, files, submission=details)
     submission = Submission(
         application_id=application.id,
         number=number,
@@ -91,13 +85,9 @@ def create_submission(
     return submission
 
 
-def _list_attached_files(
-    session: Session, application: Application
-) -> list[documents.AttachedFile]:
+def _list_attached_files(session: Session, application: Application) -> list[documents.AttachedFile]:
     return [
-        documents.AttachedFile(
-            attachment.title, attachment.file_version.filename, attachment.file_version.sha256
-        )
+        documents.AttachedFile(attachment.title, attachment.file_version.filename, attachment.file_version.sha256)
         for attachment in application_queries.list_attachments(session, application.id)
     ]
 
@@ -110,9 +100,7 @@ def render_draft_document(session: Session, application: Application) -> file_se
     rendered = file_services.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
-    return file_services.RenderedFile(
-        documents.build_application_filename(application, 0), rendered
-    )
+    return file_services.RenderedFile(documents.build_application_filename(application, 0), rendered)
 
 
 def build_draft_context(session: Session, application: Application) -> Context:
@@ -122,9 +110,7 @@ def build_draft_context(session: Session, application: Application) -> Context:
     return documents.build_application_context(session, application, answers, files)
 
 
-def list_problems(
-    session: Session, application: Application, content: form.Content
-) -> tuple[FormProblem, ...]:
+def list_problems(session: Session, application: Application, content: form.Content) -> tuple[FormProblem, ...]:
     """Return the errors and warnings for these answers today, including a change's."""
     files = (
         application_queries.list_attachments(session, application.id)
@@ -161,18 +147,10 @@ def check_answers(
     session: Session, application: Application, loaded_answers: form.Content | None = None
 ) -> CheckResult:
     """Check an application's current answers; pass them in if they are already loaded."""
-    answers = (
-        loaded_answers
-        if loaded_answers is not None
-        else application_queries.get_answers(session, application.id)
-    )
+    answers = loaded_answers if loaded_answers is not None else application_queries.get_answers(session, application.id)
     problems = list_problems(session, application, answers)
-    blocking = checks.list_blocking_problems(
-        problems, parties_override=bool(application.parties_override)
-    )
-    return CheckResult(
-        problems, blocking, checks.compute_section_states(application.form, answers, problems)
-    )
+    blocking = checks.list_blocking_problems(problems, parties_override=bool(application.parties_override))
+    return CheckResult(problems, blocking, checks.compute_section_states(application.form, answers, problems))
 
 
 def is_late(application: Application, day: date) -> bool:
@@ -190,27 +168,19 @@ def _check_change(
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:
         minimums = (
-            current.compute_minimum_amounts(
-                change, changes.compute_requested_grant(change, content)
-            )
-            if current
-            else {}
+            current.compute_minimum_amounts(change, changes.compute_requested_grant(change, content)) if current else {}
         )
         yield from changes.check_change(change, content, minimums)
         yield from changes.list_change_warnings(change, content, current.used if current else {})
     elif current:
         inherited_starts_on = current.applications[-1].starts_on
-        yield from changes.check_full_form_change(
-            current.grant, content, inherited_starts_on=inherited_starts_on
-        )
+        yield from changes.check_full_form_change(current.grant, content, inherited_starts_on=inherited_starts_on)
 
 
 _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
 
 
-def get_expected_schedule(
-    session: Session, application: Application, *, if_sent_now: bool = False
-) -> ExpectedSchedule:
+def get_expected_schedule(session: Session, application: Application, *, if_sent_now: bool = False) -> ExpectedSchedule:
     """Return who prepares the application and when, and the expected board date.
 
     ``if_sent_now`` gives the schedule that a draft would get today. Until it is on an agenda, the
@@ -233,21 +203,15 @@ def get_expected_schedule(
     )
 
 
-def _estimate_board_day(
-    session: Session, application: Application, prepared_on: date | None
-) -> date | None:
+def _estimate_board_day(session: Session, application: Application, prepared_on: date | None) -> date | None:
     """Return its agenda's date, or the first board meeting it can be ready for."""
     if application.state is ApplicationState.ON_AGENDA:
         return ruling_queries.find_board_day(session, application.id)
     today = clock.today()
     submitted_at = application.submitted_at
-    ready_on = checks.compute_earliest_board_day(
-        clock.local_date(submitted_at) if submitted_at else today
-    )
+    ready_on = checks.compute_earliest_board_day(clock.local_date(submitted_at) if submitted_at else today)
     open_completion = application_queries.find_open_completion_request(session, application.id)
-    earliest = max(
-        today, prepared_on or ready_on, open_completion.due_on if open_completion else today
-    )
+    earliest = max(today, prepared_on or ready_on, open_completion.due_on if open_completion else today)
     meetings = agenda_queries.list_meetings_ahead(session, earliest)
     days = [meeting.held_on for meeting in meetings if meeting.held_on >= earliest]
     return min(days, default=None)
@@ -302,9 +266,7 @@ def submit_application(
         opened_on=arrived_on,
     )
     application.submitted_at = (
-        clock.now()
-        if arrived_on == clock.today()
-        else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
+        clock.now() if arrived_on == clock.today() else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
     )
     is_file_application = (
         application.form.start is FormPreset.FILE
@@ -314,28 +276,15 @@ def submit_application(
         services.attach_file(session, actor, application, "Ansökan så som den kom in", scan_file)
     submission = create_submission(session, actor=actor, application=application)
     scan_file_ids = (
-        [_validate_and_store_scan(session, actor, application, scan).id]
-        if scan and not is_file_application
-        else []
+        [_validate_and_store_scan(session, actor, application, scan).id] if scan and not is_file_application else []
     )
     register_submission(
-        session,
-        actor,
-        application,
-        submission,
-        heading,
-        extra_file_ids=scan_file_ids,
-        dated=arrived_on,
+        session, actor, application, submission, heading, extra_file_ids=scan_file_ids, dated=arrived_on
     )
     questions.register_draft_questions(session, application)
     log_text = "skickade in ansökan" + (", efter sista dagen" if reason else "")
     advance_application(
-        session,
-        actor,
-        application,
-        application_domain.ApplicationEvent.SUBMIT,
-        log_text,
-        reason=reason,
+        session, actor, application, application_domain.ApplicationEvent.SUBMIT, log_text, reason=reason
     )
     _email_receipt(session, application, submission, case.number, link)
     notice = f"Ny ansökan: {application.name}, {application.organisation}"
@@ -355,16 +304,13 @@ def register_submission(
 ) -> None:
     """Register a submission in the case with its attachments (rules O1, O2)."""
     attachment_ids = [
-        attachment.file_version_id
-        for attachment in application_queries.list_attachments(session, application.id)
+        attachment.file_version_id for attachment in application_queries.list_attachments(session, application.id)
     ]
     file_ids, registrar = (
         [submission.file_version_id, *extra_file_ids, *attachment_ids],
         _get_registrar(actor, application),
     )
-    register_in_case(
-        session, registrar, application, RecordDirection.IN, content, file_ids, dated=dated
-    )
+    register_in_case(session, registrar, application, RecordDirection.IN, content, file_ids, dated=dated)
 
 
 def _resolve_arrival_day(
@@ -390,9 +336,7 @@ def _get_registrar(actor: Actor, application: Application) -> Actor | None:
     return actor if application.on_paper else None
 
 
-def _validate_and_store_scan(
-    session: Session, actor: Actor, application: Application, scan: Scan
-) -> "FileVersion":
+def _validate_and_store_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> "FileVersion":
     try:
         media_type = file_services.validate_upload(scan.filename, scan.content)
     except DomainError as error:
@@ -410,9 +354,7 @@ def _email_receipt(
         application=application,
         submission=submission,
         case_number=case_number,
-        sentences=domain.build_receipt_sentences(
-            case_number, get_expected_schedule(session, application)
-        ),
+        sentences=domain.build_receipt_sentences(case_number, get_expected_schedule(session, application)),
         received_on=received_at and clock.local_date(received_at),
         link=link,
     )
@@ -420,13 +362,7 @@ def _email_receipt(
 
 
 def extend_submission_deadline(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    until: date,
-    reason: str,
-    link: str = "",
+    session: Session, *, actor: Actor, application_id: int, until: date, reason: str, link: str = ""
 ) -> Application:
     """Allow a draft to be submitted up to and including ``until``; notify its writers.
 
@@ -444,16 +380,12 @@ def extend_submission_deadline(
     application.reopened_until = until
     day, log_text = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
     record_audit(session, actor, application, "reopen", log_text, until=day, reason=reason)
-    email = render_email(
-        "funding/applying/email/reopened.txt", application=application, last_day=until, link=link
-    )
+    email = render_email("funding/applying/email/reopened.txt", application=application, last_day=until, link=link)
     notifications.queue_emails(session, application, email)
     return application
 
 
-def withdraw_application(
-    session: Session, *, actor: Actor, application_id: int, reason: str = ""
-) -> None:
+def withdraw_application(session: Session, *, actor: Actor, application_id: int, reason: str = "") -> None:
     """Withdraw an application for good, at any time before the board considers it.
 
     A draft's files are erased. What has been submitted stays in its case, where the withdrawal is
@@ -469,14 +401,10 @@ def withdraw_application(
     if error := check_withdrawal_allowed(session, application):
         raise error
     if application.state is ApplicationState.ON_AGENDA:
-        agenda_services.take_case_off_agenda(
-            session, actor, application_queries.get_case_id(application)
-        )
+        agenda_services.take_case_off_agenda(session, actor, application_queries.get_case_id(application))
     if completion := application_queries.find_open_completion_request(session, application.id):
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
-        services.advance_request(
-            session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text
-        )
+        services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
     event = application_domain.ApplicationEvent.WITHDRAW
     advance_application(session, actor, application, event, "återtog ansökan", reason=reason)
     attachments_left = application_queries.list_attachments(session, application.id)
@@ -484,12 +412,8 @@ def withdraw_application(
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    register_in_case(
-        session, _get_registrar(actor, application), application, RecordDirection.IN, content
-    )
-    email = render_email(
-        "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name
-    )
+    register_in_case(session, _get_registrar(actor, application), application, RecordDirection.IN, content)
+    email = render_email("funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name)
     notifications.queue_emails(session, application, email)
     notify_office(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparation_queries.find_open_round_for_update(session, application.id):
@@ -501,8 +425,4 @@ def check_withdrawal_allowed(session: Session, application: Application) -> Doma
     """Return the error that blocks withdrawal from the board's meeting day on, or None."""
     on_agenda = application.state is ApplicationState.ON_AGENDA
     board_day = ruling_queries.find_board_day(session, application.id) if on_agenda else None
-    return (
-        DomainError("application.board_treats_it")
-        if board_day and board_day <= clock.today()
-        else None
-    )
+    return DomainError("application.board_treats_it") if board_day and board_day <= clock.today() else None

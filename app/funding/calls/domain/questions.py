@@ -5,14 +5,7 @@ from dataclasses import replace
 
 from app.funding.agreements import domain as agreement_domain
 from app.funding.applications.domain import tailoring
-from app.funding.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    Answers,
-    Field,
-    FieldType,
-    Section,
-)
+from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, FieldType, Section
 from app.funding.applications.domain.tailoring import (
     CustomQuestion,
     FormPreset,
@@ -26,9 +19,7 @@ from app.kernel.text.cleaning import BULLET
 
 SENTENCES = {
     "call_form.no_question": "Skriv frågan, eller ta bort raden.",
-    "call_form.too_few_choices": (
-        "Frågan ”{question}” behöver minst två alternativ. Skriv ett på varje rad."
-    ),
+    "call_form.too_few_choices": ("Frågan ”{question}” behöver minst två alternativ. Skriv ett på varje rad."),
     "call_form.twice": "Frågan ”{question}” står två gånger. Ta bort den ena.",
 }
 START_HELP = {
@@ -43,11 +34,7 @@ RHYTHM_WORDS = {
     Rhythm.YEAR: "Varje år, och en slutrapport",
     Rhythm.FINAL: "Bara en slutrapport",
 }
-ASK_WORDS = {
-    Requirement.REQUIRED: "Krävs",
-    Requirement.OPTIONAL: "Valfri",
-    Requirement.OFF: "Frågas inte",
-}
+ASK_WORDS = {Requirement.REQUIRED: "Krävs", Requirement.OPTIONAL: "Valfri", Requirement.OFF: "Frågas inte"}
 SORT_WORDS = {
     FieldType.LINE: "Kort text",
     FieldType.TEXT: "Lång text",
@@ -88,13 +75,7 @@ def build_overview_editor(form: TailoredForm) -> Section:
                 required=False,
                 choices=optional_pages,
             ),
-            Field(
-                "categories",
-                "Kostnadsslag i budgeten",
-                help="Ett på varje rad.",
-                required=False,
-                limit=2_000,
-            ),
+            Field("categories", "Kostnadsslag i budgeten", help="Ett på varje rad.", required=False, limit=2_000),
             Field(
                 "reports",
                 "Rapporteringsintervall",
@@ -129,11 +110,7 @@ def apply_overview_answers(form: TailoredForm, answers: Answers) -> TailoredForm
     lines = (_strip_bullet(line.strip()) for line in (answers.get("categories") or "").splitlines())
     first_spelling: dict[str, str] = {}  # "Tolk" and "tolk" are one kind
     categories = tuple(
-        dict.fromkeys(
-            first_spelling.setdefault(category.casefold(), category)
-            for category in lines
-            if category
-        )
+        dict.fromkeys(first_spelling.setdefault(category.casefold(), category) for category in lines if category)
     )
     terms = answers.get("terms") or ""
     return replace(
@@ -159,11 +136,7 @@ def _iter_adjustable_questions(form: TailoredForm, page: Section) -> Iterator[Fi
 
 def list_mandatory_labels(form: TailoredForm, page: Section) -> list[str]:
     """List the labels of a page's questions that are always asked."""
-    return [
-        question.label
-        for question in page.fields
-        if question not in _iter_adjustable_questions(form, page)
-    ]
+    return [question.label for question in page.fields if question not in _iter_adjustable_questions(form, page)]
 
 
 def build_part_editor(form: TailoredForm, page: Section) -> Section:
@@ -186,16 +159,8 @@ def build_part_editor(form: TailoredForm, page: Section) -> Section:
 
 def _build_requirement_choices(page: Section, question: Field) -> Mapping[str, str]:
     # The tables of the budget have to agree with each other: one is there, or it is not.
-    allowed = (
-        {get_default_requirement(page, question), Requirement.OFF}
-        if page.key == BUDGET
-        else set(Requirement)
-    )
-    return {
-        str(requirement): label
-        for requirement, label in ASK_WORDS.items()
-        if requirement in allowed
-    }
+    allowed = {get_default_requirement(page, question), Requirement.OFF} if page.key == BUDGET else set(Requirement)
+    return {str(requirement): label for requirement, label in ASK_WORDS.items() if requirement in allowed}
 
 
 def _build_custom_questions_field(page: Section) -> Field:
@@ -203,23 +168,15 @@ def _build_custom_questions_field(page: Section) -> Field:
     columns = [
         Field("label", "Bilaga" if is_file else "Fråga", FieldType.LINE, limit=200),
         Field("help", "Hjälptext", FieldType.LINE, required=False, limit=300),
-        Field(
-            "required",
-            "Obligatorisk bilaga" if is_file else "Obligatorisk fråga",
-            FieldType.YES_NO,
-        ),
+        Field("required", "Obligatorisk bilaga" if is_file else "Obligatorisk fråga", FieldType.YES_NO),
     ]
     if not is_file:
         type_choices = {str(sort): type_label for sort, type_label in SORT_WORDS.items()}
-        choices = Field(
-            "choices", "Alternativ", help="Vid val: ett på varje rad.", required=False, limit=2_000
-        )
+        choices = Field("choices", "Alternativ", help="Vid val: ett på varje rad.", required=False, limit=2_000)
         columns[1:1] = [Field("sort", "Svarstyp", FieldType.CHOICE, choices=type_choices), choices]
     label = "Begärda bilagor" if is_file else "Egna frågor"
     row_word = "bilaga" if is_file else "fråga"
-    return Field(
-        _OWN, label, FieldType.ROWS, required=False, fields=tuple(columns), row_word=row_word
-    )
+    return Field(_OWN, label, FieldType.ROWS, required=False, fields=tuple(columns), row_word=row_word)
 
 
 def get_part_answers(form: TailoredForm, page: Section) -> dict[str, object]:
@@ -230,9 +187,7 @@ def get_part_answers(form: TailoredForm, page: Section) -> dict[str, object]:
         )
         for question in _iter_adjustable_questions(form, page)
     }
-    return requirements | {
-        _OWN: [_question_to_row(question) for question in form.list_custom_questions(page.key)]
-    }
+    return requirements | {_OWN: [_question_to_row(question) for question in form.list_custom_questions(page.key)]}
 
 
 def _question_to_row(question: CustomQuestion) -> dict[str, str]:
@@ -255,26 +210,18 @@ def apply_part_answers(form: TailoredForm, page: Section, answers: Answers) -> T
         place: requirement for place, requirement in form.asks if place[0] != page.key
     }
     for question in _iter_adjustable_questions(form, page):
-        requirement = Requirement(
-            answers.get(f"{_ASK}{question.name}") or get_default_requirement(page, question)
-        )
+        requirement = Requirement(answers.get(f"{_ASK}{question.name}") or get_default_requirement(page, question))
         if requirement is not get_default_requirement(page, question):
             requirements[page.key, question.name] = requirement
     custom_questions = [_parse_custom_question(row) for row in answers.get(_OWN) or ()]
     _require_unique_labels(
-        [
-            *(question.label for question in page.fields),
-            *(question.label for question in custom_questions),
-        ]
+        [*(question.label for question in page.fields), *(question.label for question in custom_questions)]
     )
     other_pages_questions = (pair for pair in form.custom_questions if pair[0] != page.key)
     return replace(
         form,
         asks=frozenset(requirements.items()),
-        custom_questions=(
-            *other_pages_questions,
-            *((page.key, question) for question in custom_questions),
-        ),
+        custom_questions=(*other_pages_questions, *((page.key, question) for question in custom_questions)),
     )
 
 

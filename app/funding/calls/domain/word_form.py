@@ -18,9 +18,7 @@ from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing, unread
 
 SENTENCES = {
-    "paper.not_word": (
-        "Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."
-    ),
+    "paper.not_word": ("Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."),
     "paper.not_the_form": (
         "Filen har inte blankettens rubriker och frågor. Hämta den tomma blanketten och fyll i "
         "den, eller lägg filen som en bilaga."
@@ -71,9 +69,7 @@ _BUDGET_HELP = {
 def list_printed_pages(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
     """List the pages with all choices and columns spelt out; ``places`` are kommuner."""
     return tuple(
-        replace(
-            page, fields=tuple(_expand_question(page, question, places) for question in page.fields)
-        )
+        replace(page, fields=tuple(_expand_question(page, question, places) for question in page.fields))
         for page in tailoring.list_sections(form)
     )
 
@@ -81,18 +77,14 @@ def list_printed_pages(form: tailoring.TailoredForm, places: Sequence[str]) -> t
 def _expand_question(page: Section, question: Field, places: Sequence[str]) -> Field:
     """Spell out a question's choices or budget columns; omit extension and change."""
     if page.key == BUDGET:
-        return replace(
-            question, fields=_get_budget_columns(question), help=_BUDGET_HELP[question.name]
-        )
+        return replace(question, fields=_get_budget_columns(question), help=_BUDGET_HELP[question.name])
     if question.sort is FieldType.YES_NO:
         return replace(question, choices=answers.YES_NO_WORDS)
     if question.sort is FieldType.MUNICIPALITIES and places:
         return replace(question, sort=FieldType.CHOICES, choices={name: name for name in places})
     if question.name == "kind":
         kinds = (question.choices or {}).items()
-        return replace(
-            question, choices={key: label for key, label in kinds if key not in INHERITING}
-        )
+        return replace(question, choices={key: label for key, label in kinds if key not in INHERITING})
     return question
 
 
@@ -100,13 +92,7 @@ def _get_budget_columns(table: Field) -> tuple[Field, ...]:
     return {
         "costs": (
             Field("category", "Slag", FieldType.CHOICE, choices=table.choices),
-            Field(
-                "text",
-                "Vad kostnaden är",
-                FieldType.LINE,
-                required=False,
-                limit=answers.COST_TEXT.limit,
-            ),
+            Field("text", "Vad kostnaden är", FieldType.LINE, required=False, limit=answers.COST_TEXT.limit),
             Field("financier", "Betalas av", FieldType.LINE, required=False),
             Field("period", "År eller fas", FieldType.LINE),
             _AMOUNT,
@@ -154,15 +140,9 @@ def parse_filled_form(
     template_lines = {"", *readers, *map(_normalise, [*_iter_lines(blank), *_FORMER_HELP])}
     current_reader = None
     for block in (
-        candidate
-        for candidate in filled
-        if not (isinstance(candidate, Notice | Unread) and candidate in blank)
+        candidate for candidate in filled if not (isinstance(candidate, Notice | Unread) and candidate in blank)
     ):
-        current_reader = (
-            readers.get(_normalise(block), current_reader)
-            if isinstance(block, str)
-            else current_reader
-        )
+        current_reader = readers.get(_normalise(block), current_reader) if isinstance(block, str) else current_reader
         if isinstance(block, Unread):
             form_import.left.append(ImportNote(pages[0].key, unread.HEADING, block.text))
         elif isinstance(block, Notice):
@@ -170,9 +150,7 @@ def parse_filled_form(
         elif current_reader and not isinstance(block, str):
             current_reader.read_table(block, template_lines)
         elif text := _quote_applicant_text(_iter_lines([block]), template_lines):
-            (current_reader or next(iter(readers.values()))).add_note(
-                text, "Texten står utanför svarsrutorna."
-            )
+            (current_reader or next(iter(readers.values()))).add_note(text, "Texten står utanför svarsrutorna.")
     if not any(reader.recognised for reader in readers.values()):
         raise DomainError("paper.not_the_form", field="file")
     for reader in readers.values():
@@ -225,9 +203,7 @@ class _PageReader:
     def _read_answer(self, label: str, text: str, template_lines: Collection[str]) -> None:
         """Store one question's answer, noting stray, unticked or duplicate text."""
         question_by_label = {
-            _normalise_label(candidate.label): candidate
-            for candidate in self.page.fields
-            if not candidate.fields
+            _normalise_label(candidate.label): candidate for candidate in self.page.fields if not candidate.fields
         }
         question = question_by_label.get(_normalise_label(label))
         self.recognised |= question is not None
@@ -240,23 +216,16 @@ class _PageReader:
             unticked = [line for line in text.splitlines() if line not in marked]
             expected_lines = {
                 *template_lines,
-                *(
-                    _normalise(f"{_BOX} {choice_label}")
-                    for choice_label in question.choices.values()
-                ),
+                *(_normalise(f"{_BOX} {choice_label}") for choice_label in question.choices.values()),
             }
             if applicant_text := _quote_applicant_text(unticked, expected_lines):
-                self.add_note(
-                    question.label, f"{applicant_text} är inte ikryssat, och är inte med."
-                )
+                self.add_note(question.label, f"{applicant_text} är inte ikryssat, och är inte med.")
         if not marked:
             return
         if question is None:
             self.add_note(_quote(label), "Frågan eller tabellen finns inte i den här ansökan.")
         elif question.name in self.answers:
-            self.add_note(
-                question.label, "Frågan är besvarad två gånger. Det första svaret är med."
-            )
+            self.add_note(question.label, "Frågan är besvarad två gånger. Det första svaret är med.")
         else:
             self.answers |= self._parse_value(question, text, question.label)
 
@@ -266,23 +235,17 @@ class _PageReader:
         for number, cells in enumerate(rows, start=1):
             where = f"{question.label}, rad {number}"
             if self.page.key == BUDGET and _SUM.match(_normalise(" ".join(cells))):
-                row_description = (
-                    f"{_quote(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
-                )
+                row_description = f"{_quote(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
                 if not re.search(r"\d", cells[-1]):
                     continue
                 if _is_subtotal(cells[-1], self.answers.get(question.name, [])):
-                    self.add_note(
-                        where, f"{row_description} är en summa av raderna ovanför, och är inte med."
-                    )
+                    self.add_note(where, f"{row_description} är en summa av raderna ovanför, och är inte med.")
                     continue
                 where = f"{where}, {row_description}"
             if "".join(cells).strip() and (row := self._parse_row(question.fields, cells, where)):
                 self.answers.setdefault(question.name, []).append(row)
 
-    def _parse_row(
-        self, columns: Sequence[Field], cells: Sequence[str], where: str
-    ) -> dict[str, Any]:
+    def _parse_row(self, columns: Sequence[Field], cells: Sequence[str], where: str) -> dict[str, Any]:
         """Parse a row; empty, with a note, if it is misshapen or a partial budget row."""
         is_budget = self.page.key == BUDGET
         if len(cells) != len(columns):
@@ -294,15 +257,11 @@ class _PageReader:
         if is_budget and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
             row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
         missing_labels = [
-            f"”{candidate.label}”"
-            for candidate in columns
-            if candidate.required and candidate.name not in row
+            f"”{candidate.label}”" for candidate in columns if candidate.required and candidate.name not in row
         ]
         if is_budget and missing_labels:  # a budget keeps no half rows
             amount = f" Beloppet är {format_kronor(row['ore'])}." if "ore" in row else ""
-            self.add_note(
-                where, f"Raden är inte med, eftersom {' och '.join(missing_labels)} saknas.{amount}"
-            )
+            self.add_note(where, f"Raden är inte med, eftersom {' och '.join(missing_labels)} saknas.{amount}")
             return {}
         return row
 
@@ -313,14 +272,8 @@ class _PageReader:
         if "category" in row:
             return row
         earlier_costs = self.answers.get("costs")
-        category = (
-            earlier_costs[-1]["category"]
-            if earlier_costs and not category_text
-            else list(categories)[-1]
-        )
-        self.add_note(
-            where, f"Raden är med, som ”{categories[category]}”. Ändra slaget om det är fel."
-        )
+        category = earlier_costs[-1]["category"] if earlier_costs and not category_text else list(categories)[-1]
+        self.add_note(where, f"Raden är med, som ”{categories[category]}”. Ändra slaget om det är fel.")
         return {"text": _join_lines(category_text), **row, "category": category}
 
     def _parse_value(self, question: Field, text: str, where: str) -> dict[str, Any]:
@@ -328,20 +281,11 @@ class _PageReader:
         is_text = question.sort in {FieldType.TEXT, FieldType.LINE} and question.name not in _KEYS
         if (
             is_text
-            and len(
-                full_text := cleaning.clean_text(_READERS.get(question.sort, _join_lines)(text))
-            )
-            > question.limit
+            and len(full_text := cleaning.clean_text(_READERS.get(question.sort, _join_lines)(text))) > question.limit
         ):
             text = _truncate(full_text, question.limit)
             length_note = f"Svaret är {len(full_text)} tecken och får vara högst {question.limit}."
-            self.add_note(
-                where,
-                (
-                    f"{length_note} Början är med. Korta svaret, och ta bort "
-                    f"{answers.TRUNCATION_MARK}."
-                ),
-            )
+            self.add_note(where, (f"{length_note} Början är med. Korta svaret, och ta bort {answers.TRUNCATION_MARK}."))
         try:
             value = _parse_answer(question, text) if _normalise(text).strip("-–—") else None
         except parsing.ParseError as error:
@@ -357,24 +301,15 @@ class _PageReader:
         """Overlay the parsed answers on the earlier ones, dropping any that cause errors."""
         if not self.answers:
             return None
-        parsed = self.answers | (
-            _pivot_costs(self.answers["costs"]) if "costs" in self.answers else {}
-        )
-        merged, errors = answers.parse_answers(
-            self.page, {**before, **parsed}, answers.list_personal_numbers(before)
-        )
+        parsed = self.answers | (_pivot_costs(self.answers["costs"]) if "costs" in self.answers else {})
+        merged, errors = answers.parse_answers(self.page, {**before, **parsed}, answers.list_personal_numbers(before))
         if not errors:
             return merged
         name = "costs" if errors[0].path[0] == "periods" else str(errors[0].path[0])
         if name not in self.answers:
-            self.add_note(
-                "hela delen", f"Svaren går inte ihop med det som redan står. {errors[0].text}"
-            )
+            self.add_note("hela delen", f"Svaren går inte ihop med det som redan står. {errors[0].text}")
             return None
-        self.add_note(
-            next(question.label for question in self.page.fields if question.name == name),
-            errors[0].text,
-        )
+        self.add_note(next(question.label for question in self.page.fields if question.name == name), errors[0].text)
         del self.answers[name]
         return self.overlay_on(before)
 
@@ -385,9 +320,7 @@ def _is_subtotal(amount: str, above: Sequence[Answers]) -> bool:
         ore = parsing.parse_ore(amount)
     except parsing.ParseError:
         return False
-    groups = sum_by_key(
-        ((column, row[column]), row["ore"]) for row in above for column in row.keys() - {"ore"}
-    )
+    groups = sum_by_key(((column, row[column]), row["ore"]) for row in above for column in row.keys() - {"ore"})
     return ore in {0, *accumulate(row["ore"] for row in reversed(above)), *groups.values()}
 
 
@@ -395,11 +328,7 @@ def _pivot_costs(rows: Sequence[Answers]) -> dict[str, Any]:
     """Pivot rows of one amount each into budget costs with a column per period."""
     costs: dict[tuple[str, str, str], dict[str, int]] = {}
     for row in rows:
-        cost_key = (
-            row["category"],
-            row.get("text", ""),
-            budget.parse_financier(row.get("financier", "")),
-        )
+        cost_key = (row["category"], row.get("text", ""), budget.parse_financier(row.get("financier", "")))
         amounts = costs.setdefault(cost_key, {})
         amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
     return {
@@ -418,9 +347,7 @@ def _truncate(text: str, limit: int) -> str:
 
 
 def _join_lines(text: str) -> str:
-    return ", ".join(
-        filter(None, (" ".join(line.split()).rstrip(",") for line in text.splitlines()))
-    )
+    return ", ".join(filter(None, (" ".join(line.split()).rstrip(",") for line in text.splitlines())))
 
 
 _READERS: Mapping[FieldType, Callable[[str], Any]] = {
@@ -447,9 +374,7 @@ def _parse_answer(question: Field, text: str) -> Any:
             raise parsing.ParseError(message)
         return chosen[0]
     errors = refusals.AnswerErrorList()
-    value = answers.parse_answer(
-        question, _READERS.get(question.sort, _join_lines)(text), (), errors
-    )
+    value = answers.parse_answer(question, _READERS.get(question.sort, _join_lines)(text), (), errors)
     if errors:
         raise parsing.ParseError(errors[0].text)
     return value
@@ -482,9 +407,7 @@ def _match_choices(choices: Mapping[str, str], line: str) -> list[tuple[str, str
 
 def _list_guesses(choices: Mapping[str, str], text: str) -> list[tuple[str, str]]:
     """Return (text, key) for the choices that were matched by only part of their label."""
-    chosen = (
-        pair for line in _list_marked_lines(text, choices) for pair in _match_choices(choices, line)
-    )
+    chosen = (pair for line in _list_marked_lines(text, choices) for pair in _match_choices(choices, line))
     return [(entered, key) for entered, key in chosen if not _is_exact(entered, choices[key])]
 
 
@@ -511,9 +434,7 @@ def _match_choice(choices: Mapping[str, str], line: str) -> str:
     """Return the key of the one choice that a line equals or abbreviates."""
     entered = _strip_marks(line)
     exact_keys = [key for key, label in choices.items() if _is_exact(line, label)]
-    candidates = exact_keys or [
-        key for key, label in choices.items() if _is_abbreviation(entered, _normalise(label))
-    ]
+    candidates = exact_keys or [key for key, label in choices.items() if _is_abbreviation(entered, _normalise(label))]
     if len(candidates) != 1:
         message = f"{_quote(line)} är inget av alternativen: {'; '.join(choices.values())}."
         raise parsing.ParseError(message)
@@ -531,9 +452,7 @@ def _first_line(text: str) -> str:
 def _normalise_label(cell: str) -> str:
     """Normalise a cell's first line, dropping "(valfritt)" and updating old labels."""
     label = _normalise(_first_line(cell)).replace(OPTIONAL, "")
-    return next(
-        (_normalise(new) for old, new in _RENAMED_LABELS.items() if _normalise(old) == label), label
-    )
+    return next((_normalise(new) for old, new in _RENAMED_LABELS.items() if _normalise(old) == label), label)
 
 
 def _quote(text: str) -> str:

@@ -11,12 +11,7 @@ from app.funding.applications.forms import NamedForm
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
 from app.funding.applications.queries import calls as call_queries
-from app.funding.applications.routes import (
-    build_absolute_url,
-    build_application_url,
-    build_invitation_url,
-    pages,
-)
+from app.funding.applications.routes import build_absolute_url, build_application_url, build_invitation_url, pages
 from app.funding.applying.services.submissions import extend_submission_deadline
 from app.funding.calls import queries, services
 from app.funding.calls.domain import CALL_WORDS, questions
@@ -35,12 +30,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 _ALL = "/utlysningar"
 _EARLIER_FORMS = 5  # of the latest calls, to begin from
 _ONE = f"{_ALL}/<int:call_id>"
-MARKS = {
-    CallState.DRAFT: "draft",
-    CallState.COMING: "coming",
-    CallState.OPEN: "current",
-    CallState.CLOSED: "locked",
-}
+MARKS = {CallState.DRAFT: "draft", CallState.COMING: "coming", CallState.OPEN: "current", CallState.CLOSED: "locked"}
 
 
 @pages.get(_ALL)
@@ -61,9 +51,7 @@ def call(call_id: int) -> ViewResponse:
         "funding/calls/call.html",
         **_build_call_row(shown_call),
         applications=queries.list_call_applications(session, call_id),
-        form_summary=(
-            f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}."
-        ),
+        form_summary=(f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}."),
         entries=audit_log.list_entries(session, shown_call),
     )
 
@@ -73,14 +61,8 @@ def call(call_id: int) -> ViewResponse:
 def call_new() -> ViewResponse:
     """Create a call."""
     form = NewCallForm(opens_on=clock.today())
-    tailored_calls = [
-        row.call
-        for row in call_queries.list_calls(db.session(), clock.today())
-        if row.call.own_form
-    ]
-    calls_by_id = {
-        str(tailored_call.id): tailored_call for tailored_call in tailored_calls[:_EARLIER_FORMS]
-    }
+    tailored_calls = [row.call for row in call_queries.list_calls(db.session(), clock.today()) if row.call.own_form]
+    calls_by_id = {str(tailored_call.id): tailored_call for tailored_call in tailored_calls[:_EARLIER_FORMS]}
     form.start.choices = {
         **{str(start): label for start, label in START_WORDS.items()},
         **{key: f"Samma som i {earlier_call.title}" for key, earlier_call in calls_by_id.items()},
@@ -133,9 +115,7 @@ def call_unpublish(call_id: int) -> ViewResponse:
     """Take the call off the public pages."""
     with db.transaction() as session:
         services.unpublish_call(session, actor=require_actor(), call_id=call_id)
-    return flash_and_redirect(
-        "Utlysningen visas inte längre.", "applications.call", call_id=call_id
-    )
+    return flash_and_redirect("Utlysningen visas inte längre.", "applications.call", call_id=call_id)
 
 
 @pages.route(f"{_ONE}/bjud-in", methods=GET_POST)
@@ -145,10 +125,7 @@ def call_invite(call_id: int) -> ViewResponse:
     target_call = call_queries.get_call(db.session(), call_id)
     form = NamedForm()
     if form.run_on_submit(
-        services.invite_to_call,
-        call_id=call_id,
-        build_link=build_invitation_url,
-        page_of=build_application_url,
+        services.invite_to_call, call_id=call_id, build_link=build_invitation_url, page_of=build_application_url
     ):
         return flash_and_redirect(form.mailed, "applications.call", call_id=call_id)
     return form.render("funding/calls/call_invite.html", call=target_call)
@@ -160,9 +137,7 @@ def call_reopen(call_id: int, application_id: int) -> ViewResponse:
     """Allow a draft to be submitted after the call's closing date."""
     target_call, draft = _get_call_draft_or_404(call_id, application_id)
     form = ReopenForm()
-    if form.run_on_submit(
-        extend_submission_deadline, application_id=draft.id, link=build_application_url(draft.id)
-    ):
+    if form.run_on_submit(extend_submission_deadline, application_id=draft.id, link=build_application_url(draft.id)):
         message = "Ansökan är öppnad. De som skriver den får ett e-postmeddelande."
         return flash_and_redirect(message, "applications.call", call_id=call_id)
     return form.render("funding/calls/reopen.html", call=target_call, application=draft)
@@ -186,10 +161,7 @@ funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
 @requires(READ_PUBLIC)
 def public_calls() -> ViewResponse:
     """Show the public page on what is financed, how to apply and the current calls."""
-    rows = [
-        _build_public_call_row(call)
-        for call in queries.list_public_calls(db.session(), clock.today())
-    ]
+    rows = [_build_public_call_row(call) for call in queries.list_public_calls(db.session(), clock.today())]
     return render_template("funding/calls/public_calls.html", rows=rows)
 
 
@@ -209,9 +181,7 @@ def public_call(call_id: int) -> ViewResponse:
     shown_call = queries.get_public_call(db.session(), call_id)
     actor = current_actor()
     may_apply = actor is not None and actor.may(APPLY)
-    return render_template(
-        "funding/calls/public_call.html", **_build_public_call_row(shown_call), may_apply=may_apply
-    )
+    return render_template("funding/calls/public_call.html", **_build_public_call_row(shown_call), may_apply=may_apply)
 
 
 @funding.route("/<int:call_id>/ansok", methods=GET_POST)
@@ -250,9 +220,7 @@ def _request_sign_up_link(call_id: int, form: NamedForm) -> None:
 def asked(call_id: int) -> ViewResponse:
     """Show that an e-mail with a link is on its way."""
     target_call = queries.get_public_call(db.session(), call_id)
-    return render_template(
-        "funding/calls/asked.html", call=queries.mask_call(db.session(), target_call)
-    )
+    return render_template("funding/calls/asked.html", call=queries.mask_call(db.session(), target_call))
 
 
 @funding.get("/borja/<token>")
@@ -275,9 +243,7 @@ def begin_post(token: str) -> ViewResponse:
         return begin(token)
     try:
         with db.transaction() as session:
-            application, link = sign_ups.use_sign_up(
-                session, token=token, build_link=build_invitation_url
-            )
+            application, link = sign_ups.use_sign_up(session, token=token, build_link=build_invitation_url)
     except DomainError as error:
         return _render_lapsed_link(error)
     if link:

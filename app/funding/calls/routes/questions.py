@@ -30,15 +30,10 @@ _QUESTIONS = "/utlysningar/<int:call_id>/fragor"
 def call_questions(call_id: int) -> ViewResponse:
     """Show a call's form, and edit its pages, cost categories, reporting and terms."""
     call = calls.get_call(db.session(), call_id)
-    page, answers = (
-        questions.build_overview_editor(call.form),
-        questions.get_overview_answers(call.form),
-    )
+    page, answers = (questions.build_overview_editor(call.form), questions.get_overview_answers(call.form))
     form = build_filled_form(build_form_class(page), answers, call.version_id)
     if _save_on_submit(form, call, None):
-        return flash_and_redirect(
-            "Frågorna är ändrade.", "applications.call_questions", call_id=call_id
-        )
+        return flash_and_redirect("Frågorna är ändrade.", "applications.call_questions", call_id=call_id)
     return form.render(
         "funding/calls/call_questions.html",
         call=call,
@@ -71,9 +66,7 @@ def _save_on_submit(form: SectionForm, call: Call, part: Section | None) -> bool
 def describe_form_size(form: tailoring.TailoredForm) -> str:
     """Describe a form's size: "9 delar med 31 frågor"."""
     sections = tailoring.list_sections(form)
-    number = sum(len(page.fields) for page in sections) + len(
-        tailoring.list_requested_attachments(form)
-    )
+    number = sum(len(page.fields) for page in sections) + len(tailoring.list_requested_attachments(form))
     return f"{len(sections)} delar med {number} frågor"
 
 
@@ -101,27 +94,16 @@ def _build_part_link(call: Call, part: Section) -> dict[str, Any]:
 def call_part(call_id: int, key: str) -> ViewResponse:
     """Edit which of a page's questions are asked, and the association's own questions."""
     call = calls.get_call(db.session(), call_id)
-    part = db.or_404(
-        {candidate.key: candidate for candidate in questions.list_editable_parts(call.form)}.get(
-            key
-        )
-    )
+    part = db.or_404({candidate.key: candidate for candidate in questions.list_editable_parts(call.form)}.get(key))
     page = questions.build_part_editor(call.form, part)
-    form = build_filled_form(
-        build_form_class(page), questions.get_part_answers(call.form, part), call.version_id
-    )
-    if rebuilt_form := rebuild_form_after_row_action(
-        form, MultiDict(request.form), request.form.get("do", "")
-    ):
+    form = build_filled_form(build_form_class(page), questions.get_part_answers(call.form, part), call.version_id)
+    if rebuilt_form := rebuild_form_after_row_action(form, MultiDict(request.form), request.form.get("do", "")):
         form = rebuilt_form
     elif _save_on_submit(form, call, part):
         message = f"Delen {part.title} är ändrad."
         return flash_and_redirect(message, "applications.call_questions", call_id=call_id)
     return form.render(
-        "funding/calls/call_part.html",
-        call=call,
-        page=page,
-        fixed=questions.list_mandatory_labels(call.form, part),
+        "funding/calls/call_part.html", call=call, page=page, fixed=questions.list_mandatory_labels(call.form, part)
     )
 
 

@@ -79,9 +79,7 @@ def _get_new_draft_or_404(application_id: int) -> Application:
 def blank(application_id: int) -> ViewResponse:
     """Download the blank Word form with the questions that this draft was begun with."""
     application = _get_new_draft_or_404(application_id)
-    return download_word_file(
-        services.render_blank_form(db.session(), application.form, application.call)
-    )
+    return download_word_file(services.render_blank_form(db.session(), application.form, application.call))
 
 
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
@@ -103,11 +101,7 @@ def bring_in(application_id: int) -> ViewResponse:
             return redirect_to_page("applications.check", application_id, message)
         # Shown at once and kept nowhere, since it may quote a personnummer.
         notes = [
-            {
-                "href": build_section_url(application_id, note.key),
-                "text": note.where,
-                "note": note.why,
-            }
+            {"href": build_section_url(application_id, note.key), "text": note.where, "note": note.why}
             for note in form_import.left
         ]
     return form.render("funding/calls/bring_in.html", application=application, left=notes)

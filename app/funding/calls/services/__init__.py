@@ -31,11 +31,7 @@ class CallFacts:
     open_to_all: bool
 
 
-_LABELS = {
-    "title": "Rubrik",
-    "text": "Ändamål",
-    "criteria": "Bedömningskriterier",
-}
+_LABELS = {"title": "Rubrik", "text": "Ändamål", "criteria": "Bedömningskriterier"}
 
 
 def create_call(
@@ -49,18 +45,14 @@ def create_call(
     _validate_facts(facts)
     call = Call(
         **_to_column_values(facts),
-        own_form=serialize_form(
-            start.form if isinstance(start, Call) else build_preset_form(start)
-        ),
+        own_form=serialize_form(start.form if isinstance(start, Call) else build_preset_form(start)),
     )
     session.add(call)
     record_audit(session, actor, call, "create_call", f"skrev utlysningen {call.title}")
     return call
 
 
-def edit_call(
-    session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts
-) -> Call:
+def edit_call(session: Session, *, actor: Actor, call_id: int, version: int, facts: CallFacts) -> Call:
     """Change a call; one that is published changes at once for everybody.
 
     Raises:
@@ -71,9 +63,7 @@ def edit_call(
     call = get_call(session, call_id)
     earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
     if earlier is not None:
-        record_audit(
-            session, actor, call, "edit_call", f"ändrade utlysningen {call.title}", **earlier
-        )
+        record_audit(session, actor, call, "edit_call", f"ändrade utlysningen {call.title}", **earlier)
     return call
 
 
@@ -107,9 +97,7 @@ def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     call = get_call(session, call_id)
     if call.published_at is not None:
         call.published_at = None
-        record_audit(
-            session, actor, call, "unpublish_call", f"avpublicerade utlysningen {call.title}"
-        )
+        record_audit(session, actor, call, "unpublish_call", f"avpublicerade utlysningen {call.title}")
     return call
 
 
@@ -134,11 +122,7 @@ def invite_to_call(
     call = get_call(session, call_id)
     if call.closes_on is not None and clock.today() > call.closes_on:
         raise DomainError("application.call_closed")
-    person = services.ensure_applicant_login(
-        session, actor=actor, colleague=colleague, build_link=build_link
-    )
+    person = services.ensure_applicant_login(session, actor=actor, colleague=colleague, build_link=build_link)
     draft = drafts.create_draft(session, actor=actor, call_id=call.id, collaborator_id=person.id)
-    collaborators.notify_added_collaborator(
-        session, draft, person, colleague, page_of(draft.id), actor=actor
-    )
+    collaborators.notify_added_collaborator(session, draft, person, colleague, page_of(draft.id), actor=actor)
     return draft

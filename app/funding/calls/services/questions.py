@@ -17,9 +17,7 @@ from app.kernel.database import editing
 from app.kernel.text.sensitive import scan_data
 
 
-def reset_form_to_preset(
-    session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset
-) -> Call:
+def reset_form_to_preset(session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset) -> Call:
     """Replace a call's form with a preset; the audit log keeps the old one."""
     call = get_call(session, call_id)
     log_text = f"bytte frågorna i utlysningen {call.title} till {START_WORDS[start].lower()}"
@@ -49,12 +47,8 @@ def change_form(
     """
     call = get_call(session, call_id)
     form = call.form
-    page = (
-        questions.build_part_editor(form, part) if part else questions.build_overview_editor(form)
-    )
-    stored_answers = (
-        questions.get_part_answers(form, part) if part else questions.get_overview_answers(form)
-    )
+    page = questions.build_part_editor(form, part) if part else questions.build_overview_editor(form)
+    stored_answers = questions.get_part_answers(form, part) if part else questions.get_overview_answers(form)
     new_answers, errors = answers.parse_answers(page, content)
     if errors:
         raise refusals.AnswersRefused(errors)
@@ -78,9 +72,7 @@ def change_form(
     return call
 
 
-def _store_form(
-    session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str
-) -> None:
+def _store_form(session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str) -> None:
     """Store the call's form if it has changed, and log the previous one."""
     if form != call.form:
         before, call.own_form = call.own_form, tailoring.serialize_form(form)

@@ -37,12 +37,7 @@ class SignUpRequester:
 
 
 def request_sign_up_link(
-    session: Session,
-    *,
-    call_id: int,
-    asker: SignUpRequester,
-    build_link: Callable[[str], str],
-    login_page: str,
+    session: Session, *, call_id: int, asker: SignUpRequester, build_link: Callable[[str], str], login_page: str
 ) -> None:
     """E-mail a sign-up link, or the login page to a known user, within the rate limits.
 
@@ -58,10 +53,7 @@ def request_sign_up_link(
     _require_open_call(call)
     now = clock.now()
     since = now - call_domain.SIGN_UP_WINDOW
-    if (
-        count_sign_ups_since(session, since, address=asker.address)
-        >= call_domain.SIGN_UPS_PER_ADDRESS
-    ):
+    if count_sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
         raise LimitReached("application.too_many_sign_ups")
     email = domain.normalize_email(asker.email)
     if count_sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
@@ -98,12 +90,8 @@ def _require_open_call(call: Call) -> None:
 
 def delete_old_sign_ups(session: Session) -> None:
     """Delete old sign-ups and their e-mails, whose addresses may never have been confirmed."""
-    session.execute(
-        delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_RETENTION)
-    )
-    outbox.delete_orphans(
-        session, subject_type=SignUp.__tablename__, existing_ids=select(SignUp.id)
-    )
+    session.execute(delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_RETENTION))
+    outbox.delete_orphans(session, subject_type=SignUp.__tablename__, existing_ids=select(SignUp.id))
 
 
 def get_usable_sign_up(session: Session, token: str) -> SignUp:
@@ -122,9 +110,7 @@ def get_usable_sign_up(session: Session, token: str) -> SignUp:
     return sign_up_row
 
 
-def use_sign_up(
-    session: Session, *, token: str, build_link: Callable[[str], str]
-) -> tuple[Application, str]:
+def use_sign_up(session: Session, *, token: str, build_link: Callable[[str], str]) -> tuple[Application, str]:
     """Consume a sign-up link: create person, login and draft; return draft and next URL.
 
     Other links for the same call and e-mail address are consumed too. Called on POST only, since
@@ -136,12 +122,8 @@ def use_sign_up(
     """
     sign_up_row = get_usable_sign_up(session, token)
     _require_open_call(sign_up_row.call)
-    consume_siblings = update(SignUp).filter_by(
-        call_id=sign_up_row.call_id, email=sign_up_row.email, consumed_at=None
-    )
-    session.execute(
-        consume_siblings.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now())
-    )
+    consume_siblings = update(SignUp).filter_by(call_id=sign_up_row.call_id, email=sign_up_row.email, consumed_at=None)
+    session.execute(consume_siblings.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now()))
     links: list[str] = []
 
     def build_and_remember_link(new_token: str) -> str:
@@ -150,11 +132,7 @@ def use_sign_up(
 
     colleague = Colleague(sign_up_row.given_name, sign_up_row.family_name, sign_up_row.email)
     person = services.ensure_applicant_login(
-        session,
-        actor=None,
-        colleague=colleague,
-        build_link=build_and_remember_link,
-        self_service=True,
+        session, actor=None, colleague=colleague, build_link=build_and_remember_link, self_service=True
     )
     user = db.or_404(accounts.find_user_by_email(session, sign_up_row.email))
     applicant = Actor(user.id, person.id, person.name)

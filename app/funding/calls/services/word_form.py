@@ -30,9 +30,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def render_blank_form(
-    session: Session, form: tailoring.TailoredForm, call: models.Call | None
-) -> RenderedFile:
+def render_blank_form(session: Session, form: tailoring.TailoredForm, call: models.Call | None) -> RenderedFile:
     """Render the blank Word form, without storing it."""
     context = build_blank_form_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
@@ -43,9 +41,7 @@ def render_blank_form(
 
 def find_blank_pdf(session: Session, call: models.Call) -> FileVersion | None:
     """Return the PDF of a call's current blank form, once the worker has made it."""
-    export = find_export_by_sha256(
-        session, render_blank_form(session, call.form, call).rendered.sha256
-    )
+    export = find_export_by_sha256(session, render_blank_form(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
 
 
@@ -91,9 +87,7 @@ def import_filled_form(
             application.form, applying_queries.list_municipality_names(session, clock.today())
         ),
         filled_blocks,
-        blank=read_blocks(
-            render_blank_form(session, application.form, application.call).rendered.content
-        ),
+        blank=read_blocks(render_blank_form(session, application.form, application.call).rendered.content),
         before=initial_answers | {key: row.content for key, row in rows.items()},
     )
     for key, answers in form_import.content.items():
@@ -105,7 +99,5 @@ def import_filled_form(
             version=rows[key].version_id if key in rows else 0,
             content=answers,
         )
-    services.record_audit(
-        session, actor, application, "form_brought_in", "läste in en ifylld blankett"
-    )
+    services.record_audit(session, actor, application, "form_brought_in", "läste in en ifylld blankett")
     return form_import

@@ -65,10 +65,7 @@ def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
     days["Överenskommelse"] = progress.agreed_on
     if progress.state in {_S.WITHDRAWN, _S.DISMISSED}:
         return tuple(_build_ended_step(label, days[label]) for label, _ in _STEPS)
-    return tuple(
-        _build_office_step(progress, number, days[label])
-        for number, (label, _) in enumerate(_STEPS)
-    )
+    return tuple(_build_office_step(progress, number, days[label]) for number, (label, _) in enumerate(_STEPS))
 
 
 def _build_ended_step(label: str, day: date | None) -> Step:
@@ -79,15 +76,9 @@ def _build_ended_step(label: str, day: date | None) -> Step:
 def _build_office_step(progress: ProgressFacts, index: int, day: date | None) -> Step:
     label = _STEPS[index][0]
     current_index = _STEP_INDEX_BY_STATE[progress.state]
-    if index == _AGREEMENT and (
-        progress.outcome is domain.ApplicationOutcome.REJECTED or progress.declined
-    ):
+    if index == _AGREEMENT and (progress.outcome is domain.ApplicationOutcome.REJECTED or progress.declined):
         return Step(label, "skipped")
-    if (
-        index == _END
-        and current_index == _AGREEMENT
-        and progress.outcome is domain.ApplicationOutcome.REJECTED
-    ):
+    if index == _END and current_index == _AGREEMENT and progress.outcome is domain.ApplicationOutcome.REJECTED:
         return Step(label, "current")
     if index < current_index:
         passed_over = index == _PREPARATION and day is None
@@ -155,32 +146,24 @@ _WAIT = NextStep(
     "Ärendet väntar på den sökandes svar och går inte vidare förrän det har kommit.",
 )
 _READ_ANSWER = NextStep(
-    "Granska kompletteringen",
-    "applications.difference",
-    "Den sökande har svarat. Se vad som är ändrat, sida vid sida.",
+    "Granska kompletteringen", "applications.difference", "Den sökande har svarat. Se vad som är ändrat, sida vid sida."
 )
 _PROPOSE = NextStep(
-    "Skriv förslag till beslut",
-    "applications.proposal",
-    "Beredningen är klar. Skriv vad styrelsen föreslås besluta.",
+    "Skriv förslag till beslut", "applications.proposal", "Beredningen är klar. Skriv vad styrelsen föreslås besluta."
 )
 _PLACE = NextStep(
     "Lägg på dagordningen",
     "applications.put_on_agenda",
     "Förslaget är skrivet. Välj det sammanträde som ska ta upp ärendet.",
 )
-_PREPARE = NextStep(
-    "Lämna till beredning", "applications.prepare", "Välj den grupp som bereder ansökan."
-)
+_PREPARE = NextStep("Lämna till beredning", "applications.prepare", "Välj den grupp som bereder ansökan.")
 _TAKE_POSITION = NextStep(
     "Skriv gruppens ställningstagande",
     "applications.position",
     "När gruppen har tagit ställning skriver du förslaget till styrelsen.",
 )
 _READ_OPINIONS = NextStep(
-    "Läs yttrandena",
-    "applications.preparation",
-    "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning.",
+    "Läs yttrandena", "applications.preparation", "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning."
 )
 _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
@@ -215,9 +198,7 @@ _LETTER = NextStep(
     "Paragrafen är justerad. Den sökande ska få veta vad styrelsen beslutade.",
 )
 _AGREE = NextStep(
-    "Skriv överenskommelsen",
-    "applications.agreement",
-    "Beslutet får genomföras när överenskommelsen är undertecknad.",
+    "Skriv överenskommelsen", "applications.agreement", "Beslutet får genomföras när överenskommelsen är undertecknad."
 )
 _SIGNED = NextStep(
     "Registrera underskriften",
@@ -273,10 +254,7 @@ def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
     """List the step after a decision: the letter first, then any agreement (rule AGR)."""
     if not facts.letter_sent:
         return (_LETTER,)
-    if (
-        facts.outcome is domain.ApplicationOutcome.REJECTED
-        or facts.agreement is AgreementState.SIGNED
-    ):
+    if facts.outcome is domain.ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
         return ()
     return (_SIGNED if facts.agreement is AgreementState.OFFERED else _AGREE,)
 
@@ -322,10 +300,7 @@ def get_status_label(facts: ApplicantFacts) -> str:
     """Return the status label shown to the applicant (rule DEC)."""
     if facts.declined:
         return domain.DECLINED_WORD
-    if facts.state is _S.DECIDED and facts.agreement in {
-        AgreementState.OFFERED,
-        AgreementState.SIGNED,
-    }:
+    if facts.state is _S.DECIDED and facts.agreement in {AgreementState.OFFERED, AgreementState.SIGNED}:
         return "Överenskommelse"
     if facts.outcome and facts.state is _S.CLOSED:  # The granted initiative continues.
         return domain.OUTCOME_WORDS[facts.outcome]
@@ -360,9 +335,7 @@ def _list_applicant_step_days(facts: ApplicantFacts) -> tuple[date | None, ...]:
 
 def _build_applicant_step(facts: ApplicantFacts, index: int, label: str, day: date | None) -> Step:
     current_index = _APPLICANT_STEP_INDEX_BY_STATE[facts.state]
-    if index == _APPLICANT_AGREEMENT and (
-        facts.outcome is domain.ApplicationOutcome.REJECTED or facts.declined
-    ):
+    if index == _APPLICANT_AGREEMENT and (facts.outcome is domain.ApplicationOutcome.REJECTED or facts.declined):
         return Step(label, "skipped")
     if facts.state is _S.DECIDED and facts.outcome is domain.ApplicationOutcome.REJECTED:
         current_index = len(_LABELS) - 1

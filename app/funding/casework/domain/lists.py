@@ -104,9 +104,7 @@ class ApplicationListRow(NamedTuple):
         """The office's status label: declined by the applicant, else outcome, else state."""
         if self.declined_on:
             return domain.DECLINED_WORD
-        return (
-            domain.OUTCOME_WORDS[self.outcome] if self.outcome else domain.OFFICE_WORDS[self.state]
-        )
+        return domain.OUTCOME_WORDS[self.outcome] if self.outcome else domain.OFFICE_WORDS[self.state]
 
     @property
     def applicants_word(self) -> str:
@@ -173,11 +171,7 @@ class Span(StrEnum):
     ALL = "alla"
 
 
-SPAN_WORDS = {
-    Span.FIVE: "Fem år",
-    Span.TEN: "Tio år",
-    Span.ALL: "Alla år",
-}
+SPAN_WORDS = {Span.FIVE: "Fem år", Span.TEN: "Tio år", Span.ALL: "Alla år"}
 
 
 def parse_span(text: str) -> Span:

@@ -17,9 +17,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 
 _IS_REVISION = ApplicationDecision.cause != ""
-_IN_EFFECT_SINCE = case(
-    (_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at
-)
+_IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,10 +41,7 @@ def _select_waiting_columns(
     statement: Select[*tuple[Any, ...]], since: ColumnElement[Any] = _IN_EFFECT_SINCE
 ) -> db.Statement:
     return statement.with_only_columns(
-        Application.id,
-        Application.name,
-        RecordedDecision.paragraph_label,
-        since.label("recorded_at"),
+        Application.id, Application.name, RecordedDecision.paragraph_label, since.label("recorded_at")
     ).order_by(RecordedDecision.id, Application.id)
 
 
@@ -61,9 +56,7 @@ def _select_awaiting_stated_decision() -> db.Statement:
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
         .where(
-            Application.state == domain.ApplicationState.ON_AGENDA,
-            RecordedDecision.round.is_not(None),
-            AWAITS_RULING,
+            Application.state == domain.ApplicationState.ON_AGENDA, RecordedDecision.round.is_not(None), AWAITS_RULING
         ),
         since=RecordedDecision.recorded_at.expression,
     )
@@ -85,7 +78,7 @@ def _select_awaiting_letter() -> db.Statement:
             (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
             Application.declined_on.is_(None),
             ~has_letter,
-        ),
+        )
     )
 
 
@@ -96,18 +89,14 @@ def list_awaiting_agreement(session: Session) -> list[WaitingAfterRow]:
 
 @db.prepared
 def _select_awaiting_agreement() -> db.Statement:
-    is_offered = exists().where(
-        Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
-    )
+    is_offered = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
     return _select_waiting_columns(
         _select_with_effective_decision().where(
             Application.state == domain.ApplicationState.DECIDED,
-            Application.outcome.in_(
-                (domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)
-            ),
+            Application.outcome.in_((domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)),
             ApplicationDecision.record_id == Application.decision_record_id,
             ~is_offered,
-        ),
+        )
     )
 
 

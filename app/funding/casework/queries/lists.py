@@ -66,10 +66,7 @@ def _select_list_columns() -> Select[*tuple[Any, ...]]:
         .label("completion_open"),
         Application.declined_on,
         select(ApplicationDecision.kind)
-        .where(
-            ApplicationDecision.application_id == Application.id,
-            ApplicationDecision.record_id.is_not(None),
-        )
+        .where(ApplicationDecision.application_id == Application.id, ApplicationDecision.record_id.is_not(None))
         .order_by(ApplicationDecision.round.desc())
         .limit(1)
         .scalar_subquery()
@@ -85,9 +82,7 @@ def list_applications(
 
     With ``page=None``, list them all.
     """
-    query = _select_page(actor, replace(filters, text=""), page).where(
-        *_iter_search_conditions(session, filters.text)
-    )
+    query = _select_page(actor, replace(filters, text=""), page).where(*_iter_search_conditions(session, filters.text))
     return db.fetch_all(session, ApplicationListRow, query)
 
 
@@ -98,16 +93,12 @@ def _select_page(actor: Actor, filters: ApplicationFilter, page: int | None) -> 
         .where(build_visibility_filter(actor), *_iter_filter_conditions(filters))
         .order_by(Application.submitted_at.desc().nulls_first(), Application.id.desc())
     )
-    return (
-        statement if page is None else statement.offset((page - 1) * PAGE_SIZE).limit(PAGE_SIZE + 1)
-    )
+    return statement if page is None else statement.offset((page - 1) * PAGE_SIZE).limit(PAGE_SIZE + 1)
 
 
 def _iter_search_conditions(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
-    for word in (
-        search_terms.split_query(register.resolve_search_text(session, text)) if text else ()
-    ):
+    for word in search_terms.split_query(register.resolve_search_text(session, text)) if text else ():
         yield text_search.contains_any_spelling(session, word, *columns)
 
 
@@ -125,24 +116,16 @@ def _iter_filter_conditions(filters: ApplicationFilter) -> Iterator[ColumnElemen
         yield Application.direction == filters.direction
     if filters.municipality:
         is_in_municipality = models.ApplicationPlace.municipality == filters.municipality
-        yield Application.id.in_(
-            select(models.ApplicationPlace.application_id).where(is_in_municipality)
-        )
+        yield Application.id.in_(select(models.ApplicationPlace.application_id).where(is_in_municipality))
 
 
 def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[int, Submitted]:
     """Return the form and answers last submitted, for those that came with a call's own form."""
     latest = select(func.max(Submission.id)).group_by(Submission.application_id)
     submissions = session.scalars(
-        select(Submission).where(
-            Submission.id.in_(latest), Submission.application_id.in_(application_ids)
-        )
+        select(Submission).where(Submission.id.in_(latest), Submission.application_id.in_(application_ids))
     )
-    return {
-        row.application_id: (row.form, row.content["sections"])
-        for row in submissions
-        if row.own_form
-    }
+    return {row.application_id: (row.form, row.content["sections"]) for row in submissions if row.own_form}
 
 
 def list_undecided(session: Session, actor: Actor) -> list[ApplicationListRow]:
@@ -222,13 +205,9 @@ def get_saved_view(session: Session, *, person_id: int, view_id: int) -> SavedVi
 
 _YEARS_AHEAD = 20  # more than any application spans
 _IS_SUBMITTED = Application.case_id.is_not(None)
-_APPLIED = func.sum(case((Application.applied_ore > 0, Application.applied_ore), else_=0)).label(
-    "applied"
-)
+_APPLIED = func.sum(case((Application.applied_ore > 0, Application.applied_ore), else_=0)).label("applied")
 _NOT_DECLINED = Application.declined_on.is_(None)
-_GRANTED = func.sum(
-    case((_NOT_DECLINED, func.coalesce(Application.granted_ore, 0)), else_=0)
-).label("granted")
+_GRANTED = func.sum(case((_NOT_DECLINED, func.coalesce(Application.granted_ore, 0)), else_=0)).label("granted")
 
 
 class KindSum(NamedTuple):
@@ -308,10 +287,7 @@ def find_contact_entries(
     rows = [
         *session.execute(
             select(Application.id, Application.name, models.ApplicationSection.content)
-            .join(
-                models.ApplicationSection,
-                models.ApplicationSection.application_id == Application.id,
-            )
+            .join(models.ApplicationSection, models.ApplicationSection.application_id == Application.id)
             .where(
                 models.ApplicationSection.key == _CONTACTS,
                 _may_contain(models.ApplicationSection.content, lowered_emails, name_words),

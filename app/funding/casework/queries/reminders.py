@@ -18,10 +18,7 @@ def list_open_completion_requests(session: Session) -> Sequence[CompletionReques
     return session.scalars(
         select(CompletionRequest)
         .join(CompletionRequest.application)
-        .where(
-            CompletionRequest.state == domain.CompletionState.OPEN,
-            Application.state.in_(domain.PENDING),
-        )
+        .where(CompletionRequest.state == domain.CompletionState.OPEN, Application.state.in_(domain.PENDING))
         .options(joinedload(CompletionRequest.application), selectinload(CompletionRequest.points))
         .order_by(CompletionRequest.due_on, CompletionRequest.id)
     ).all()
@@ -47,10 +44,7 @@ def list_unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, date
     """Return the agreements that wait for the owner's signature, and when they were sent."""
     offered = (
         select(StateChange.subject_id, func.max(StateChange.at).label("at"))
-        .where(
-            StateChange.subject_type == Agreement.__tablename__,
-            StateChange.event == AgreementEvent.OFFER,
-        )
+        .where(StateChange.subject_type == Agreement.__tablename__, StateChange.event == AgreementEvent.OFFER)
         .group_by(StateChange.subject_id)
         .subquery()
     )

@@ -18,10 +18,7 @@ from app.kernel.database import db
 def list_case_ids(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
     """List (application id, case id) for the given applications."""
     query = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
-    return [
-        (application_id, case_id)
-        for application_id, case_id in session.execute(query.order_by(Application.id))
-    ]
+    return [(application_id, case_id) for application_id, case_id in session.execute(query.order_by(Application.id))]
 
 
 def select_unregistered_case_ids() -> Select[int | None]:
@@ -71,10 +68,7 @@ _WITH_THE_OFFICE = (
 
 def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
     """Select waiting applications, with a row per open or unread completion request."""
-    unread = and_(
-        CompletionRequest.state == domain.CompletionState.ANSWERED,
-        CompletionRequest.read_at.is_(None),
-    )
+    unread = and_(CompletionRequest.state == domain.CompletionState.ANSWERED, CompletionRequest.read_at.is_(None))
     waits = or_(CompletionRequest.state == domain.CompletionState.OPEN, unread)
     return (
         select(
@@ -87,17 +81,13 @@ def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
             CompletionRequest.answered_at,
             CompletionRequest.answer_number,
         )
-        .outerjoin(
-            CompletionRequest, and_(CompletionRequest.application_id == Application.id, waits)
-        )
+        .outerjoin(CompletionRequest, and_(CompletionRequest.application_id == Application.id, waits))
         .where(
             or_(
                 Application.state.in_(_WITH_THE_OFFICE),
                 and_(Application.state == domain.ApplicationState.DRAFT, Application.on_paper),
-                and_(
-                    Application.state.in_(sorted(domain.PENDING)), CompletionRequest.id.is_not(None)
-                ),
-            ),
+                and_(Application.state.in_(sorted(domain.PENDING)), CompletionRequest.id.is_not(None)),
+            )
         )
         .order_by(Application.submitted_at, Application.id, CompletionRequest.number)
     )
@@ -115,10 +105,6 @@ def _select_waiting() -> db.Statement:
 
 def list_own_open_completions(session: Session, person_id: int) -> list[WaitingRow]:
     """List the open completion requests of applications that a person collaborates on."""
-    joined = _select_waiting_rows().join(
-        Collaborator, Collaborator.application_id == Application.id
-    )
-    query = joined.where(
-        Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN
-    )
+    joined = _select_waiting_rows().join(Collaborator, Collaborator.application_id == Application.id)
+    query = joined.where(Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN)
     return db.fetch_all(session, WaitingRow, query)

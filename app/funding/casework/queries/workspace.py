@@ -40,9 +40,7 @@ class HandlingProgress:
     agreed_on: date | None = None
 
 
-def map_event_days(
-    session: Session, application: Application
-) -> dict[domain.ApplicationEvent, date]:
+def map_event_days(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
     """Map each of the application's events to the date that it last happened."""
     days = {
         domain.ApplicationEvent(state_change.event): clock.local_date(state_change.at)
@@ -56,14 +54,11 @@ def map_event_days(
     return days
 
 
-def get_agreement_status(
-    session: Session, application_id: int
-) -> tuple[AgreementState | None, date | None]:
+def get_agreement_status(session: Session, application_id: int) -> tuple[AgreementState | None, date | None]:
     """Return the state and signing date of the agreement that is not given up, if any."""
     row = session.execute(
         select(Agreement.state, Agreement.signed_on).where(
-            Agreement.application_id == application_id,
-            Agreement.state != AgreementState.GIVEN_UP,
+            Agreement.application_id == application_id, Agreement.state != AgreementState.GIVEN_UP
         )
     ).first()
     return (row.state, row.signed_on) if row else (None, None)
@@ -88,16 +83,13 @@ def load_handling_progress(session: Session, application: Application) -> Handli
         proposal_made=Stage.PROPOSAL in stages,
         board_on=ruling_queries.find_board_day(session, application.id) if on_agenda else None,
         decision_stated=Stage.DECISION in stages,
-        letter_sent=settled
-        and ruling_queries.find_sent_letter(session, application.id) is not None,
+        letter_sent=settled and ruling_queries.find_sent_letter(session, application.id) is not None,
         agreement=agreement,
         agreed_on=agreed_on,
     )
 
 
-def list_events(
-    session: Session, application_id: int, only: Sequence[str] = ()
-) -> Sequence[AuditEntry]:
+def list_events(session: Session, application_id: int, only: Sequence[str] = ()) -> Sequence[AuditEntry]:
     """List the 100 latest audit entries of an application and its parts, newest first.
 
     The writers' private actions are left out, unless they are among the actions in ``only``.
@@ -108,21 +100,10 @@ def list_events(
     }
     subject_filters = (
         and_(AuditEntry.subject_type == table, AuditEntry.subject_id.in_(ids))
-        for table, ids in {
-            Application.__tablename__: [application_id],
-            **child_ids_by_table,
-        }.items()
+        for table, ids in {Application.__tablename__: [application_id], **child_ids_by_table}.items()
     )
-    action_filter = (
-        AuditEntry.action.in_(only)
-        if only
-        else AuditEntry.action.not_in(domain.WRITERS_PRIVATE_ACTIONS)
-    )
-    query = (
-        select(AuditEntry)
-        .where(action_filter, or_(*subject_filters))
-        .order_by(AuditEntry.id.desc())
-    )
+    action_filter = AuditEntry.action.in_(only) if only else AuditEntry.action.not_in(domain.WRITERS_PRIVATE_ACTIONS)
+    query = select(AuditEntry).where(action_filter, or_(*subject_filters)).order_by(AuditEntry.id.desc())
     return session.scalars(query.limit(MAX_EVENTS)).all()
 
 
@@ -138,9 +119,7 @@ class Message:
 def list_messages(session: Session, application: Application) -> list[Message]:
     """List the e-mails to the applicant, except invitations, once each, newest first."""
     messages_by_key: dict[tuple[str, str], Message] = {}
-    rows = outbox.messages_about(
-        session, subject_type=Application.__tablename__, subject_id=application.id
-    )
+    rows = outbox.messages_about(session, subject_type=Application.__tablename__, subject_id=application.id)
     for row in rows:
         if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITATION_SUBJECT)):
             continue

@@ -22,12 +22,7 @@ from app.funding.applying import queries as applying_queries
 from app.funding.applying.domain import completions, describe_next_steps
 from app.funding.applying.domain.checks import SectionState
 from app.funding.applying.services.declines import may_decline
-from app.funding.applying.services.submissions import (
-    CheckResult,
-    check_answers,
-    get_expected_schedule,
-    is_late,
-)
+from app.funding.applying.services.submissions import CheckResult, check_answers, get_expected_schedule, is_late
 from app.funding.casework.domain import journey
 from app.funding.casework.domain.journey import ApplicantAction, ApplicantFacts, NextStep
 from app.funding.casework.queries import workspace
@@ -53,9 +48,7 @@ STATE_MARKS = {
 _ACTIONS_REQUIRED = {ApplicantAction.COMPLETE, ApplicantAction.SIGN}
 _NEXT_STEP_BY_ACTION = {
     ApplicantAction.SUBMIT: NextStep(
-        "Granska och skicka in",
-        "applications.submit",
-        "Inget saknas. Läs igenom ansökan och skicka in den.",
+        "Granska och skicka in", "applications.submit", "Inget saknas. Läs igenom ansökan och skicka in den."
     ),
     ApplicantAction.TOO_LATE: NextStep(
         "",
@@ -69,9 +62,7 @@ _NEXT_STEP_BY_ACTION = {
         "Kansliet behöver fler uppgifter. Ansökan bereds inte vidare innan ni svarat.",
     ),
     ApplicantAction.READ_DECISION: NextStep(
-        "Läs beslutet",
-        "applications.sent_letter",
-        "Här står vad styrelsen beslutade, varför, och vad som händer nu.",
+        "Läs beslutet", "applications.sent_letter", "Här står vad styrelsen beslutade, varför, och vad som händer nu."
     ),
     ApplicantAction.SIGN: NextStep(
         "Läs överenskommelsen",
@@ -80,9 +71,7 @@ _NEXT_STEP_BY_ACTION = {
     ),
 }
 _READ_THROUGH = NextStep(
-    "Läs igenom ansökan",
-    "applications.preview",
-    "Inget saknas. Den av er som får skicka in ansökan gör det.",
+    "Läs igenom ansökan", "applications.preview", "Inget saknas. Den av er som får skicka in ansökan gör det."
 )
 _SECTION_WORDS = {
     SectionState.UNTOUCHED: "Inte påbörjad",
@@ -100,9 +89,7 @@ _APPLICANT_LOG_ACTIONS = (
 )
 
 
-def render_applicant_page(
-    session: Session, application: Application, access: domain.Access, actor: Actor
-) -> str:
+def render_applicant_page(session: Session, application: Application, access: domain.Access, actor: Actor) -> str:
     """Render an application's page for one of its collaborators."""
     is_draft = application.state is domain.ApplicationState.DRAFT
     draft_check = check_answers(session, application) if is_draft else None
@@ -123,29 +110,21 @@ def render_applicant_page(
     return render_template(
         "funding/casework/applicant.html",
         former=is_former,
-        requests=payment_routes.list_former_request_links(session, application.id, actor)
-        if is_former
-        else (),
+        requests=payment_routes.list_former_request_links(session, application.id, actor) if is_former else (),
         application=application,
         word=journey.get_status_label(facts),
         mark=_get_status_icon(application, action),
         steps=journey.build_applicant_steps(facts),
         next=step or _build_next_step(session, application, action, facts, leads=can_submit),
-        outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name)
-        if application.outcome
-        else None,
+        outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name) if application.outcome else None,
         body_name=body_name,
         body_in_text=format_mid_sentence(body_name),
         decision=decision,
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
         comparison=ruling_queries.build_comparison(session, application),
-        initiative=initiative_routes.build_initiative_link(
-            session, application.extends_id or application.id, actor
-        ),
+        initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
         put_off=effect if application.state in domain.UNDECIDED and facts.last_decision else None,
-        may_decline=can_submit
-        and application.awaits_agreement
-        and may_decline(session, actor, application),
+        may_decline=can_submit and application.awaits_agreement and may_decline(session, actor, application),
         decision_links=_list_decision_links(session, application, facts, action),
         refused=_load_rejection_details(session, application),
         sections=_build_section_rows(application, draft_check) if draft_check else (),
@@ -196,10 +175,7 @@ def _load_rejection_details(session: Session, application: Application) -> dict[
 
 
 def _load_applicant_facts(
-    session: Session,
-    application: Application,
-    access: domain.Access,
-    draft_check: CheckResult | None,
+    session: Session, application: Application, access: domain.Access, draft_check: CheckResult | None
 ) -> ApplicantFacts:
     agreement, agreed_on = workspace.get_agreement_status(session, application.id)
     decision = ruling_queries.find_decision_in_effect(session, application.id)
@@ -244,9 +220,7 @@ def build_collaborator_rows(session: Session, application_id: int) -> list[dict[
     ]
 
 
-def _build_continue_writing_step(
-    application: Application, draft_check: CheckResult
-) -> dict[str, str]:
+def _build_continue_writing_step(application: Application, draft_check: CheckResult) -> dict[str, str]:
     """Build the link to the first page with an error, or text if no answer can fix it."""
     # No answer can fix it.
     if blocker := next((problem for problem in draft_check.blockers if not problem.field), None):
@@ -262,35 +236,22 @@ def _build_continue_writing_step(
 
 
 def _build_next_step(
-    session: Session,
-    application: Application,
-    action: ApplicantAction,
-    facts: ApplicantFacts,
-    *,
-    leads: bool,
+    session: Session, application: Application, action: ApplicantAction, facts: ApplicantFacts, *, leads: bool
 ) -> dict[str, str] | None:
     """Build the next step's button and explanation; only text when there is no link."""
     if action is ApplicantAction.WAIT:
-        return {
-            "text": f"Ni behöver inte göra något nu. {describe_next_steps(facts.promise)}".strip()
-        }
+        return {"text": f"Ni behöver inte göra något nu. {describe_next_steps(facts.promise)}".strip()}
     if (
         action is ApplicantAction.NOTHING
         and application.state is domain.ApplicationState.DECIDED
         and not facts.letter_sent
     ):
         return {"text": "Beslutet skickas till er med e-post."}
-    step = (
-        _READ_THROUGH
-        if action is ApplicantAction.SUBMIT and not leads
-        else _NEXT_STEP_BY_ACTION.get(action)
-    )
+    step = _READ_THROUGH if action is ApplicantAction.SUBMIT and not leads else _NEXT_STEP_BY_ACTION.get(action)
     if step is None:
         return None
     completion = (
-        queries.find_open_completion_request(session, application.id)
-        if action is ApplicantAction.COMPLETE
-        else None
+        queries.find_open_completion_request(session, application.id) if action is ApplicantAction.COMPLETE else None
     )
     number = completion.number if completion else None
     href = step.endpoint and url_for(step.endpoint, application_id=application.id, number=number)
@@ -302,20 +263,10 @@ def _list_decision_links(
 ) -> list[tuple[str, str]]:
     """List (label, URL) of the readable decision documents, besides the next step."""
     offered = facts.agreement not in {None, AgreementState.DRAFT}
-    prepared = application.outcome is not None and preparation_queries.list_rounds(
-        session, application.id
-    )
+    prepared = application.outcome is not None and preparation_queries.list_rounds(session, application.id)
     links = (
-        (
-            "Läs beslutet",
-            "sent_letter",
-            facts.letter_sent and action is not ApplicantAction.READ_DECISION,
-        ),
-        (
-            "Läs överenskommelsen",
-            "offered_agreement",
-            offered and action is not ApplicantAction.SIGN,
-        ),
+        ("Läs beslutet", "sent_letter", facts.letter_sent and action is not ApplicantAction.READ_DECISION),
+        ("Läs överenskommelsen", "offered_agreement", offered and action is not ApplicantAction.SIGN),
         ("Läs yttrandena om ansökan", "given_opinions", bool(prepared)),
     )
     return [
@@ -343,9 +294,7 @@ def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
     """Show the decision letter as it was sent; 404 before that (rule DEC)."""
     letter = db.or_404(ruling_queries.find_sent_letter(db.session(), application.id))
     context = db.or_404(letter.file_version.data)
-    return render_template(
-        "funding/casework/applicant_letter.html", application=application, d=context, sent=letter
-    )
+    return render_template("funding/casework/applicant_letter.html", application=application, d=context, sent=letter)
 
 
 @application_view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)

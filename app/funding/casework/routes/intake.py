@@ -21,9 +21,7 @@ from app.kernel.http.web import GET_POST, ViewResponse
 P = ParamSpec("P")
 
 
-def run_or_flash_error(
-    service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs
-) -> bool:
+def run_or_flash_error(service: Callable[Concatenate[Session, P], Any], *args: P.args, **kwargs: P.kwargs) -> bool:
     """Run a service in a transaction; flash any domain error and return False."""
     try:
         with db.transaction() as session:
@@ -37,9 +35,7 @@ def run_or_flash_error(
 @routes.application_view(f"{routes.ONE}/registrera", policies.HANDLE_APPLICATION, routes.POST)
 def register(application: Application, _: Access) -> ViewResponse:
     """Register a submitted application, so that it can be prepared."""
-    registered = run_or_flash_error(
-        intake.register_application, actor=require_actor(), application_id=application.id
-    )
+    registered = run_or_flash_error(intake.register_application, actor=require_actor(), application_id=application.id)
     message = "Ansökan är registrerad." if registered else ""
     return routes.redirect_to_page("applications.workspace", application.id, message)
 
@@ -49,9 +45,7 @@ def dismiss(application: Application, _: Access) -> ViewResponse:
     """Ask for a reason, then dismiss the application."""
     form = DismissForm()
     if form.save_on_submit(intake.dismiss_application, application):
-        return routes.redirect_to_page(
-            "applications.workspace", application.id, "Ansökan är avskriven."
-        )
+        return routes.redirect_to_page("applications.workspace", application.id, "Ansökan är avskriven.")
     return form.render("funding/casework/dismiss.html", application=application)
 
 
@@ -77,7 +71,5 @@ def override_parties(application_id: int) -> ViewResponse:
     form = PartiesForm(reason=application.parties_override)
     if form.run_on_submit(intake.override_parties, application_id=application_id):
         message = "Ansökan kan nu skickas in med ett slags part."
-        return routes.redirect_to_workspace_or_back(
-            "applications.override_parties", application, message
-        )
+        return routes.redirect_to_workspace_or_back("applications.override_parties", application, message)
     return form.render("funding/casework/parties.html", application=application)

@@ -38,9 +38,7 @@ def index() -> str:
 
 def _build_filter_form(query: Query) -> ListForm:
     session = db.session()
-    return ListForm.from_query(
-        query, lists.list_submission_years(session), lists.list_municipalities(session)
-    )
+    return ListForm.from_query(query, lists.list_submission_years(session), lists.list_municipalities(session))
 
 
 def _render_index(query: Query, view_form: ViewForm) -> str:
@@ -59,9 +57,7 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         rows=rows[: lists.PAGE_SIZE],
         more=len(rows) > lists.PAGE_SIZE,
         page=page,
-        columns=_build_pipeline_columns(lists.list_undecided(session, actor), actor)
-        if shows_pipeline
-        else [],
+        columns=_build_pipeline_columns(lists.list_undecided(session, actor), actor) if shows_pipeline else [],
         views=lists.list_saved_views(session, actor.person_id),
         calls=lists.list_open_call_rows(session, clock.today()),
         sees_others=sees_others,
@@ -69,9 +65,7 @@ def _render_index(query: Query, view_form: ViewForm) -> str:
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=is_preparatory_member(actor, None),
         register=bool(url_if_allowed("registry.index")),
-        reads_groups=any(
-            predicate(actor, None) for predicate in (is_office, is_auditor, is_preparatory_member)
-        ),
+        reads_groups=any(predicate(actor, None) for predicate in (is_office, is_auditor, is_preparatory_member)),
     )
 
 
@@ -101,10 +95,7 @@ def export(suffix: str) -> Response:
     ids = [row.id for row in listed]
     questions, answers = own_answers.build_columns(ids, lists.map_own_forms(session, ids))
     headings = (*list_rules.EXPORT_HEAD, *questions)
-    rows = [
-        (*list_rules.build_export_row(row), *own_cells)
-        for row, own_cells in zip(listed, answers, strict=True)
-    ]
+    rows = [(*list_rules.build_export_row(row), *own_cells) for row, own_cells in zip(listed, answers, strict=True)]
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
     if suffix == "csv":
@@ -119,9 +110,7 @@ def save_view() -> Response | str | tuple[str, int]:
     """Save the current filters under a name."""
     form, filters = ViewForm(), _build_filter_form(request.form).to_filter()
     if form.run_on_submit(saved_views.save_view, filters=filters):
-        return flash_and_redirect(
-            f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **filters.address
-        )
+        return flash_and_redirect(f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **filters.address)
     return _render_index(request.form, form), 422
 
 
@@ -145,11 +134,7 @@ def statistics() -> str:
         lists.sum_applied_since(session, first_year), lists.sum_granted_since(session, first_year)
     )
     sums = lists.sum_by_kind(session, first_year)
-    directions = [
-        (kind_sum.direction, kind_sum.applied, kind_sum.granted)
-        for kind_sum in sums
-        if kind_sum.direction
-    ]
+    directions = [(kind_sum.direction, kind_sum.applied, kind_sum.granted) for kind_sum in sums if kind_sum.direction]
     return render_template(
         "funding/casework/statistics.html",
         earlier=lists.has_imported_grants(session),
@@ -160,14 +145,10 @@ def statistics() -> str:
         first=None if span is Span.ALL else first_year,
         years=list_rules.build_bars(sorted(years)),
         kinds=_build_linked_bars(
-            [(kind_sum.kind, kind_sum.applied, kind_sum.granted) for kind_sum in sums],
-            "kind",
-            KIND_WORDS,
+            [(kind_sum.kind, kind_sum.applied, kind_sum.granted) for kind_sum in sums], "kind", KIND_WORDS
         ),
         directions=_build_linked_bars(directions, "direction", DIRECTION_WORDS),
-        places=_build_linked_bars(
-            lists.sum_by_municipality(session, first_year), "municipality", {}
-        ),
+        places=_build_linked_bars(lists.sum_by_municipality(session, first_year), "municipality", {}),
     )
 
 
@@ -180,9 +161,5 @@ def _build_linked_bars(
     linked_bars = []
     for bar in list_rules.build_bars(list_rules.merge_sums(applied, granted)):
         filter_args: dict[str, Any] = {filter_name: bar.label}
-        linked_bars.append(
-            replace(
-                bar, label=labels.get(bar.label, bar.label), href=url_for(".index", **filter_args)
-            )
-        )
+        linked_bars.append(replace(bar, label=labels.get(bar.label, bar.label), href=url_for(".index", **filter_args)))
     return tuple(linked_bars)

@@ -32,9 +32,7 @@ def granted() -> str:
     rows = open_data_queries.list_public_grants(session, year) if year else []
     cited = {DecisionCited(grant.record_id, grant.paragraph_label) for grant in rows}
     published = {
-        key: url
-        for url_by_decision in decisions_published(session, cited)
-        for key, url in url_by_decision.items()
+        key: url for url_by_decision in decisions_published(session, cited) for key, url in url_by_decision.items()
     }
     return render_template(
         "funding/casework/granted.html",
@@ -43,9 +41,7 @@ def granted() -> str:
         year=year,
         years=years,
         pages=published,
-        initiatives=initiative_routes.map_public_links(
-            session, [row.application_id for row in rows]
-        ),
+        initiatives=initiative_routes.map_public_links(session, [row.application_id for row in rows]),
     )
 
 
@@ -64,12 +60,8 @@ def as_json() -> Response:
 def as_table() -> Response:
     """Download all grants as CSV for Excel."""
     funder = _get_funder()
-    rows = (
-        build_csv_row(grant, funder) for grant in open_data_queries.list_public_grants(db.session())
-    )
-    return download(
-        to_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV_MIMETYPE
-    )
+    rows = (build_csv_row(grant, funder) for grant in open_data_queries.list_public_grants(db.session()))
+    return download(to_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV_MIMETYPE)
 
 
 def _get_funder() -> Funder:

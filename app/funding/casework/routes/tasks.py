@@ -40,15 +40,11 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
     """List the office's tasks on applications, and an applicant's open completions."""
     tasks: list[Task] = []
     if actor.may(HANDLE_APPLICATION):
-        office_tasks = [
-            _build_office_task(session, row, today) for row in list_waiting_applications(session)
-        ]
+        office_tasks = [_build_office_task(session, row, today) for row in list_waiting_applications(session)]
         tasks += [task for task in office_tasks if task is not None]
         tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
     if is_applicant(actor, None):
-        tasks += [
-            _build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)
-        ]
+        tasks += [_build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)]
     return tasks
 
 
@@ -56,9 +52,7 @@ def _build_question_task(question: Question) -> Task:
     subject = "önskan om mer tid för" if question.wanted_until else "frågan om"
     return Task(
         text=f"Svara på {subject} ansökan {question.application.name or 'utan namn'}",
-        href=url_for(
-            "applications.question", application_id=question.application_id, question_id=question.id
-        ),
+        href=url_for("applications.question", application_id=question.application_id, question_id=question.id),
         due=next_working_day(clock.local_date(question.asked_at)),
         rule="den sökande väntar",
     )
@@ -70,11 +64,7 @@ def _build_office_task(session: Session, row: WaitingRow, today: date) -> Task |
         return _build_next_step_task(session, row)
     if row.answered_at is not None:
         return _build_review_completion_task(row, clock.local_date(row.answered_at))
-    return (
-        _build_overdue_completion_task(row)
-        if row.due_on is not None and row.due_on < today
-        else None
-    )
+    return _build_overdue_completion_task(row) if row.due_on is not None and row.due_on < today else None
 
 
 def _build_next_step_task(session: Session, row: WaitingRow) -> Task:
@@ -106,11 +96,7 @@ def _build_register_task(row: WaitingRow) -> Task:
 def _build_review_completion_task(row: WaitingRow, answered_on: date) -> Task:
     return Task(
         text=f"Granska kompletteringen av {row.name}",
-        href=url_for(
-            "applications.difference",
-            application_id=row.application_id,
-            number=row.answer_number or 0,
-        ),
+        href=url_for("applications.difference", application_id=row.application_id, number=row.answer_number or 0),
         due=next_working_day(answered_on),
         rule="beredningen väntar på den",
     )
@@ -138,9 +124,7 @@ def _build_complete_task(row: WaitingRow) -> Task:
 
 
 def _build_completion_url(row: WaitingRow) -> str:
-    return url_for(
-        "applications.completion", application_id=row.application_id, number=row.number or 0
-    )
+    return url_for("applications.completion", application_id=row.application_id, number=row.number or 0)
 
 
 def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -149,10 +133,7 @@ def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Ta
         return []
     tasks = [
         Task(
-            text=(
-                "Skriv klart ansökan "
-                f"{changes.format_title(draft.name, draft.topic) or 'utan namn'}"
-            ),
+            text=(f"Skriv klart ansökan {changes.format_title(draft.name, draft.topic) or 'utan namn'}"),
             href=url_for("applications.workspace", application_id=draft.id),
             due=draft.last_day,
             rule="sista ansökningsdag" if draft.last_day else "",
@@ -246,9 +227,7 @@ def _build_position_task(session: Session, preparation: Preparation) -> Task:
         text=text,
         href=url_for(endpoint, application_id=preparation.application_id),
         due=preparation.meets_on or preparation.due_on,
-        rule=f"{preparation.group}: {preparation.summary}"
-        if is_divided
-        else f"{preparation.group}",
+        rule=f"{preparation.group}: {preparation.summary}" if is_divided else f"{preparation.group}",
     )
 
 
@@ -263,20 +242,14 @@ def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
             "Ge besked", next_working_day(waiting_row.recorded_on)
         )
     for round_ in preparation_queries.list_open_rounds(session):
-        deadlines_by_application[round_.application_id] = CaseDeadline(
-            "Bereds", round_.by_when, ours=False
-        )
+        deadlines_by_application[round_.application_id] = CaseDeadline("Bereds", round_.by_when, ours=False)
     for row in list_waiting_applications(session):
         if row.answered_at is not None:
             deadlines_by_application[row.application_id] = CaseDeadline("Granska svaret")
         elif row.number is not None:
-            deadlines_by_application[row.application_id] = CaseDeadline(
-                "Svar", row.due_on, ours=False
-            )
+            deadlines_by_application[row.application_id] = CaseDeadline("Svar", row.due_on, ours=False)
         elif row.state is ApplicationState.SUBMITTED:
-            deadlines_by_application[row.application_id] = CaseDeadline(
-                "Registrera", _build_register_task(row).due
-            )
+            deadlines_by_application[row.application_id] = CaseDeadline("Registrera", _build_register_task(row).due)
     return {
         case_id: deadlines_by_application[application_id]
         for application_id, case_id in list_case_ids(session, deadlines_by_application)

@@ -15,13 +15,7 @@ from app.association.register.services import map_decision_urls
 from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
-from app.funding.applications.domain import (
-    GRANTED,
-    Access,
-    ApplicationState,
-    CompletionState,
-    DecisionKind,
-)
+from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content
@@ -70,9 +64,7 @@ if TYPE_CHECKING:
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
 
 
-def _build_step_rows(
-    application: Application, access: Access, progress: HandlingProgress
-) -> list[Step]:
+def _build_step_rows(application: Application, access: Access, progress: HandlingProgress) -> list[Step]:
     office_steps = build_office_steps(
         ProgressFacts(
             state=application.state,
@@ -103,11 +95,7 @@ def _build_next_step_links(
     viewpoint = _get_viewpoint(require_actor(), access)
     today = clock.today()
     is_in_preparation = application.state is ApplicationState.IN_PREPARATION
-    latest = (
-        preparation_queries.find_latest_round(session, application.id)
-        if is_in_preparation
-        else None
-    )
+    latest = preparation_queries.find_latest_round(session, application.id) if is_in_preparation else None
     open_round = latest if latest and latest.open else None
     facts = NextStepFacts(
         state=application.state,
@@ -117,14 +105,10 @@ def _build_next_step_links(
         opinion_waits=viewpoint is Viewpoint.GROUP
         and any(
             row.waits and row.application_id == application.id
-            for row in preparation_queries.list_requested_opinions(
-                session, require_actor().person_id, today
-            )
+            for row in preparation_queries.list_requested_opinions(session, require_actor().person_id, today)
         ),
         round_open=open_round is not None,
-        awaits_group=open_round is not None
-        and open_round.expects_opinions
-        and open_round.awaits_group(today),
+        awaits_group=open_round is not None and open_round.expects_opinions and open_round.awaits_group(today),
         position_taken=open_round is not None and open_round.position is not None,
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,
@@ -154,38 +138,19 @@ def _get_viewpoint(actor: Actor, access: Access) -> Viewpoint:
     return Viewpoint.GROUP if actor.may(policies.GIVE_OPINION, access) else Viewpoint.READER
 
 
-def _find_unread_completion(
-    completion_requests: Sequence[CompletionRequest],
-) -> CompletionRequest | None:
+def _find_unread_completion(completion_requests: Sequence[CompletionRequest]) -> CompletionRequest | None:
     """Return the latest answer that the office has not looked at."""
     return next(
-        (
-            completion
-            for completion in completion_requests
-            if completion.answered_at and not completion.read_at
-        ),
-        None,
+        (completion for completion in completion_requests if completion.answered_at and not completion.read_at), None
     )
 
 
-def _find_open_completion(
-    completion_requests: Sequence[CompletionRequest],
-) -> CompletionRequest | None:
-    return next(
-        (
-            completion
-            for completion in completion_requests
-            if completion.state is CompletionState.OPEN
-        ),
-        None,
-    )
+def _find_open_completion(completion_requests: Sequence[CompletionRequest]) -> CompletionRequest | None:
+    return next((completion for completion in completion_requests if completion.state is CompletionState.OPEN), None)
 
 
 def _iter_attention_items(
-    application: Application,
-    access: Access,
-    content: Content,
-    completion_requests: Sequence[CompletionRequest],
+    application: Application, access: Access, content: Content, completion_requests: Sequence[CompletionRequest]
 ) -> Iterator[dict[str, str]]:
     """Yield what is awaited or overdue, then the application's own problems."""
     today = clock.today()
@@ -206,9 +171,7 @@ def _iter_attention_items(
     yield from _iter_problem_links(application, access, content)
 
 
-def _iter_problem_links(
-    application: Application, access: Access, content: Content
-) -> Iterator[dict[str, str]]:
+def _iter_problem_links(application: Application, access: Access, content: Content) -> Iterator[dict[str, str]]:
     """Yield the application's problems, each linked to where it is read or edited."""
     title_by_key = map_section_titles(application.form)
     for problem in submissions.list_problems(db.session(), application, content):
@@ -216,9 +179,7 @@ def _iter_problem_links(
             continue
         href = "#bilagor" if problem.section == FILES else f"#del-{problem.section}"
         if problem.section != FILES and access.on_paper and access.can_edit_page(problem.section):
-            href = url_if_allowed(
-                "applications.section", access, application_id=application.id, key=problem.section
-            )
+            href = url_if_allowed("applications.section", access, application_id=application.id, key=problem.section)
         yield {
             "text": f"{title_by_key[problem.section]}: {problem.text}",
             "href": href,
@@ -243,9 +204,7 @@ def build_application_panel(session: Session, case: Case, actor: Actor) -> CaseP
     return CasePanel("Ansökan", (link,))
 
 
-def render_preparation_panel(
-    session: Session, application: Application, access: Access, actor: Actor
-) -> Markup | None:
+def render_preparation_panel(session: Session, application: Application, access: Access, actor: Actor) -> Markup | None:
     """Render the latest round's opinions; None if there is none that the user may see."""
     if not actor.may(policies.READ_PREPARATION, access):
         return None
@@ -257,33 +216,25 @@ def render_preparation_panel(
         "funding/casework/_preparation_panel.html",
         application=application,
         round_=preparation,
-        visible=opinions.can_see_round_opinions(
-            session, actor=actor, access=access, round_=preparation
-        ),
+        visible=opinions.can_see_round_opinions(session, actor=actor, access=access, round_=preparation),
         own_opinions=preparation_queries.list_own_opinions(session, preparation, actor.person_id)
         if can_give_opinion
         else (),
     )
 
 
-def render_board_panel(
-    session: Session, application: Application, access: Access, actor: Actor
-) -> Markup | None:
+def render_board_panel(session: Session, application: Application, access: Access, actor: Actor) -> Markup | None:
     """Render the panel with proposal, agenda, decision, letter and agreement."""
     visible_states = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
     if application.state not in visible_states or not actor.may(policies.READ_PREPARATION, access):
         return None
     proposal = ruling_queries.find_proposal(session, application.id)
-    in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (
-        None,
-        None,
-    )
+    in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (None, None)
     ruling = ruling_queries.read_ruling(proposal) if proposal else None
     sees_money = actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
         ruling = Ruling(
-            DecisionKind.GRANT,
-            get_full_amounts(ruling_queries.list_applied_lines(session, application.id)),
+            DecisionKind.GRANT, get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
         )
     on_agenda = application.state is ApplicationState.ON_AGENDA
     return ui.render_partial(
@@ -298,17 +249,13 @@ def render_board_panel(
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
         placements=proposals.list_meetings_with_case(session, application)[:1] if on_agenda else (),
         meeting_has_begun=on_agenda and proposals.meeting_has_begun(session, application),
-        waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application)
-        if on_agenda
-        else None,
+        waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application) if on_agenda else None,
         letter=ruling_queries.find_letter(session, in_effect.id) if in_effect else None,
         agreement=agreement_queries.find_agreement(session, application.id),
         granting=application.outcome in GRANTED and not application.declined_on,
         earlier=queries.list_application_chain(session, application)[1:],
         otherwise=queries.list_requested_changes(session, application),
-        frame=frame_queries.load_frame_years(session, application=application, ruling=ruling)
-        if sees_money
-        else (),
+        frame=frame_queries.load_frame_years(session, application=application, ruling=ruling) if sees_money else (),
     )
 
 
@@ -332,11 +279,7 @@ def _build_office_links(session: Session, application: Application) -> list[Pane
     links = []
     if proposal is not None:
         href = url_for("applications.proposal", application_id=application.id)
-        links.append(
-            PanelLink(
-                "Förslaget", href, note=summarize_ruling(ruling_queries.read_ruling(proposal))
-            )
-        )
+        links.append(PanelLink("Förslaget", href, note=summarize_ruling(ruling_queries.read_ruling(proposal))))
     return links
 
 
@@ -350,9 +293,7 @@ def workspace(application_id: int) -> ViewResponse:
     session, actor = db.session(), require_actor()
     application = queries.get_application(session, application_id)
     # An imported grant has no page of its own; use the initiative's.
-    if application.moved_in and (
-        link := initiative_routes.build_initiative_link(session, application.id, actor)
-    ):
+    if application.moved_in and (link := initiative_routes.build_initiative_link(session, application.id, actor)):
         return make_response(redirect(link.href))
     application, access = routes.get_application_or_404(application_id, policies.READ_APPLICATION)
     can_handle = actor.may(policies.HANDLE_APPLICATION, access)
@@ -369,9 +310,7 @@ def workspace(application_id: int) -> ViewResponse:
         application=application,
         office=can_handle,
         pending=is_pending,
-        is_idea=is_pending
-        and not access.completion_open
-        and application.form.start is FormPreset.IDEA,
+        is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
         undecided=is_pending or application.state is ApplicationState.ON_AGENDA,
         state=_get_status(application, access),
         steps=_build_step_rows(application, access, progress),
@@ -379,12 +318,8 @@ def workspace(application_id: int) -> ViewResponse:
         missing=list(_iter_attention_items(application, access, content, completion_requests))
         if can_handle and is_pending
         else None,
-        initiative=initiative_routes.build_initiative_link(
-            session, application.extends_id or application.id, actor
-        ),
-        short=_build_summary_rows(
-            application, content, _find_decision_url(session, application, actor)
-        ),
+        initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
+        short=_build_summary_rows(application, content, _find_decision_url(session, application, actor)),
         comparison=ruling_queries.build_comparison(session, application),
         reason=content.get("change", {}).get("reason"),
         years=sorted(budget.applied.items()),
@@ -401,9 +336,7 @@ def workspace(application_id: int) -> ViewResponse:
     )
 
 
-def _build_file_rows(
-    session: Session, application: Application, access: Access
-) -> list[dict[str, str]]:
+def _build_file_rows(session: Session, application: Application, access: Access) -> list[dict[str, str]]:
     return [
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
@@ -436,9 +369,7 @@ def _find_decision_url(session: Session, application: Application, actor: Actor)
     return map_decision_urls(session, actor, [cited]).get(cited, "")
 
 
-def _build_summary_rows(
-    application: Application, content: Content, decision_url: str
-) -> list[tuple[str, str]]:
+def _build_summary_rows(application: Application, content: Content, decision_url: str) -> list[tuple[str, str]]:
     """Build (label, text) rows summarising who applies for what."""
     initiative, parties = content.get("initiative") or {}, content.get("parties") or {}
     party_rows = parties.get("parties") or ()
@@ -459,24 +390,17 @@ def _format_granted(application: Application, decision_url: str) -> str:
     """Summarise the granted amount with its §; empty until it is attested (rule DEC)."""
     if application.outcome is None:
         return ""
-    amounts = (
-        f"{format_kronor(application.granted_ore or 0)} av sökta "
-        f"{format_kronor(application.applied_ore)}"
-    )
+    amounts = f"{format_kronor(application.granted_ore or 0)} av sökta {format_kronor(application.applied_ore)}"
     if application.applied_ore <= 0:
         amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
     name = application.paragraph_label
-    linked = (
-        Markup('<a href="{}">{}</a>').format(decision_url, name) if decision_url else escape(name)
-    )
+    linked = Markup('<a href="{}">{}</a>').format(decision_url, name) if decision_url else escape(name)
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))
 
 
 def _build_contact_rows(content: Content) -> list[dict[str, Any]]:
     people = (content.get("contacts") or {}).get("people") or ()
-    return [
-        {**contact, "role": CONTACT_ROLES.get(contact.get("role") or "", "")} for contact in people
-    ]
+    return [{**contact, "role": CONTACT_ROLES.get(contact.get("role") or "", "")} for contact in people]
 
 
 _REQUEST_WORDS = {

@@ -27,9 +27,7 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
         DomainError: while a request for completion is open, or when it is registered already.
     """
     application = queries.get_application_for_update(session, application_id)
-    advance_application(
-        session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan"
-    )
+    advance_application(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
     case = application.case
     if case is not None and case.responsible_id is None:
         register_services.edit_case(
@@ -44,9 +42,7 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
     return application
 
 
-def dismiss_application(
-    session: Session, *, actor: Actor, application_id: int, reason: str
-) -> Application:
+def dismiss_application(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Dismiss an application, close its case and e-mail the applicant the reason.
 
     No board decision is needed. An open request for completion is withdrawn and any reservation is
@@ -58,26 +54,18 @@ def dismiss_application(
     """
     reason = _require_reason(reason)
     application = queries.get_application_for_update(session, application_id)
-    require_no_personal_numbers(
-        session, get_screening_place(application), services.IN_LETTER, reason=reason
-    )
+    require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, reason=reason)
     log_text = f"avskrev ansökan: {reason}"
-    advance_application(
-        session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason
-    )
+    advance_application(session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason)
     if open_completion := queries.find_open_completion_request(session, application.id):
         log_text = "tog tillbaka begäran om komplettering"
-        services.advance_request(
-            session, actor, open_completion, domain.CompletionEvent.WITHDRAW, log_text
-        )
+        services.advance_request(session, actor, open_completion, domain.CompletionEvent.WITHDRAW, log_text)
     application.reserved = False
     record_text = f"Besked om att ansökan är avskriven: {reason}"
     register_in_case(session, actor, application, RecordDirection.OUT, record_text)
     if application.case and application.case.state is CaseState.OPEN:
         register_services.close_case(session, actor=actor, case_id=application.case.id)
-    email = render_email(
-        "funding/casework/email/dismissed.txt", application=application, cause=reason
-    )
+    email = render_email("funding/casework/email/dismissed.txt", application=application, cause=reason)
     notifications.queue_emails(session, application, email)
     return application
 
@@ -89,9 +77,7 @@ def _require_reason(reason: str) -> str:
     return reason.strip()
 
 
-def set_reserved(
-    session: Session, *, actor: Actor, application_id: int, reserved: bool
-) -> Application:
+def set_reserved(session: Session, *, actor: Actor, application_id: int, reserved: bool) -> Application:
     """Set whether the amount applied for is reserved in the frame (rule FRAME).
 
     Raises:
@@ -108,9 +94,7 @@ def set_reserved(
     return application
 
 
-def override_parties(
-    session: Session, *, actor: Actor, application_id: int, reason: str
-) -> Application:
+def override_parties(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Accept an application although only one type of party shares the need (rule F5).
 
     Raises:

@@ -46,21 +46,14 @@ def _get_display_name(application: Application) -> str:
 
 
 def _build_reminder(
-    session: Session,
-    application: Application,
-    email: Email,
-    *,
-    recipients: Iterable[tuple[str, str]] | None = None,
+    session: Session, application: Application, email: Email, *, recipients: Iterable[tuple[str, str]] | None = None
 ) -> ReminderEmail:
     """Build a reminder e-mail, masking personnummer since nobody reviews it before sending."""
     if recipients is None:
         recipients = (
-            (recipient.name, recipient.email)
-            for recipient in notifications.list_recipients(session, application)
+            (recipient.name, recipient.email) for recipient in notifications.list_recipients(session, application)
         )
-    text = services.mask_personal_numbers(
-        session, email.text, place=notifications.get_screening_place(application)
-    )
+    text = services.mask_personal_numbers(session, email.text, place=notifications.get_screening_place(application))
     return ReminderEmail(list(recipients), replace(email, text=text))
 
 
@@ -84,17 +77,13 @@ def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
             who=completion.application.organisation,
             since=clock.local_date(completion.reminded_at or completion.sent_at),
             due_on=completion.due_on,
-            place=build_application_path(
-                completion.application, f"/komplettering/{completion.number}"
-            ),
+            place=build_application_path(completion.application, f"/komplettering/{completion.number}"),
             build_email=partial(_build_completion_reminder, session, completion),
             on_reminded=partial(setattr, completion, "reminded_at"),
         )
 
 
-def _build_completion_reminder(
-    session: Session, completion: CompletionRequest, today: date
-) -> ReminderEmail:
+def _build_completion_reminder(session: Session, completion: CompletionRequest, today: date) -> ReminderEmail:
     application = completion.application
     email = render_email(
         "funding/casework/email/completion_reminder.txt",
@@ -114,12 +103,7 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
             for opinion in preparation.opinions
             if opinion.state is OpinionState.OPEN
         }
-        if (
-            due_on
-            and unanswered_members
-            and not preparation.meeting_only
-            and preparation.position is None
-        ):
+        if due_on and unanswered_members and not preparation.meeting_only and preparation.position is None:
             yield Awaited(
                 subject=preparation,
                 title=_get_display_name(preparation.application),
@@ -132,9 +116,7 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
             )
 
 
-def _build_opinion_reminder(
-    session: Session, round_: Preparation, due_on: date, today: date
-) -> ReminderEmail:
+def _build_opinion_reminder(session: Session, round_: Preparation, due_on: date, today: date) -> ReminderEmail:
     """Build the reminder to members who have not answered, issuing each a personal link."""
     application = round_.application
     email = render_email(
@@ -144,9 +126,7 @@ def _build_opinion_reminder(
         is_late=today > due_on,
     )
     seats = links.list_unanswered_seats(session, round_)
-    reminder = _build_reminder(
-        session, application, email, recipients=[(seat.name, seat.email) for seat in seats]
-    )
+    reminder = _build_reminder(session, application, email, recipients=[(seat.name, seat.email) for seat in seats])
     link_by_email = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
     return replace(reminder, personal=link_by_email)
 
@@ -165,9 +145,7 @@ def _iter_awaited_drafts(session: Session, today: date) -> Iterator[Awaited]:
         )
 
 
-def _build_draft_reminder(
-    session: Session, draft: Application, last_day: date, _today: date
-) -> ReminderEmail:
+def _build_draft_reminder(session: Session, draft: Application, last_day: date, _today: date) -> ReminderEmail:
     email = render_email(
         "funding/casework/email/draft_reminder.txt",
         name=_get_display_name(draft),
@@ -196,9 +174,7 @@ def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
         )
 
 
-def _build_agreement_reminder(
-    session: Session, agreement: Agreement, offered_on: date, _today: date
-) -> ReminderEmail:
+def _build_agreement_reminder(session: Session, agreement: Agreement, offered_on: date, _today: date) -> ReminderEmail:
     application = agreement.application
     email = render_email(
         "funding/casework/email/agreement_reminder.txt",

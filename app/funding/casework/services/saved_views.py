@@ -9,9 +9,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
 
-def save_view(
-    session: Session, *, actor: Actor, name: str, filters: ApplicationFilter
-) -> SavedView:
+def save_view(session: Session, *, actor: Actor, name: str, filters: ApplicationFilter) -> SavedView:
     """Save filters under a name, replacing any earlier view with that name.
 
     Raises:
@@ -21,9 +19,7 @@ def save_view(
         raise DomainError("application.view_without_name", field="name")
     for earlier in lists.list_saved_views(session, actor.person_id):
         if earlier.name == name.strip():
-            existing_view = lists.get_saved_view(
-                session, person_id=actor.person_id, view_id=earlier.id
-            )
+            existing_view = lists.get_saved_view(session, person_id=actor.person_id, view_id=earlier.id)
             existing_view.query = filters.query
             return existing_view
     new_view = SavedView(person_id=actor.person_id, name=name.strip(), query=filters.query)

@@ -120,10 +120,7 @@ UNKNOWN = {
     )
 }
 _DEFAULT_CHOICES = (
-    *(
-        BreakdownChoice(common.value, Listing.REASON, word, common)
-        for common, word in COMMON_WORDS.items()
-    ),
+    *(BreakdownChoice(common.value, Listing.REASON, word, common) for common, word in COMMON_WORDS.items()),
     BreakdownChoice("af", Listing.REFERRER, "Arbetsförmedlingen"),
     BreakdownChoice("fk", Listing.REFERRER, "Försäkringskassan"),
     BreakdownChoice("municipality", Listing.REFERRER, "Kommunen"),
@@ -134,16 +131,10 @@ _DEFAULT_CHOICES = (
 
 def merge_with_default_choices(custom_choices: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
     """Merge the association's own and edited breakdowns with the defaults and "Okänd"."""
-    return list(
-        {
-            choice.key: choice for choice in (*_DEFAULT_CHOICES, *custom_choices, *UNKNOWN.values())
-        }.values()
-    )
+    return list({choice.key: choice for choice in (*_DEFAULT_CHOICES, *custom_choices, *UNKNOWN.values())}.values())
 
 
-def get_keys_in_classes(
-    choices: Iterable[BreakdownChoice], classes: Collection[Common]
-) -> set[str]:
+def get_keys_in_classes(choices: Iterable[BreakdownChoice], classes: Collection[Common]) -> set[str]:
     """Return the keys of the reasons that belong to any of the standard classes."""
     return {choice.key for choice in choices if choice.common in classes}
 

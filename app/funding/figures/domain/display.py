@@ -57,25 +57,18 @@ def is_unanimous(part: int, whole: int, min_group_size: int) -> bool:
 def reveals_persons(part: int, whole: int, min_group_size: int) -> bool:
     """Return whether a share singles out a few people, or reveals all (rule SMALL)."""
     sides = (part, whole - part)
-    return any(is_small(side, min_group_size) for side in sides) or is_unanimous(
-        part, whole, min_group_size
-    )
+    return any(is_small(side, min_group_size) for side in sides) or is_unanimous(part, whole, min_group_size)
 
 
 def hide_small_groups(
-    cells: Mapping[K, int],
-    sums: Sequence[tuple[K, Sequence[K]]],
-    min_group_size: int,
-    also_hidden: Iterable[K] = (),
+    cells: Mapping[K, int], sums: Sequence[tuple[K, Sequence[K]]], min_group_size: int, also_hidden: Iterable[K] = ()
 ) -> dict[K, int | None]:
     """Hide small groups, and any cells from which they could be derived (rule SMALL).
 
     ``sums`` holds each whole with its parts. No sum is left with a single unknown, or with hidden
     parts that together are a small group. Zeros are shown, except those in ``also_hidden``.
     """
-    hidden = {key for key, value in cells.items() if is_small(value, min_group_size)}.union(
-        also_hidden
-    )
+    hidden = {key for key, value in cells.items() if is_small(value, min_group_size)}.union(also_hidden)
     previous_count = 0
     while len(hidden) > previous_count:
         previous_count = len(hidden)

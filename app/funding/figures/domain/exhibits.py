@@ -85,9 +85,7 @@ class Table:
     def numeric(self) -> tuple[bool, ...]:
         """For each column after the labels, whether it holds numbers and so is right-aligned."""
         rows = [self.get_padded_cells(row) for row in self.rows]
-        return tuple(
-            _are_numbers([row[index] for row in rows]) for index in range(len(self.columns) - 1)
-        )
+        return tuple(_are_numbers([row[index] for row in rows]) for index in range(len(self.columns) - 1))
 
     @property
     def shown(self) -> list[tuple[Row, list["Shown"]]]:

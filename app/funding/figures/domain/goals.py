@@ -23,20 +23,13 @@ VERDICT_WORDS = {
     GoalVerdict.MISSED: "Inte uppnått",
     GoalVerdict.OPEN: "För tidigt att säga",
 }
-VERDICT_MARKS = {
-    GoalVerdict.REACHED: "done",
-    GoalVerdict.MISSED: "rejected",
-    GoalVerdict.OPEN: "coming",
-}
+VERDICT_MARKS = {GoalVerdict.REACHED: "done", GoalVerdict.MISSED: "rejected", GoalVerdict.OPEN: "coming"}
 COMPUTED = {
     "work": "Arbete eller studier, andel av de avslutade",
     "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",
     "participants": "Antal deltagare sedan starten, även de som bara räknas som antal",
 }
-_CLASSES = {
-    "work": domain.WORK_OR_STUDIES,
-    "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING},
-}
+_CLASSES = {"work": domain.WORK_OR_STUDIES, "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,16 +57,12 @@ class GoalResult:
     fault: str = ""
 
 
-def compute_result(
-    measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
-) -> GoalResult:
+def compute_result(measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]) -> GoalResult:
     """Compute a goal's result from the participant figures."""
     if measure not in _CLASSES:
         value = domain.sum_figures(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
         return GoalResult(f"{format_count(value)} deltagare", value)
-    part = domain.sum_figures(
-        counts, Measure.ENDED, breakdowns=domain.get_keys_in_classes(choices, _CLASSES[measure])
-    )
+    part = domain.sum_figures(counts, Measure.ENDED, breakdowns=domain.get_keys_in_classes(choices, _CLASSES[measure]))
     whole = domain.sum_figures(counts, Measure.ENDED)
     return GoalResult(format_share(part, whole, "avslutade"), part, whole)
 
@@ -81,9 +70,7 @@ def compute_result(
 _NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
 _SHARE = re.compile(rf"{_NUMBER}\s*(?:st\.?\s)?(?:av|utav|/)\s*{_NUMBER}\b(.*)", re.IGNORECASE)
 _PER_CENT = re.compile(r"[(=,]?\s*(\d+)(?:[.,]\d+)?\s*(?:%|procent\b)\)?", re.IGNORECASE)
-_TARGET = re.compile(
-    rf"(minst|högst|max)?\s*{_NUMBER}\s*(?:(%|procent\b)\D*|deltagare|personer|st)?\.?"
-)
+_TARGET = re.compile(rf"(minst|högst|max)?\s*{_NUMBER}\s*(?:(%|procent\b)\D*|deltagare|personer|st)?\.?")
 
 
 def _parse_int(digits: str) -> int:
@@ -92,18 +79,15 @@ def _parse_int(digits: str) -> int:
 
 def _percent_matches_share(typed_percents: Sequence[str], part: int, whole: int) -> bool:
     """Return whether a typed percentage equals the share, rounded or truncated."""
-    return whole > 0 and list(map(int, typed_percents)) in (
-        [compute_percent(part, whole)],
-        [100 * part // whole],
-    )
+    return whole > 0 and list(map(int, typed_percents)) in ([compute_percent(part, whole)], [100 * part // whole])
 
 
 def suggest_measure(indicator: str) -> str:
     """Return the measure that an indicator plainly names, for the owner to keep or change."""
     normalised = indicator.lower().strip(" .")
-    if re.search(
-        r"^andel\b.*arbete (eller|och) studier( vid avslut)?$", normalised
-    ) and not re.search("kvinn|män|närm|redo", normalised):
+    if re.search(r"^andel\b.*arbete (eller|och) studier( vid avslut)?$", normalised) and not re.search(
+        "kvinn|män|närm|redo", normalised
+    ):
         return "work"
     return "participants" if normalised == "antal deltagare" else ""
 
@@ -113,19 +97,12 @@ def parse_result(text: str) -> GoalResult:
     share_match = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
     typed_percents = _PER_CENT.findall(text)
     if typed_percents and not (
-        share_match
-        and _percent_matches_share(
-            typed_percents, _parse_int(share_match[1]), _parse_int(share_match[2])
-        )
+        share_match and _percent_matches_share(typed_percents, _parse_int(share_match[1]), _parse_int(share_match[2]))
     ):
         return GoalResult(text, fault="goal.per_cent")
     if share_match is None:
         return GoalResult(text, _parse_int(text) if re.fullmatch(_NUMBER, text) else None)
-    part, whole, unit_text = (
-        _parse_int(share_match[1]),
-        _parse_int(share_match[2]),
-        share_match[3].strip(" .,"),
-    )
+    part, whole, unit_text = (_parse_int(share_match[1]), _parse_int(share_match[2]), share_match[3].strip(" .,"))
     if part > whole:
         return GoalResult(text, fault="goal.over_whole")
     if not unit_text:
@@ -150,27 +127,18 @@ def meets_target(target: str, result: GoalResult) -> bool | None:
     return value <= limit if target_match[1] in {"högst", "max"} else value >= limit
 
 
-def recompute_goal(
-    goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
-) -> JudgedGoal:
+def recompute_goal(goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]) -> JudgedGoal:
     """Recompute a goal from corrected figures, updating its verdict and comment."""
     current = compute_result(goal.measure, counts, choices)
     if not goal.measure or (current.value, current.whole) == (goal.value, goal.whole):
         return goal
     met, verdict = meets_target(goal.target, current), goal.verdict
-    crossed = met is not None and met is not meets_target(
-        goal.target, GoalResult("", goal.value, goal.whole)
-    )
+    crossed = met is not None and met is not meets_target(goal.target, GoalResult("", goal.value, goal.whole))
     if crossed and verdict is not GoalVerdict.OPEN:
         verdict = GoalVerdict.REACHED if met else GoalVerdict.MISSED
     comment = f"Omräknat efter en rättelse. Rapporten angav {goal.result}.\n{goal.comment}".strip()
     return replace(
-        goal,
-        result=current.words,
-        value=current.value,
-        whole=current.whole,
-        verdict=verdict,
-        comment=comment,
+        goal, result=current.words, value=current.value, whole=current.whole, verdict=verdict, comment=comment
     )
 
 

@@ -72,9 +72,7 @@ def check_prose(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
         field, placeholder = fields.get(_normalise_field_name(raw_name)), f"{{{{{raw_name}}}}}"
         if field is None:
             close_names = get_close_matches(_normalise_field_name(raw_name), fields, n=1)
-            suggestion = (
-                f"Menar du {{{{{close_names[0]}}}}}?" if close_names else "Välj ett fält ur listan."
-            )
+            suggestion = f"Menar du {{{{{close_names[0]}}}}}?" if close_names else "Välj ett fält ur listan."
             findings.append(Remark(f"Fältet {placeholder} finns inte. {suggestion}"))
         elif field.value is None:
             unknown_yet[placeholder] = field.source
@@ -88,18 +86,14 @@ def check_prose(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
             findings.append(Remark(message, stops=False))
     remaining_text = _FIELD.sub(" ", text)
     single_braced = [
-        match[0]
-        for match in _SINGLE.finditer(remaining_text)
-        if _normalise_field_name(match[1]) in fields
+        match[0] for match in _SINGLE.finditer(remaining_text) if _normalise_field_name(match[1]) in fields
     ]
     findings += [
         Remark(f"”{fragment}” är inget helt fält. Ett fält har två klamrar på varje sida.")
         for fragment in dict.fromkeys([*_HALF.findall(remaining_text), *single_braced])
     ]
     if hand_typed := list(dict.fromkeys(_HAND_TYPED_FIGURE.findall(remaining_text))):
-        overflow = (
-            [f"{len(hand_typed) - _MOST_NAMED} till"] if len(hand_typed) > _MOST_NAMED else []
-        )
+        overflow = [f"{len(hand_typed) - _MOST_NAMED} till"] if len(hand_typed) > _MOST_NAMED else []
         message = (
             f"Skrivet för hand: {join_words([*hand_typed[:_MOST_NAMED], *overflow])}. "
             "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
@@ -123,7 +117,5 @@ def _has_typed_table(text: str) -> bool:
         cells = (cell_text(cell) for row in table.rows for cell in row[1:])
         if table.amounts or any(character.isdigit() for character in "".join(cells)):
             return True
-    rows = (
-        _ENDS_IN_NUMBER.search(block.get("stycke") or block.get("punkt", "")) for block in blocks
-    )
+    rows = (_ENDS_IN_NUMBER.search(block.get("stycke") or block.get("punkt", "")) for block in blocks)
     return any(above and below for above, below in pairwise(rows))

@@ -15,9 +15,7 @@ def serialize_document(document: exhibits.WholeDocument) -> str:
     """Serialize a document to JSON."""
     fields = asdict(document)
     for chapter in (*fields["chapters"], *fields["annexes"]):
-        chapter["parts"] = [
-            {"blocks": part.blocks} if has_own_blocks(part) else part for part in chapter["parts"]
-        ]
+        chapter["parts"] = [{"blocks": part.blocks} if has_own_blocks(part) else part for part in chapter["parts"]]
     return json.dumps(fields, ensure_ascii=False, default=date.isoformat)
 
 
@@ -47,8 +45,7 @@ def _deserialize_part(stored: str | dict[str, Any]) -> exhibits.Part:
         return exhibits.Caption(**stored)
     if "table" in stored:
         return exhibits.Chart(
-            **stored
-            | {"table": _deserialize_table(stored["table"]), "series": tuple(stored["series"])}
+            **stored | {"table": _deserialize_table(stored["table"]), "series": tuple(stored["series"])}
         )
     return _deserialize_table(stored)
 
@@ -59,9 +56,7 @@ def _deserialize_table(stored: dict[str, Any]) -> exhibits.Table:
 
 
 def _deserialize_row(stored: dict[str, Any]) -> exhibits.Row:
-    cells = tuple(
-        exhibits.Cell(**cell | {"unit": exhibits.Unit(cell["unit"])}) for cell in stored["cells"]
-    )
+    cells = tuple(exhibits.Cell(**cell | {"unit": exhibits.Unit(cell["unit"])}) for cell in stored["cells"])
     return exhibits.Row(**stored | {"cells": cells, "weight": exhibits.RowWeight(stored["weight"])})
 
 
@@ -77,17 +72,10 @@ def hash_figures(tables: Iterable[exhibits.Table]) -> str:
     return hashlib.sha256("".join(map(_serialize_numbers, tables)).encode()).hexdigest()
 
 
-def list_changed_tables(
-    old_tables: Iterable[exhibits.Table], new_tables: Iterable[exhibits.Table]
-) -> list[str]:
+def list_changed_tables(old_tables: Iterable[exhibits.Table], new_tables: Iterable[exhibits.Table]) -> list[str]:
     """List the captions of tables whose numbers differ, or that were added or removed."""
     before, after = (
-        {_serialize_numbers(table): table.caption for table in tables}
-        for tables in (old_tables, new_tables)
+        {_serialize_numbers(table): table.caption for table in tables} for tables in (old_tables, new_tables)
     )
-    differing = (
-        caption
-        for figures, caption in (before | after).items()
-        if (figures in before) != (figures in after)
-    )
+    differing = (caption for figures, caption in (before | after).items() if (figures in before) != (figures in after))
     return list(dict.fromkeys(differing))

@@ -110,9 +110,7 @@ class Ledger:
 
     @cached_property
     def _index(self) -> dict[Stage, dict[Activity, list[Entry]]]:
-        index: dict[Stage, dict[Activity, list[Entry]]] = {
-            stage: defaultdict(list) for stage in Stage
-        }
+        index: dict[Stage, dict[Activity, list[Entry]]] = {stage: defaultdict(list) for stage in Stage}
         for entry in self.entries:
             if entry.activity:
                 index[entry.stage][entry.activity].append(entry)
@@ -126,22 +124,15 @@ class Ledger:
         """Return an initiative's activity, if it has any entry."""
         return self._by_key.get(initiative_key(initiative_id))
 
-    def list_entries(
-        self, measure: Measure, year: int | None = None, activity: Activity | None = None
-    ) -> list[Entry]:
+    def list_entries(self, measure: Measure, year: int | None = None, activity: Activity | None = None) -> list[Entry]:
         """List the entries behind a measure, optionally for one year or activity."""
         by_activity = self._index[measure.stage]
         groups = [by_activity.get(activity, [])] if activity else by_activity.values()
         return [
-            entry
-            for entries in groups
-            for entry in entries
-            if year is None or measure.get_entry_year(entry) == year
+            entry for entries in groups for entry in entries if year is None or measure.get_entry_year(entry) == year
         ]
 
-    def total(
-        self, measure: Measure, year: int | None = None, activity: Activity | None = None
-    ) -> int:
+    def total(self, measure: Measure, year: int | None = None, activity: Activity | None = None) -> int:
         """Sum a measure in öre, optionally for one year or activity; 0 without entries."""
         return sum(entry.ore for entry in self.list_entries(measure, year, activity))
 
@@ -193,9 +184,6 @@ class Ledger:
     def list_activities(self, year: int, measures: Iterable[Measure] = Measure) -> list[Activity]:
         """Return the activities that have an entry in a year, by name."""
         activities = {
-            entry.activity
-            for measure in measures
-            for entry in self.list_entries(measure, year)
-            if entry.activity
+            entry.activity for measure in measures for entry in self.list_entries(measure, year) if entry.activity
         }
         return sorted(activities, key=lambda activity: activity.sort_key)

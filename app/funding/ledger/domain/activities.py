@@ -65,20 +65,11 @@ def build_funded_activity(
 ) -> Activity:
     """Build a granted activity; its application identifies it until the agreement is signed."""
     key = initiative_key(initiative_id) if initiative_id else f"grant-{application_id}"
-    return Activity(
-        key,
-        ActivityKind.FUNDED,
-        name,
-        application_id=application_id,
-        initiative_id=initiative_id,
-        **facts,
-    )
+    return Activity(key, ActivityKind.FUNDED, name, application_id=application_id, initiative_id=initiative_id, **facts)
 
 
 def build_project_activity(
-    name: str,
-    project_id: int | None = None,
-    direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL,
+    name: str, project_id: int | None = None, direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL
 ) -> Activity:
     """Build an activity that has no grant in Klubba; without an id it is not saved yet."""
     key = f"project-{project_id}" if project_id else f"new-{name}"

@@ -103,10 +103,7 @@ REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] =
         Transition(_S.RETURNED, _E.SEND, _S.SENT),
         Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_guard_not_owner, _guard_confirmed_login)),
         Transition(
-            _S.CHECKED,
-            _E.APPROVE,
-            _S.APPROVED,
-            (_guard_not_owner, _guard_confirmed_login, _guard_second_person),
+            _S.CHECKED, _E.APPROVE, _S.APPROVED, (_guard_not_owner, _guard_confirmed_login, _guard_second_person)
         ),
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
@@ -172,9 +169,7 @@ def format_giro_account(kind: str, text: str) -> str:
     """
     prefixed_kind = {"b": "Bankgiro", "p": "Plusgiro"}.get(text.strip()[:1].lower(), kind)
     if prefixed_kind != kind:
-        raise DomainError(
-            "payment.other_giro", field="giro", said=prefixed_kind.lower(), kind=kind.lower()
-        )
+        raise DomainError("payment.other_giro", field="giro", said=prefixed_kind.lower(), kind=kind.lower())
     try:
         return f"{kind} {GIROS[kind](text)}"
     except DomainError as error:
@@ -190,28 +185,17 @@ def require_no_personal_numbers(**texts: str) -> None:
 
 SENTENCES = {
     "payment.own": "Du företräder insatsägaren. Någon annan granskar och attesterar.",
-    "payment.same_person": (
-        "Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."
-    ),
-    "payment.report_due": (
-        "Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."
-    ),
-    "payment.other_owner": (
-        "Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."
-    ),
+    "payment.same_person": ("Du har skrivit eller granskat rekvisitionen. En annan person attesterar den."),
+    "payment.report_due": ("Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."),
+    "payment.other_owner": ("Insatsen har bytt insatsägare till {owner}. Ändra rekvisitionen innan den skickas in."),
     "payment.nothing": "Skriv ett belopp på minst en rad.",
     "payment.negative": "{line}: skriv beloppet utan minustecken.",
     "payment.over_line": "{line}: {asked} är mer än de {left} som finns kvar.",
-    "payment.over_used": (
-        "{line}: enligt slutrapporten har {used} använts, så högst {left} kan betalas ut."
-    ),
-    "payment.over_year": (
-        "Efter styrelsens beslut finns {left} kvar för {year}. Det räcker inte till {asked}."
-    ),
+    "payment.over_used": ("{line}: enligt slutrapporten har {used} använts, så högst {left} kan betalas ut."),
+    "payment.over_year": ("Efter styrelsens beslut finns {left} kvar för {year}. Det räcker inte till {asked}."),
     "payment.over_paid": "{line}: {asked} är mer än de {left} som har betalats ut.",
     "payment.one_at_a_time": (
-        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad "
-        "eller återtagen."
+        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad eller återtagen."
     ),
     "payment.changed": (
         "Uppgifterna har ändrats sedan du öppnade sidan, så åtgärden utfördes inte. Läs de "
@@ -226,17 +210,13 @@ SENTENCES = {
     ),
     "payment.new_account": "Stäm av kontot med insatsägaren och kryssa i att det är gjort.",
     "payment.listed": (
-        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa "
-        "i att det är gjort."
+        "Utbetalningen står på utbetalningslista {number}. Be ekonomibyrån ta bort den och kryssa i att det är gjort."
     ),
     "payment.future": "Datumet ligger i framtiden. Ange dagen då beloppet betalades.",
     "payment.before_approval": "Dagen ligger före attesten {day}. Ange en senare dag.",
-    "payment.before_agreement": (
-        "Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."
-    ),
+    "payment.before_agreement": ("Överenskommelsen undertecknades {day}. Inget kan ha betalats före den dagen."),
     "payment.before_paid": (
-        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha återbetalats då. "
-        "Kontrollera dagen."
+        "Till och med {day} var {paid} utbetalt, så beloppet kan inte ha återbetalats då. Kontrollera dagen."
     ),
     "payment.none_to_list": "Det finns inga attesterade utbetalningar att sätta upp på en lista.",
     "payment.held": (
@@ -260,16 +240,14 @@ SENTENCES = {
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",
     "payment.claim_day": "Ange en dag efter i dag.",
     "payment.under_way": (
-        "En attesterad rekvisition är inte betald. Registrera den som betald eller stoppa den "
-        "först."
+        "En attesterad rekvisition är inte betald. Registrera den som betald eller stoppa den först."
     ),
     "payment.earlier_unknown": (
         "Tidigare utbetalningar till insatsen är inte registrerade. Inget attesteras förrän "
         "kansliet har registrerat utbetalningarna eller valt Inget har betalats ut."
     ),
     "payment.vat": "Momsen ska vara mellan 0 kr och {most}, som är 25 % av beloppet utan moms.",
-    "payment.unknown": "Registrera först tidigare utbetalningar. Därefter kan insatsen "
-    "slutregleras.",
+    "payment.unknown": "Registrera först tidigare utbetalningar. Därefter kan insatsen slutregleras.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }
 

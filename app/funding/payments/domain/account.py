@@ -11,9 +11,7 @@ from typing import NamedTuple, Self
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
-REQUEST_LEAD_TIME = timedelta(
-    days=30
-)  # a planned payment is asked for in time to be paid on its day
+REQUEST_LEAD_TIME = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
 _PROBABLY_PAID_AFTER = timedelta(days=150)
 
 
@@ -110,9 +108,7 @@ class Account:
 
     def get_line(self, key: Key) -> LineAccount:
         """Return a line's balances; empty if no agreement has the line any more."""
-        return next(
-            (candidate for candidate in self.lines if candidate.key == key), LineAccount(key)
-        )
+        return next((candidate for candidate in self.lines if candidate.key == key), LineAccount(key))
 
     @property
     def years(self) -> list[int]:
@@ -125,9 +121,7 @@ class Account:
     def compute_room(self, year: int) -> int:
         """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
         decided = sum(ore for (_, grant_year), ore in self.grants.items() if grant_year == year)
-        return max(
-            decided - sum(line.taken + line.released for line in self.list_year_lines(year)), 0
-        )
+        return max(decided - sum(line.taken + line.released for line in self.list_year_lines(year)), 0)
 
     def compute_requestable(self, year: int) -> int:
         """Return the öre that can be requested for one year."""
@@ -156,9 +150,7 @@ class Account:
     def standing_for(self, application_id: int) -> int:
         """Return the öre that one decision still funds, after later cuts and moves."""
         return sum(
-            ore
-            for (grant_application_id, _), ore in self.grants.items()
-            if grant_application_id == application_id
+            ore for (grant_application_id, _), ore in self.grants.items() if grant_application_id == application_id
         )
 
     @property
@@ -169,30 +161,22 @@ class Account:
     def with_parts_paid(self, parts: Sequence[GrantedPart]) -> Self:
         """Return a copy of the account with these parts counted as paid."""
         lines = [
-            replace(line, paid=line.paid + sum(ore for key, _, ore in parts if key == line.key))
-            for line in self.lines
+            replace(line, paid=line.paid + sum(ore for key, _, ore in parts if key == line.key)) for line in self.lines
         ]
         return replace(self, lines=lines, parts=[*self.parts, *parts])
 
     def with_usage(self, used: Mapping[Key, int]) -> Self:
         """Return a copy of the account that treats the reported usage as final."""
-        lines = [
-            replace(line, used=used.get(line.key)) if line.used is None else line
-            for line in self.lines
-        ]
+        lines = [replace(line, used=used.get(line.key)) if line.used is None else line for line in self.lines]
         return replace(self, lines=lines)
 
     def without_approved(self, approved: Mapping[Key, int]) -> Self:
         """Return a copy of the account as if these amounts had not been approved."""
-        lines = [
-            replace(line, approved=line.approved - approved.get(line.key, 0)) for line in self.lines
-        ]
+        lines = [replace(line, approved=line.approved - approved.get(line.key, 0)) for line in self.lines]
         return replace(self, lines=lines)
 
 
-def compute_remaining_grants(
-    decided: Iterable[tuple[int, Mapping[int, int]]],
-) -> dict[tuple[int, int], int]:
+def compute_remaining_grants(decided: Iterable[tuple[int, Mapping[int, int]]]) -> dict[tuple[int, int], int]:
     """Return each decision's remaining öre per year; a cut hits the latest earlier grant."""
     remaining: dict[tuple[int, int], int] = {}
     for application_id, years in decided:
@@ -221,37 +205,22 @@ def _check_amounts_valid(amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for negative amounts, or for no amount at all."""
     if not any(amounts.values()):
         return [DomainError("payment.nothing")]
-    return [
-        DomainError("payment.negative", field=key.field, line=key)
-        for key, ore in amounts.items()
-        if ore < 0
-    ]
+    return [DomainError("payment.negative", field=key.field, line=key) for key, ore in amounts.items() if ore < 0]
 
 
-def _build_over_limit_error(
-    code: str, key: Key, ore: int, available: int, used: int = 0
-) -> DomainError:
-    details = {
-        "asked": format_kronor(ore),
-        "left": format_kronor(max(available, 0)),
-        "used": format_kronor(used),
-    }
+def _build_over_limit_error(code: str, key: Key, ore: int, available: int, used: int = 0) -> DomainError:
+    details = {"asked": format_kronor(ore), "left": format_kronor(max(available, 0)), "used": format_kronor(used)}
     return DomainError(code, field=key.field, line=key, **details)
 
 
 def check_within_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for amounts above granted − paid + repaid, by line or year (rule PAY)."""
-    ore_by_year, errors = (
-        sum_by_key((key.year, ore) for key, ore in amounts.items()),
-        _check_amounts_valid(amounts),
-    )
+    ore_by_year, errors = (sum_by_key((key.year, ore) for key, ore in amounts.items()), _check_amounts_valid(amounts))
     for key, ore in amounts.items():
         if ore > max(free := account.get_line(key).free, 0):
             errors.append(_build_over_limit_error("payment.over_line", key, ore, free))
     return errors or [
-        DomainError(
-            "payment.over_year", year=year, asked=format_kronor(ore), left=format_kronor(room)
-        )
+        DomainError("payment.over_year", year=year, asked=format_kronor(ore), left=format_kronor(room))
         for year, ore in ore_by_year.items()
         if ore > (room := account.compute_room(year))
     ]
@@ -286,12 +255,7 @@ def allocate_to_grants(account: Account, amounts: Mapping[Key, int]) -> list[Gra
     parts = []
     for own_only, key in product((True, False), amounts):
         sources = [
-            (
-                source_id,
-                min(available, _compute_unpaid_for_grant(account, source_id, key))
-                if own_only
-                else available,
-            )
+            (source_id, min(available, _compute_unpaid_for_grant(account, source_id, key)) if own_only else available)
             for (source_id, year), available in room.items()
             if year == key.year
         ]
@@ -304,14 +268,10 @@ def allocate_to_grants(account: Account, amounts: Mapping[Key, int]) -> list[Gra
 
 def _compute_unpaid_for_grant(account: Account, application_id: int, key: Key) -> int:
     """Return the öre that one decision has granted on a line and that is not yet paid."""
-    first_id, *later_ids = [grant_id for grant_id, year in account.grants if year == key.year] or [
-        application_id
-    ]
+    first_id, *later_ids = [grant_id for grant_id, year in account.grants if year == key.year] or [application_id]
     added = {later_id: account.raised.get((later_id, key), 0) for later_id in later_ids}
     granted = added | {first_id: account.get_line(key).granted - sum(added.values())}
-    own_parts = (
-        part for part in account.parts if (part.application_id, part.key) == (application_id, key)
-    )
+    own_parts = (part for part in account.parts if (part.application_id, part.key) == (application_id, key))
     return granted.get(application_id, 0) - sum(part.ore for part in own_parts)
 
 
@@ -329,27 +289,18 @@ def allocate_repayment(account: Account, amounts: Mapping[Key, int]) -> list[Gra
     return [
         GrantedPart(key, application_id, -share)
         for key, sources in paid.items()
-        for application_id, share in _allocate_in_order(
-            amounts.get(key, 0), reversed(sources.items())
-        )
+        for application_id, share in _allocate_in_order(amounts.get(key, 0), reversed(sources.items()))
     ]
 
 
 def compute_set_off(account: Account) -> list[GrantedPart]:
     """Return the parts that set off owed against requestable money (rule BACK)."""
-    ore, owing_lines = (
-        min(account.owed, account.left),
-        [line for line in account.lines if line.owed],
-    )
+    ore, owing_lines = (min(account.owed, account.left), [line for line in account.lines if line.owed])
     shares = _allocate_in_order(ore, enumerate(line.owed for line in owing_lines))
-    reversed_parts = allocate_repayment(
-        account, {owing_lines[index].key: share for index, share in shares}
-    )
+    reversed_parts = allocate_repayment(account, {owing_lines[index].key: share for index, share in shares})
     return [
         *reversed_parts,
-        *allocate_to_grants(
-            account.with_parts_paid(reversed_parts), spread_over_lines(account, ore)
-        ),
+        *allocate_to_grants(account.with_parts_paid(reversed_parts), spread_over_lines(account, ore)),
     ]
 
 
@@ -375,9 +326,7 @@ def compute_due(account: Account, plan: Iterable[tuple[date, int]], today: date)
     """Return the amount that the payment plan lets the owner request by now."""
     planned_so_far = [(day, ore) for day, ore in plan if day <= today + REQUEST_LEAD_TIME]
     ore, first_day = -sum(line.taken + line.released for line in account.lines), None
-    agreed = [
-        (year, sum(line.agreed for line in account.list_year_lines(year))) for year in account.years
-    ]
+    agreed = [(year, sum(line.agreed for line in account.list_year_lines(year))) for year in account.years]
     # What a year can no longer pay of its part of the plan is not taken from the next one.
     for year, share in _allocate_in_order(sum(planned for _, planned in planned_so_far), agreed):
         spent = sum(line.taken + line.released for line in account.list_year_lines(year))
@@ -397,26 +346,18 @@ def is_probably_paid_elsewhere(account: Account, planned: Due, today: date) -> b
 def spread_over_lines(account: Account, ore: int) -> dict[Key, int]:
     """Spread an amount over the lines pro rata, oldest year first, in whole kronor."""
     ore_by_line: dict[Key, int] = {}
-    for year, share in _allocate_in_order(
-        ore, [(year, account.compute_requestable(year)) for year in account.years]
-    ):
+    for year, share in _allocate_in_order(ore, [(year, account.compute_requestable(year)) for year in account.years]):
         lines = account.list_year_lines(year)
         year_total = sum(line.left for line in lines)
         shares = [line.left * share // year_total // 100 * 100 for line in lines]
         rooms = [line.left - line_share for line, line_share in zip(lines, shares, strict=True)]
         for index, rest in _allocate_in_order(share - sum(shares), enumerate(rooms)):
             shares[index] += rest
-        ore_by_line |= {
-            line.key: line_share
-            for line, line_share in zip(lines, shares, strict=True)
-            if line_share
-        }
+        ore_by_line |= {line.key: line_share for line, line_share in zip(lines, shares, strict=True) if line_share}
     return ore_by_line
 
 
-def compute_ahead_of_plan(
-    account: Account, planned: Due, amounts: Mapping[Key, int]
-) -> Counter[int]:
+def compute_ahead_of_plan(account: Account, planned: Due, amounts: Mapping[Key, int]) -> Counter[int]:
     """Return, per year, how far the amounts exceed what the plan has made due."""
     excess = Counter[int]()
     for sign, line_amounts in ((1, amounts), (-1, spread_over_lines(account, planned.ore))):
@@ -443,14 +384,9 @@ def validate_move(account: Account, source: Key, target: Key, ore: int, percent:
     line = account.get_line(source)
     max_ore = line.free + line.paid
     if not 0 < ore <= max_ore:
-        raise DomainError(
-            "payment.move_amount", field="amount", most=format_kronor(max(max_ore, 0))
-        )
+        raise DomainError("payment.move_amount", field="amount", most=format_kronor(max(max_ore, 0)))
     change, year = {source: -ore, target: ore}, source.year
-    moved = sum(
-        max(year_line.moved + change.get(year_line.key, 0), 0)
-        for year_line in account.list_year_lines(year)
-    )
+    moved = sum(max(year_line.moved + change.get(year_line.key, 0), 0) for year_line in account.list_year_lines(year))
     limit = compute_move_limit(account, year, percent)
     if moved > max(limit, sum_moved(account, year)):
         details = {"limit": format_kronor(limit), "moved": format_kronor(moved), "percent": percent}
@@ -460,13 +396,8 @@ def validate_move(account: Account, source: Key, target: Key, ore: int, percent:
 def compute_rebooking(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
     """Return the paid parts that follow a move: unused money, or what the line lacks."""
     line = account.get_line(source)
-    reversed_parts = allocate_repayment(
-        account, {source: max(ore - max(line.free, 0), min(ore, line.owed))}
-    )
-    return [
-        *reversed_parts,
-        *(GrantedPart(target, part.application_id, -part.ore) for part in reversed_parts),
-    ]
+    reversed_parts = allocate_repayment(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
+    return [*reversed_parts, *(GrantedPart(target, part.application_id, -part.ore) for part in reversed_parts)]
 
 
 def compute_advance_rebooking(account: Account, application_id: int) -> list[GrantedPart]:
@@ -476,17 +407,10 @@ def compute_advance_rebooking(account: Account, application_id: int) -> list[Gra
     overdrawn = {line.key: min(-line.free, line.paid) for line in account.lines}
     parts = []
     for reversed_part in allocate_repayment(account, overdrawn):
-        year_targets = [
-            (index, room[index])
-            for index, key in enumerate(targets)
-            if key.year == reversed_part.key.year
-        ]
+        year_targets = [(index, room[index]) for index, key in enumerate(targets) if key.year == reversed_part.key.year]
         for index, ore in _allocate_in_order(-reversed_part.ore, year_targets):
             room[index] -= ore
-            parts += [
-                reversed_part._replace(ore=-ore),
-                reversed_part._replace(key=targets[index], ore=ore),
-            ]
+            parts += [reversed_part._replace(ore=-ore), reversed_part._replace(key=targets[index], ore=ore)]
     return _merge_parts(parts)
 
 
@@ -522,15 +446,10 @@ def allocate_cuts(account: Account, cuts: Mapping[tuple[str, int], int]) -> dict
     A cut falls on the line with its name. The agreement may name the costs otherwise, and the
     office may have moved money, so the rest falls on the year's lines: first on what is not taken.
     """
-    allocated = Counter(
-        {Key(*line): min(ore, account.get_line(Key(*line)).granted) for line, ore in cuts.items()}
-    )
+    allocated = Counter({Key(*line): min(ore, account.get_line(Key(*line)).granted) for line, ore in cuts.items()})
     for year, total in sum_by_key((year, ore) for (_, year), ore in cuts.items()).items():
         lines = account.list_year_lines(year)
-        for limits in (
-            [line.granted - line.taken for line in lines],
-            [line.granted for line in lines],
-        ):
+        for limits in ([line.granted - line.taken for line in lines], [line.granted for line in lines]):
             remaining = total - sum(allocated[line.key] for line in lines)
             rooms = [limit - allocated[line.key] for line, limit in zip(lines, limits, strict=True)]
             for index, share in _allocate_in_order(remaining, enumerate(rooms)):

@@ -23,9 +23,7 @@ class YearAccount:
     unknown: bool  # what was paid before a move or an upgrade is not entered
 
 
-def summarize_year(
-    ledger: Ledger, activity: Activity, year: int, lines: Sequence[LineAccount]
-) -> YearAccount:
+def summarize_year(ledger: Ledger, activity: Activity, year: int, lines: Sequence[LineAccount]) -> YearAccount:
     granted = ledger.total(Measure.GRANTED, year, activity)
     return YearAccount(
         activity,

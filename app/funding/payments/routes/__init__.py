@@ -41,26 +41,17 @@ def map_decision_urls_by_application(grants: Iterable[Application]) -> dict[int,
     """Map application ids to the URL where the user can read each one's §."""
     cited = {application.id: application.decision_cited for application in grants}
     url_by_decision = map_decision_urls(db.session(), require_actor(), set(cited.values()))
-    return {
-        application_id: url_by_decision.get(decision, "")
-        for application_id, decision in cited.items()
-    }
+    return {application_id: url_by_decision.get(decision, "") for application_id, decision in cited.items()}
 
 
 def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the actor's tasks about payments, for the association or as an owner."""
     own_initiatives = (
-        initiatives.list_initiatives(session, actor, everything=False)
-        if has_applicant_role(actor, None)
-        else ()
+        initiatives.list_initiatives(session, actor, everything=False) if has_applicant_role(actor, None) else ()
     )
     return [
         *(task for _, task in _iter_association_tasks(session, actor)),
-        *(
-            task
-            for initiative in own_initiatives
-            for task in _iter_owner_tasks(session, actor, initiative)
-        ),
+        *(task for initiative in own_initiatives for task in _iter_owner_tasks(session, actor, initiative)),
     ]
 
 
@@ -69,25 +60,14 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
     if not actor.may(APPROVE_REQUEST):
         return
     handles = actor.may(HANDLE_MONEY)
-    states = (
-        domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
-    )
+    states = domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
     for payment_request in queries.list_requests_in_states(session, states):
         if task := _build_request_task(session, actor, payment_request):
             yield payment_request.initiative_id, task
     for payment in queries.list_payments_to_void(session):
-        if any(
-            seat.person_id == actor.person_id
-            for seat in queries.list_void_confirmers(session, payment)
-        ):
-            url_args: dict[str, Any] = {
-                "initiative_id": payment.initiative_id,
-                "entry_id": payment.id,
-            }
-            text = (
-                f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} "
-                f"för {payment.initiative.name}"
-            )
+        if any(seat.person_id == actor.person_id for seat in queries.list_void_confirmers(session, payment)):
+            url_args: dict[str, Any] = {"initiative_id": payment.initiative_id, "entry_id": payment.id}
+            text = f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} för {payment.initiative.name}"
             href = url_for("money.strike", kind="betalning", **url_args)
             yield payment.initiative_id, Task(text, href, mine=True)
     yield from _iter_office_tasks(session) if handles else ()
@@ -97,50 +77,32 @@ def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
     """Yield (initiative id, task) for earlier payments, settling, closing and claims."""
     for initiative in queries.list_with_missing_payments(session):
         href = url_for("money.earlier", initiative_id=initiative.id)
-        yield (
-            initiative.id,
-            Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href),
-        )
+        yield (initiative.id, Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href))
     for initiative, _, settled in queries.list_ending_initiatives(session):
         if not settled:
             href = url_for("money.settle", initiative_id=initiative.id)
             yield initiative.id, Task(f"Slutreglera {initiative.name}", href)
         elif _is_fully_settled(session, initiative):
             href = url_for("followup.initiative", initiative_id=initiative.id)
-            yield (
-                initiative.id,
-                Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href),
-            )
-    for initiative in dict.fromkeys(
-        [*queries.list_lowered_initiatives(session), *queries.list_revised(session)]
-    ):
-        if (
-            ore := queries.get_account(session, initiative).owed
-        ) and not queries.list_outstanding_claims(session, initiative):
+            yield (initiative.id, Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href))
+    for initiative in dict.fromkeys([*queries.list_lowered_initiatives(session), *queries.list_revised(session)]):
+        if (ore := queries.get_account(session, initiative).owed) and not queries.list_outstanding_claims(
+            session, initiative
+        ):
             href = url_for("money.claim", initiative_id=initiative.id)
-            yield (
-                initiative.id,
-                Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href),
-            )
+            yield (initiative.id, Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href))
     for claim in queries.list_outstanding_claims(session):
-        text = (
-            f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} "
-            f"för {claim.initiative.name}"
-        )
+        text = f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)
         yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
 
 
 def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
     """Return whether nothing remains to be requested, paid or repaid."""
-    states = {
-        payment_request.state for payment_request in queries.list_requests(session, initiative)
-    }
+    states = {payment_request.state for payment_request in queries.list_requests(session, initiative)}
     unpaid = RequestState.APPROVED in states or queries.find_open_request(session, initiative)
     return not (
-        unpaid
-        or queries.list_outstanding_claims(session, initiative)
-        or queries.get_account(session, initiative).left
+        unpaid or queries.list_outstanding_claims(session, initiative) or queries.get_account(session, initiative).left
     )
 
 
@@ -156,9 +118,7 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
     return task if actor.may(HANDLE_MONEY) else None
 
 
-def _build_request_task(
-    session: Session, actor: Actor, payment_request: PaymentRequest
-) -> Task | None:
+def _build_request_task(session: Session, actor: Actor, payment_request: PaymentRequest) -> Task | None:
     """Build the actor's next task for a sent or approved request, or None."""
     name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
     if payment_request.payment is None:
@@ -168,10 +128,7 @@ def _build_request_task(
         is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
         if not is_actors_turn or queries.check_overdue_reports(session, payment_request.initiative):
             return None
-        text = (
-            f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, "
-            f"{payment_request.amount_words}"
-        )
+        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
         return Task(text, payment_request.place, mine=payment_request.state is RequestState.CHECKED)
     if queries.check_request(session, payment_request):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", payment_request.place, mine=True)
@@ -187,42 +144,23 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
         return
     for claim in queries.list_outstanding_claims(session, initiative):
         text = f"Återbetala {format_kronor(claim.outstanding)} för {initiative.name}"
-        yield Task(
-            text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True
-        )
+        yield Task(text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True)
     open_request = queries.find_open_request(session, initiative)
     if open_request is None:
         account = queries.get_account(session, initiative)
         due = queries.compute_due_now(session, initiative, account)
-        is_uncertain = account.owed or queries.may_have_unrecorded_payments(
-            session, initiative, account
-        )
-        if (
-            due.ore
-            and not is_uncertain
-            and not any(queries.map_lowering_changes(session, initiative).values())
-        ):
+        is_uncertain = account.owed or queries.may_have_unrecorded_payments(session, initiative, account)
+        if due.ore and not is_uncertain and not any(queries.map_lowering_changes(session, initiative).values()):
             href = url_for("requisitions.write", initiative_id=initiative.id)
-            yield Task(
-                f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}",
-                href,
-                mine=True,
-            )
+            yield Task(f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}", href, mine=True)
     elif open_request.state in domain.WITH_OWNER:
         verb = "Ändra och skicka in" if open_request.sent_on else "Skicka in"
-        yield Task(
-            f"{verb} rekvisition {open_request.number} för {initiative.name}",
-            open_request.place,
-            mine=True,
-        )
+        yield Task(f"{verb} rekvisition {open_request.number} för {initiative.name}", open_request.place, mine=True)
 
 
 def build_money_summary(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any]:
     """Build the template values shared by the initiative's page and its money page."""
-    account, payment_requests = (
-        queries.get_account(session, initiative),
-        queries.list_requests(session, initiative),
-    )
+    account, payment_requests = (queries.get_account(session, initiative), queries.list_requests(session, initiative))
     can_write = can_write_request(session, actor, initiative)
     return {
         "money": account,
@@ -231,9 +169,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
             for payment_request in payment_requests
             if payment_request.state in domain.WITH_ASSOCIATION
         ),
-        "claims": withhold_notes(
-            session, actor, queries.list_outstanding_claims(session, initiative)
-        ),
+        "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
         "may_request": can_write
         and account.left
         and not any(payment_request.state in domain.OPEN for payment_request in payment_requests),
@@ -246,54 +182,36 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
 
 
 def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
-    note = payment_request.amount_words + (
-        f", inskickad {payment_request.sent_on}" if payment_request.sent_on else ""
-    )
+    note = payment_request.amount_words + (f", inskickad {payment_request.sent_on}" if payment_request.sent_on else "")
     kind, state = payment_request.tag
-    return PanelLink(
-        f"Rekvisition {payment_request.number}", payment_request.place, note, state, kind
-    )
+    return PanelLink(f"Rekvisition {payment_request.number}", payment_request.place, note, state, kind)
 
 
-def list_former_request_links(
-    session: Session, application_id: int, actor: Actor
-) -> list[PanelLink]:
+def list_former_request_links(session: Session, application_id: int, actor: Actor) -> list[PanelLink]:
     """List links to the requests that were the actor's before the initiative changed owner."""
     initiative = initiatives.find_initiative_for_application(session, application_id)
     return [
         _build_request_link(payment_request)
         for payment_request in (queries.list_requests(session, initiative) if initiative else ())
-        if any(
-            person.id == actor.person_id
-            for person in queries.list_former_payees(session, payment_request)
-        )
+        if any(person.id == actor.person_id for person in queries.list_former_payees(session, payment_request))
     ]
 
 
 def build_money_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
     """Build the initiative page's panel with yearly amounts, requests and the user's tasks."""
     panel_tasks = (
-        *(
-            task
-            for initiative_id, task in _iter_association_tasks(session, actor)
-            if initiative_id == initiative.id
-        ),
+        *(task for initiative_id, task in _iter_association_tasks(session, actor) if initiative_id == initiative.id),
         *_iter_owner_tasks(session, actor, initiative),
     )
     values = build_money_summary(session, initiative, actor)
-    values |= {
-        "years": queries.list_year_accounts(session, initiative, values["money"]),
-        "columns": list_columns(),
-    }
+    values |= {"years": queries.list_year_accounts(session, initiative, values["money"]), "columns": list_columns()}
     return InitiativePanel(20, "funding/payments/_panel.html", values, panel_tasks)
 
 
 def build_payments_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel of payments funded by the case's decisions."""
     links = []
-    is_visible = actor.may(domain.SEE_PAYMENTS) and initiatives.find_application_id_for_case(
-        session, case.id
-    )
+    is_visible = actor.may(domain.SEE_PAYMENTS) and initiatives.find_application_id_for_case(session, case.id)
     for payment in queries.list_payments_for_case(session, case.id) if is_visible else ():
         case_parts = [part for part in payment.parts if part.application.case_id == case.id]
         cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in case_parts))

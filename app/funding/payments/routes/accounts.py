@@ -23,13 +23,7 @@ from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_xlsx,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -85,24 +79,18 @@ def workbook(initiative_id: int) -> ViewResponse:
 
 
 def _load_initiative_and_account(initiative_id: int) -> tuple[Initiative, rules.Account]:
-    initiative = initiatives.get_permitted_initiative(
-        db.session(), require_actor(), initiative_id, HANDLE_MONEY
-    )
+    initiative = initiatives.get_permitted_initiative(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
     return initiative, queries.get_account(db.session(), initiative)
 
 
-def _run_adjustment(
-    form: forms.StepForm, service: Callable[..., Any], initiative: Initiative, **kwargs: Any
-) -> bool:
+def _run_adjustment(form: forms.StepForm, service: Callable[..., Any], initiative: Initiative, **kwargs: Any) -> bool:
     adjustment = adjusting.Adjustment(
         require_actor(), initiative, form.expected_version, form.service_kwargs.get("note", "")
     )
     return form.run_service(service, adjustment, **kwargs)
 
 
-def _render_adjustment_form(
-    form: forms.StepForm, template: str, initiative: Initiative, **values: Any
-) -> ViewResponse:
+def _render_adjustment_form(form: forms.StepForm, template: str, initiative: Initiative, **values: Any) -> ViewResponse:
     form.version.data = queries.get_account_version(db.session(), initiative)
     return form.render(template, initiative=initiative, **values)
 
@@ -120,9 +108,7 @@ def move(initiative_id: int) -> ViewResponse:
     }
     if form.validate_on_submit():
         move_keys = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
-        if _run_adjustment(
-            form, adjusting.move_between_lines, initiative, ore=form.amount.data or 0, **move_keys
-        ):
+        if _run_adjustment(form, adjusting.move_between_lines, initiative, ore=form.amount.data or 0, **move_keys):
             return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=initiative.id)
     percent = organisation.get_charter(db.session()).move_percent
     limits = [
@@ -133,9 +119,7 @@ def move(initiative_id: int) -> ViewResponse:
         )
         for year in years
     ]
-    return _render_adjustment_form(
-        form, "funding/payments/move.html", initiative, percent=percent, limits=limits
-    )
+    return _render_adjustment_form(form, "funding/payments/move.html", initiative, percent=percent, limits=limits)
 
 
 @pages.route("/tidigare", methods=GET_POST)
@@ -153,16 +137,10 @@ def earlier(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.record_earlier_payment, initiative, amounts=form.amounts, day=form.day.data
     ):
-        return flash_and_redirect(
-            "Utbetalningen är registrerad.", ".show", initiative_id=initiative.id
-        )
+        return flash_and_redirect("Utbetalningen är registrerad.", ".show", initiative_id=initiative.id)
     may_be_unrecorded = queries.may_have_unrecorded_payments(db.session(), initiative, account)
     return _render_adjustment_form(
-        form,
-        "funding/payments/enter.html",
-        initiative,
-        kind="earlier",
-        may_be_unrecorded=may_be_unrecorded,
+        form, "funding/payments/enter.html", initiative, kind="earlier", may_be_unrecorded=may_be_unrecorded
     )
 
 
@@ -176,9 +154,7 @@ def release(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.release_to_frame, initiative, amounts=form.amounts
     ):
-        return flash_and_redirect(
-            "Medlen är återförda till ramen.", ".show", initiative_id=initiative.id
-        )
+        return flash_and_redirect("Medlen är återförda till ramen.", ".show", initiative_id=initiative.id)
     return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="release")
 
 
@@ -199,19 +175,13 @@ def repayment(initiative_id: int) -> ViewResponse:
         day=form.day.data,
         to_frame=form.goes_to.data == "frame",
     ):
-        return flash_and_redirect(
-            "Återbetalningen är registrerad.", ".show", initiative_id=initiative.id
-        )
-    return _render_adjustment_form(
-        form, "funding/payments/enter.html", initiative, kind="repayment", claims=claims
-    )
+        return flash_and_redirect("Återbetalningen är registrerad.", ".show", initiative_id=initiative.id)
+    return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="repayment", claims=claims)
 
 
 def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm:
     initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
-    form = forms.ClaimForm(
-        data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))}
-    )
+    form = forms.ClaimForm(data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
     return form
 
@@ -230,9 +200,7 @@ def claim(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.claim_repayment, initiative, claim=_read_claim(form)
     ):
-        return flash_and_redirect(
-            "Återkravet är registrerat.", ".show", initiative_id=initiative.id
-        )
+        return flash_and_redirect("Återkravet är registrerat.", ".show", initiative_id=initiative.id)
     return _render_claim_form(form, initiative, money=account, settles=False)
 
 
@@ -257,26 +225,14 @@ def settle(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit():
         new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None
         if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim):
-            return flash_and_redirect(
-                "Insatsen är slutreglerad.", ".show", initiative_id=initiative.id
-            )
-    return _render_claim_form(
-        form, initiative, money=account, settles=True, claims=claims, offset=offset
-    )
+            return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=initiative.id)
+    return _render_claim_form(form, initiative, money=account, settles=True, claims=claims, offset=offset)
 
 
 def _render_claim_form(form: forms.StepForm, initiative: Initiative, **values: Any) -> ViewResponse:
-    payees = {
-        payment.request.payee
-        for payment in queries.list_payments(db.session(), initiative)
-        if payment.request
-    }
+    payees = {payment.request.payee for payment in queries.list_payments(db.session(), initiative) if payment.request}
     return _render_adjustment_form(
-        form,
-        "funding/payments/claim.html",
-        initiative,
-        former=sorted(payees - {initiative.owner}),
-        **values,
+        form, "funding/payments/claim.html", initiative, former=sorted(payees - {initiative.owner}), **values
     )
 
 
@@ -285,9 +241,7 @@ def _render_claim_form(form: forms.StepForm, initiative: Initiative, **values: A
 def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     """Void an entry that the office has made; a payment needs a second person."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(
-        session, actor, initiative_id, APPROVE_REQUEST
-    )
+    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, APPROVE_REQUEST)
     entry = queries.map_voidable_entries(session, initiative).get((kind, entry_id))
     if entry is None:
         raise NotFound("Posten finns inte, eller är redan makulerad.")
@@ -299,17 +253,11 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     service = adjusting.request_voiding if needs_second_person else adjusting.void_entry
     if form.validate_on_submit() and _run_adjustment(form, service, initiative, row=entry):
         message = (
-            "Posten makuleras när en person till har bekräftat."
-            if needs_second_person
-            else "Posten är makulerad."
+            "Posten makuleras när en person till har bekräftat." if needs_second_person else "Posten är makulerad."
         )
         return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     return _render_adjustment_form(
-        form,
-        "funding/payments/strike.html",
-        initiative,
-        row=entry,
-        needs_second_person=needs_second_person,
+        form, "funding/payments/strike.html", initiative, row=entry, needs_second_person=needs_second_person
     )
 
 
@@ -319,9 +267,7 @@ def _confirm_or_reject_voiding(initiative: Initiative, payment: Payment) -> View
         adjustment = adjusting.Adjustment(
             require_actor(), initiative, form.expected_version, "" if keeps else payment.doubt
         )
-        if form.run_service(
-            adjusting.reject_voiding if keeps else adjusting.void_entry, adjustment, row=payment
-        ):
+        if form.run_service(adjusting.reject_voiding if keeps else adjusting.void_entry, adjustment, row=payment):
             message = "Posten står kvar." if keeps else "Posten är makulerad."
             return flash_and_redirect(message, ".show", initiative_id=initiative.id)
     is_own_request = payment.doubted_by_id == require_actor().person_id

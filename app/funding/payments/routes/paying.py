@@ -41,10 +41,7 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     """Build a request's list row, noting anything that blocks it."""
     session, (kind, label) = db.session(), payment_request.tag
     note, blockers = (
-        (
-            f"{payment_request.amount_words} till {payment_request.payee}, "
-            f"{payment_request.giro.lower()}"
-        ),
+        (f"{payment_request.amount_words} till {payment_request.payee}, {payment_request.giro.lower()}"),
         [],
     )
     note += " (nytt konto)" if payment_request.account_confirmed_by_id else ""
@@ -59,13 +56,7 @@ def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     ):
         kind, label = "late", "Ryms inte längre"
     text = f"{payment_request.initiative.name}, rekvisition {payment_request.number}"
-    return PanelLink(
-        text,
-        payment_request.place,
-        ". ".join([note, *map(format_error, blockers[:1])]),
-        label,
-        kind,
-    )
+    return PanelLink(text, payment_request.place, ". ".join([note, *map(format_error, blockers[:1])]), label, kind)
 
 
 @pages.get("")
@@ -92,15 +83,9 @@ def index() -> ViewResponse:
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
-        places=routes.map_decision_urls_by_application(
-            grant for payment in paid for grant in payment.grants
-        ),
+        places=routes.map_decision_urls_by_application(grant for payment in paid for grant in payment.grants),
         year=year,
-        years=[
-            listed_year
-            for listed_year in queries.list_payment_years(session)
-            if listed_year <= clock.today().year
-        ],
+        years=[listed_year for listed_year in queries.list_payment_years(session) if listed_year <= clock.today().year],
         may_manage=require_actor().may(HANDLE_MONEY),
     )
 
@@ -110,9 +95,7 @@ def index() -> ViewResponse:
 def workbook() -> ViewResponse:
     """Download a year's payments as an Excel file."""
     year = _get_year_or_404()
-    paid = withhold_notes(
-        db.session(), require_actor(), queries.list_paid_in_year(db.session(), year)
-    )
+    paid = withhold_notes(db.session(), require_actor(), queries.list_paid_in_year(db.session(), year))
     content = documents.render_paid_payments(f"Betalningar {year}", paid)
     return download_xlsx(content, f"Betalningar {year}")
 
@@ -122,10 +105,7 @@ def workbook() -> ViewResponse:
 def by_initiative() -> ViewResponse:
     """Show the granted, paid and remaining amounts per initiative for a year."""
     session, year = db.session(), _get_year_or_404()
-    accounts, years = (
-        queries.list_accounts_for_year(session, year),
-        queries.list_payment_years(session),
-    )
+    accounts, years = (queries.list_accounts_for_year(session, year), queries.list_payment_years(session))
     return render_template(
         "funding/payments/year.html",
         accounts=accounts,
@@ -142,9 +122,7 @@ def year_workbook() -> ViewResponse:
     """Download a year's amounts per initiative as an Excel file."""
     year = _get_year_or_404()
     title = f"Beviljat och utbetalt {year}"
-    content = documents.render_year_summary(
-        title, year, queries.list_accounts_for_year(db.session(), year)
-    )
+    content = documents.render_year_summary(title, year, queries.list_accounts_for_year(db.session(), year))
     return download_xlsx(content, title)
 
 
@@ -187,11 +165,7 @@ def _render_list_page(payment_list: PaymentList, form: forms.PaidForm) -> ViewRe
     return form.render(
         "funding/payments/list.html",
         listed=payment_list,
-        rows=[
-            _build_request_link(payment.request)
-            for payment in payment_list.payments
-            if payment.request
-        ],
+        rows=[_build_request_link(payment.request) for payment in payment_list.payments if payment.request],
         may_manage=require_actor().may(HANDLE_MONEY),
     )
 
@@ -200,7 +174,5 @@ def _render_list_page(payment_list: PaymentList, form: forms.PaidForm) -> ViewRe
 @requires(SEE_PAYMENTS)
 def list_workbook(number: int) -> ViewResponse:
     """Download a payment list in Excel, for the accounting firm."""
-    content = documents.render_payment_list(
-        db.session(), queries.get_payment_list(db.session(), number)
-    )
+    content = documents.render_payment_list(db.session(), queries.get_payment_list(db.session(), number))
     return download_xlsx(content, f"Utbetalningslista {number}")

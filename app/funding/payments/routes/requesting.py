@@ -32,14 +32,7 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
 
@@ -58,22 +51,10 @@ class _Step:
 
 
 _STEPS = {
-    _E.SEND: _Step(
-        forms.SendForm, requesting.submit_request, "Skicka in rekvisitionen på {}", "inskickad"
-    ),
-    _E.CHECK: _Step(
-        forms.CheckForm, requesting.mark_request_checked, "Lämna {} till attest", "granskad"
-    ),
-    _E.APPROVE: _Step(
-        forms.ApprovalForm, requesting.approve_strongly, "Attestera {}", "attesterad"
-    ),
-    _E.PAY: _Step(
-        forms.PaidForm,
-        requesting.mark_paid,
-        "Registrera som betald",
-        "utbetald",
-        "Beloppet har betalats",
-    ),
+    _E.SEND: _Step(forms.SendForm, requesting.submit_request, "Skicka in rekvisitionen på {}", "inskickad"),
+    _E.CHECK: _Step(forms.CheckForm, requesting.mark_request_checked, "Lämna {} till attest", "granskad"),
+    _E.APPROVE: _Step(forms.ApprovalForm, requesting.approve_strongly, "Attestera {}", "attesterad"),
+    _E.PAY: _Step(forms.PaidForm, requesting.mark_paid, "Registrera som betald", "utbetald", "Beloppet har betalats"),
     _E.RETURN: _Step(
         forms.NoteForm,
         requesting.return_request,
@@ -81,12 +62,8 @@ _STEPS = {
         "tillbakaskickad",
         "Be insatsägaren ändra något",
     ),
-    _E.REFUSE: _Step(
-        forms.NoteForm, requesting.refuse_request, "Avslå rekvisitionen", "avslagen", "Avslå"
-    ),
-    _E.STOP: _Step(
-        forms.StopForm, requesting.stop_payment, "Stoppa utbetalningen", "stoppad", "Stoppa"
-    ),
+    _E.REFUSE: _Step(forms.NoteForm, requesting.refuse_request, "Avslå rekvisitionen", "avslagen", "Avslå"),
+    _E.STOP: _Step(forms.StopForm, requesting.stop_payment, "Stoppa utbetalningen", "stoppad", "Stoppa"),
     _E.UNPAY: _Step(
         forms.NoteForm,
         requesting.mark_unpaid,
@@ -94,9 +71,7 @@ _STEPS = {
         "registrerad som obetald",
         "Betalningen gick inte igenom, eller dagen är fel",
     ),
-    _E.WITHDRAW: _Step(
-        forms.StepForm, requesting.withdraw_request, "Återta rekvisitionen", "återtagen", "Återta"
-    ),
+    _E.WITHDRAW: _Step(forms.StepForm, requesting.withdraw_request, "Återta rekvisitionen", "återtagen", "Återta"),
 }
 
 
@@ -104,26 +79,19 @@ def _get_request_or_404(initiative_id: int, number: int, permission: Permission)
     """Return a request that the user may access; an unsent one is private to its writers."""
     session = db.session()
     if permission is not domain.ACT_ON_REQUEST:
-        for payment_request in queries.list_requests(
-            session, initiatives.get_initiative(session, initiative_id)
-        ):
+        for payment_request in queries.list_requests(session, initiatives.get_initiative(session, initiative_id)):
             if payment_request.number == number and _is_former_payee(payment_request):
                 return payment_request
-    initiative = initiatives.get_permitted_initiative(
-        session, require_actor(), initiative_id, permission
-    )
+    initiative = initiatives.get_permitted_initiative(session, require_actor(), initiative_id, permission)
     payment_request = queries.get_request(session, initiative, number)
-    if not payment_request.sent_on and not routes.can_write_request(
-        session, require_actor(), initiative
-    ):
+    if not payment_request.sent_on and not routes.can_write_request(session, require_actor(), initiative):
         raise NotFound
     return payment_request
 
 
 def _is_former_payee(payment_request: PaymentRequest) -> bool:
     return any(
-        person.id == require_actor().person_id
-        for person in queries.list_former_payees(db.session(), payment_request)
+        person.id == require_actor().person_id for person in queries.list_former_payees(db.session(), payment_request)
     )
 
 
@@ -131,12 +99,12 @@ def _is_text_withheld(payment_request: PaymentRequest) -> bool:
     """Return whether a confidential request's texts are hidden from the user (rule O3)."""
     session, actor = db.session(), require_actor()
     is_approver = payment_request.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
-    is_on_owner_side = routes.can_write_request(
-        session, actor, payment_request.initiative
-    ) or _is_former_payee(payment_request)
-    return not (
-        is_approver or is_on_owner_side or actor.may(READ_REGISTER)
-    ) and queries.is_request_confidential(session, payment_request)
+    is_on_owner_side = routes.can_write_request(session, actor, payment_request.initiative) or _is_former_payee(
+        payment_request
+    )
+    return not (is_approver or is_on_owner_side or actor.may(READ_REGISTER)) and queries.is_request_confidential(
+        session, payment_request
+    )
 
 
 @pages.route("/rekvirera", methods=GET_POST)
@@ -144,16 +112,12 @@ def _is_text_withheld(payment_request: PaymentRequest) -> bool:
 def write(initiative_id: int) -> ViewResponse:
     """Write a new payment request, prefilled from the agreement, or edit the open one."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_initiative(
-        session, actor, initiative_id, domain.WRITE_REQUEST
-    )
+    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.can_write_request(session, actor, initiative):
         abort(403)
     open_request = queries.find_open_request(session, initiative)
     if open_request and open_request.state not in domain.WITH_OWNER and request.method != "POST":
-        flash(
-            format_error(DomainError("payment.one_at_a_time", number=open_request.number)), "info"
-        )
+        flash(format_error(DomainError("payment.one_at_a_time", number=open_request.number)), "info")
         return redirect_to(".show", initiative_id=initiative.id, number=open_request.number)
     account = queries.get_account(session, initiative)
     expected_account = account.with_usage(queries.map_reported_usage(session, initiative))
@@ -167,9 +131,7 @@ def write(initiative_id: int) -> ViewResponse:
         initiative.owner,
     )
     form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
-    if form.validate_on_submit() and form.add_errors_and_check(
-        check_payable(account, form.amounts)
-    ):
+    if form.validate_on_submit() and form.add_errors_and_check(check_payable(account, form.amounts)):
         saved = form.run_for_result(
             requesting.save_request,
             actor=actor,
@@ -192,9 +154,7 @@ def write(initiative_id: int) -> ViewResponse:
     )
 
 
-def _list_new_uploads(
-    form: forms.RequestForm, payment_request: PaymentRequest | None
-) -> list[tuple[str, bytes]]:
+def _list_new_uploads(form: forms.RequestForm, payment_request: PaymentRequest | None) -> list[tuple[str, bytes]]:
     """Return the uploads that are not already attached, as after a double submit."""
     remaining_files = [
         attachment
@@ -204,18 +164,12 @@ def _list_new_uploads(
     attached_hashes = {attachment.file_version.sha256 for attachment in remaining_files}
     files = [(upload.filename, upload.read()) for upload in form.uploads]
     return [
-        name_and_content
-        for name_and_content in files
-        if sha256(name_and_content[1]).hexdigest() not in attached_hashes
+        name_and_content for name_and_content in files if sha256(name_and_content[1]).hexdigest() not in attached_hashes
     ]
 
 
 def _build_request_form(
-    payment_request: PaymentRequest | None,
-    account: Account,
-    due: dict[Key, int],
-    payee: queries.Payee,
-    owner: str,
+    payment_request: PaymentRequest | None, account: Account, due: dict[Key, int], payee: queries.Payee, owner: str
 ) -> forms.RequestForm:
     amounts = payment_request.amounts if payment_request else due
     # A coming year's money is offered once the plan has reached it.
@@ -224,11 +178,7 @@ def _build_request_form(
         line
         for line in account.lines
         if line.key.year <= last_year
-        and (
-            account.compute_requestable(line.key.year)
-            or line.key in amounts
-            or request.form.get(line.key.field)
-        )
+        and (account.compute_requestable(line.key.year) or line.key in amounts or request.form.get(line.key.field))
     ]
     initial: dict[str, Any] = {"signatory": payee.signatory}
     initial |= forms.split_giro_account(next(iter(payee.giros), ""))
@@ -238,15 +188,9 @@ def _build_request_form(
             "purpose": payment_request.purpose,
             "reference": payment_request.reference,
         }
-        initial |= {
-            "invoice_number": payment_request.invoice_number,
-            "vat": payment_request.vat_ore or None,
-        }
+        initial |= {"invoice_number": payment_request.invoice_number, "vat": payment_request.vat_ore or None}
     if payment_request and payment_request.payee == owner:
-        initial |= {
-            "signatory": payment_request.signatory,
-            **forms.split_giro_account(payment_request.giro),
-        }
+        initial |= {"signatory": payment_request.signatory, **forms.split_giro_account(payment_request.giro)}
     form = forms.build_lines_form(forms.RequestForm, lines, amounts, **initial)
     form.removed.choices = {
         str(attachment.id): attachment.file_version.filename
@@ -293,8 +237,7 @@ def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]
 
 
 def _render_request_page(
-    payment_request: PaymentRequest,
-    submitted_forms: dict[RequestEvent, forms.StepForm] | None = None,
+    payment_request: PaymentRequest, submitted_forms: dict[RequestEvent, forms.StepForm] | None = None
 ) -> ViewResponse:
     session, actor, initiative, submitted_forms = (
         db.session(),
@@ -302,10 +245,7 @@ def _render_request_page(
         payment_request.initiative,
         submitted_forms or {},
     )
-    is_open, account = (
-        payment_request.state in domain.OPEN,
-        queries.get_account(session, initiative),
-    )
+    is_open, account = (payment_request.state in domain.OPEN, queries.get_account(session, initiative))
     errors = (
         queries.check_request(session, payment_request)
         if is_open or payment_request.state is RequestState.APPROVED
@@ -331,11 +271,7 @@ def _render_request_page(
         codes = (other.project_code for other in queries.list_requests(session, initiative))
         initial["project_code"] = next(filter(None, codes), "")
     offered = [
-        (
-            event,
-            step_spec,
-            submitted_forms.get(event) or step_spec.form(formdata=None, prefix=event, data=initial),
-        )
+        (event, step_spec, submitted_forms.get(event) or step_spec.form(formdata=None, prefix=event, data=initial))
         for event, step_spec in _STEPS.items()
         if reasons.get(event) == [] and not blockers_by_event.get(event)
     ]
@@ -357,9 +293,7 @@ def _render_request_page(
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(payment_request.payment and payment_request.payment.listed),
         hindrances=_build_error_links(initiative.id, errors + holds) if can_read_money else [],
-        cautions=list_approver_warnings(session, actor, payment_request, account)
-        if is_reviewing
-        else [],
+        cautions=list_approver_warnings(session, actor, payment_request, account) if is_reviewing else [],
         why_not=[format_error(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.list_next_approvers(session, payment_request)
         if payment_request.state in domain.NEXT_STEP
@@ -376,10 +310,7 @@ def _render_request_page(
 
 def _build_error_links(initiative_id: int, errors: list[DomainError]) -> list[dict[str, str]]:
     """Format errors as page rows, each linked to where it can be fixed."""
-    return [
-        {"text": format_error(error), "href": _build_remedy_url(initiative_id, error)}
-        for error in errors
-    ]
+    return [{"text": format_error(error), "href": _build_remedy_url(initiative_id, error)} for error in errors]
 
 
 def _build_remedy_url(initiative_id: int, error: DomainError) -> str:
@@ -393,9 +324,7 @@ def _build_step_rows(payment_request: PaymentRequest) -> list[dict[str, str]]:
     if payment_request.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
         return []
     days = {
-        "Skicka in": None
-        if payment_request.state in domain.WITH_OWNER
-        else payment_request.sent_on,
+        "Skicka in": None if payment_request.state in domain.WITH_OWNER else payment_request.sent_on,
         "Granskning": payment_request.checked_on,
         "Attest": payment_request.approved_on,
         "Utbetalning": payment_request.payment.paid_on if payment_request.payment else None,
@@ -422,9 +351,7 @@ def evidence(initiative_id: int, number: int, file_id: int) -> ViewResponse:
     payment_request = _get_request_or_404(initiative_id, number, domain.READ_EVIDENCE)
     if _is_text_withheld(payment_request):
         abort(403)
-    matches = (
-        attachment.file_version for attachment in payment_request.files if attachment.id == file_id
-    )
+    matches = (attachment.file_version for attachment in payment_request.files if attachment.id == file_id)
     return download_stored(db.or_404(next(matches, None)))
 
 
@@ -442,9 +369,7 @@ def list_approver_warnings(
     ]
 
 
-def _iter_payee_warnings(
-    session: Session, actor: Actor, payment_request: PaymentRequest
-) -> Iterator[str]:
+def _iter_payee_warnings(session: Session, actor: Actor, payment_request: PaymentRequest) -> Iterator[str]:
     """Yield warnings on a former owner, a new account, possible recusal and open claims."""
     initiative = payment_request.initiative
     if payment_request.payee != initiative.owner:
@@ -456,17 +381,10 @@ def _iter_payee_warnings(
             if confirmer
             else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
         )
-        yield (
-            f"{payment_request.giro} står inte i ansökan och har inte använts förut. "
-            f"{confirmation_text}"
-        )
+        yield (f"{payment_request.giro} står inte i ansökan och har inte använts förut. {confirmation_text}")
     for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
-        if (
-            seat.person_id == actor.person_id
-            and member
-            and member in payment_request.payee.casefold()
-        ):
+        if seat.person_id == actor.person_id and member and member in payment_request.payee.casefold():
             yield (
                 f"Du företräder {seat.member_organisation}, som får medlen. Lämna rekvisitionen "
                 "till någon annan om du är jävig."
@@ -475,9 +393,7 @@ def _iter_payee_warnings(
         yield f"Insatsägaren har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
 
 
-def _iter_amount_warnings(
-    session: Session, payment_request: PaymentRequest, account: Account
-) -> Iterator[str]:
+def _iter_amount_warnings(session: Session, payment_request: PaymentRequest, account: Account) -> Iterator[str]:
     """Yield warnings on pending cuts, reported usage, the plan and earlier payments."""
     initiative = payment_request.initiative
     for change, years in queries.map_lowering_changes(session, initiative).items():
@@ -495,14 +411,9 @@ def _iter_amount_warnings(
             )
     due = queries.compute_due_now(session, initiative, account)
     for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
-        yield (
-            f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills."
-        )
+        yield (f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills.")
     if account.owed and not queries.list_outstanding_claims(session, initiative):
-        yield (
-            f"{format_kronor(account.owed)} för mycket är utbetalt för "
-            "andra kostnader. Slutreglera först."
-        )
+        yield (f"{format_kronor(account.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först.")
     if not account.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
@@ -517,10 +428,7 @@ def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -
         yield "Inget underlag är bifogat."
     for other in queries.list_requests(session, payment_request.initiative):
         shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
-        is_identical = (other.amounts, other.purpose) == (
-            payment_request.amounts,
-            payment_request.purpose,
-        )
+        is_identical = (other.amounts, other.purpose) == (payment_request.amounts, payment_request.purpose)
         if other.payment and not other.payment.struck_on and (shared_files or is_identical):
             duplicate_kind = "underlag" if shared_files else "belopp och text"
             yield f"Rekvisition {other.number} hade samma {duplicate_kind}."

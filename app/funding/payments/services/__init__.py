@@ -40,17 +40,11 @@ def raise_first(errors: Iterable[DomainError]) -> None:
 
 
 def advance_request(
-    session: Session,
-    actor: Actor,
-    payment_request: PaymentRequest,
-    event: domain.RequestEvent,
-    log_text: str,
+    session: Session, actor: Actor, payment_request: PaymentRequest, event: domain.RequestEvent, log_text: str
 ) -> None:
     """Apply an event to a payment request's state machine, and log it."""
     participants = queries.load_participants(session, payment_request, actor.person_id)
-    audit_log.Transitioner(domain.REQUEST_MACHINE)(
-        session, actor, payment_request, event, log_text, participants
-    )
+    audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, payment_request, event, log_text, participants)
 
 
 def add_payment(

@@ -14,20 +14,10 @@ from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import (
-    PaymentKind,
-    format_giro_account,
-    require_no_personal_numbers,
-)
+from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
-from app.funding.payments.models import (
-    LineChange,
-    Payment,
-    RepaymentClaim,
-    Settlement,
-    VoidableEntry,
-)
+from app.funding.payments.models import LineChange, Payment, RepaymentClaim, Settlement, VoidableEntry
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -80,9 +70,7 @@ def _log_adjustment(session: Session, adjustment: Adjustment, action: str, log_t
     )
 
 
-def _add_line_changes(
-    session: Session, adjustment: Adjustment, amounts: Mapping[Key, int], **columns: Any
-) -> None:
+def _add_line_changes(session: Session, adjustment: Adjustment, amounts: Mapping[Key, int], **columns: Any) -> None:
     session.add_all(
         LineChange(
             initiative_id=adjustment.initiative.id,
@@ -104,9 +92,7 @@ def _require_no_offered_agreement(session: Session, initiative: Initiative) -> N
         raise DomainError("payment.agreement_out")
 
 
-def move_between_lines(
-    session: Session, entry: Adjustment, *, source: Key, target: Key, ore: int
-) -> None:
+def move_between_lines(session: Session, entry: Adjustment, *, source: Key, target: Key, ore: int) -> None:
     """Move money between two costs of a year and e-mail the owner (rule MOVE).
 
     Paid money that follows the move is rebooked. Raises DomainError beyond the limit, or while a
@@ -114,37 +100,26 @@ def move_between_lines(
     """
     account = _lock_and_load_account(session, entry)
     _require_no_offered_agreement(session, entry.initiative)
-    rules.validate_move(
-        account, source, target, ore, organisation.get_charter(session).move_percent
-    )
+    rules.validate_move(account, source, target, ore, organisation.get_charter(session).move_percent)
     payment_id = None
     if parts := rules.compute_rebooking(account, source, target, ore):
         kind, columns = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
-        payment_id = services.add_payment(
-            session, entry.actor, entry.initiative, kind, parts, **columns
-        ).id
+        payment_id = services.add_payment(session, entry.actor, entry.initiative, kind, parts, **columns).id
     _add_line_changes(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     move_text = f"{format_kronor(ore)} från {source} till {target}"
     _log_adjustment(session, entry, "moved", f"flyttade {move_text}")
     email = render_email(
-        "funding/payments/email/budget_moved.txt",
-        initiative=entry.initiative,
-        transfer=move_text,
-        note=entry.note,
+        "funding/payments/email/budget_moved.txt", initiative=entry.initiative, transfer=move_text, note=entry.note
     )
     notifications.queue_to_owner(session, entry.initiative, email)
 
 
-def release_to_frame(
-    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int]
-) -> None:
+def release_to_frame(session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int]) -> None:
     """Return unrequested money to the frame, and e-mail the owner.
 
     Raises DomainError on an invalid amount.
     """
-    services.raise_first(
-        rules.check_within_grant(_lock_and_load_account(session, adjustment), amounts)
-    )
+    services.raise_first(rules.check_within_grant(_lock_and_load_account(session, adjustment), amounts))
     _add_line_changes(session, adjustment, amounts)
     total = format_kronor(sum(amounts.values()))
     _log_adjustment(session, adjustment, "released", f"återförde {total} till ramen")
@@ -162,9 +137,7 @@ def _validate_payment_day(initiative: Initiative, day: date) -> None:
     if day > clock.today():
         raise DomainError("payment.future", field="day")
     if day < initiative.agreement_signed_on:  # rule AGR
-        raise DomainError(
-            "payment.before_agreement", field="day", day=initiative.agreement_signed_on
-        )
+        raise DomainError("payment.before_agreement", field="day", day=initiative.agreement_signed_on)
 
 
 def record_earlier_payment(
@@ -180,20 +153,9 @@ def record_earlier_payment(
     parts = rules.allocate_to_grants(account, amounts)
     adjustment.initiative.payments_missing = False
     payment = services.add_payment(
-        session,
-        adjustment.actor,
-        adjustment.initiative,
-        PaymentKind.EARLIER,
-        parts,
-        paid_on=day,
-        note=adjustment.note,
+        session, adjustment.actor, adjustment.initiative, PaymentKind.EARLIER, parts, paid_on=day, note=adjustment.note
     )
-    _log_adjustment(
-        session,
-        adjustment,
-        "earlier",
-        f"registrerade att {format_kronor(payment.ore)} betalades ut {day}",
-    )
+    _log_adjustment(session, adjustment, "earlier", f"registrerade att {format_kronor(payment.ore)} betalades ut {day}")
     return payment
 
 
@@ -201,29 +163,18 @@ def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None
     """Record that nothing has been paid without a request in Klubba."""
     _lock_and_load_account(session, adjustment)
     adjustment.initiative.payments_missing = False
-    _log_adjustment(
-        session, adjustment, "nothing_earlier", "registrerade att inget har betalats ut tidigare"
-    )
+    _log_adjustment(session, adjustment, "nothing_earlier", "registrerade att inget har betalats ut tidigare")
 
 
 def record_repayment(
-    session: Session,
-    adjustment: Adjustment,
-    *,
-    amounts: Mapping[Key, int],
-    day: date,
-    to_frame: bool,
+    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date, to_frame: bool
 ) -> Payment:
     """Record a repayment, for the frame or for the initiative, and e-mail the owner."""
     account, initiative = _lock_and_load_account(session, adjustment), adjustment.initiative
     services.raise_first(rules.check_repayable(account, amounts))
     _validate_payment_day(initiative, day)
-    valid_payments = (
-        payment for payment in queries.list_payments(session, initiative) if not payment.struck_on
-    )
-    paid = sum(
-        payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day
-    )
+    valid_payments = (payment for payment in queries.list_payments(session, initiative) if not payment.struck_on)
+    paid = sum(payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day)
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
     repayment = services.add_payment(
@@ -234,17 +185,13 @@ def record_repayment(
         rules.allocate_repayment(account, amounts),
         paid_on=day,
         note=adjustment.note,
-        claim_id=next(
-            (claim.id for claim in queries.list_outstanding_claims(session, initiative)), None
-        ),
+        claim_id=next((claim.id for claim in queries.list_outstanding_claims(session, initiative)), None),
     )
     if to_frame:
         releasable = rules.compute_releasable(queries.get_account(session, initiative), amounts)
         _add_line_changes(session, adjustment, releasable, payment_id=repayment.id)
     total = format_kronor(-repayment.ore)
-    _log_adjustment(
-        session, adjustment, "repaid", f"registrerade att {total} betalades tillbaka {day}"
-    )
+    _log_adjustment(session, adjustment, "repaid", f"registrerade att {total} betalades tillbaka {day}")
     email = render_email(
         "funding/payments/email/repayment_received.txt",
         initiative=adjustment.initiative,
@@ -279,15 +226,11 @@ def _create_claim(session: Session, adjustment: Adjustment, account: Account, cl
     send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim)
 
 
-def send_claim(
-    session: Session, actor: Actor | None, initiative: Initiative, claim: RepaymentClaim
-) -> None:
+def send_claim(session: Session, actor: Actor | None, initiative: Initiative, claim: RepaymentClaim) -> None:
     """Save a new claim, register it in the case and mail it to the owner."""
     session.add(claim)
     log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
-    _record_audit(
-        session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
-    )
+    _record_audit(session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note])))
     title, text = "Begäran om återbetalning", notifications.format_claim(claim)
     services.register_outgoing_text(session, actor, initiative, title, text)
     email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
@@ -312,13 +255,9 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
     session.add(Settlement(report_version_id=report_version_id, made_on=clock.today()))
     if parts := rules.compute_set_off(account):
         columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
-        services.add_payment(
-            session, adjustment.actor, adjustment.initiative, PaymentKind.REBOOKED, parts, **columns
-        )
+        services.add_payment(session, adjustment.actor, adjustment.initiative, PaymentKind.REBOOKED, parts, **columns)
         offset = f"{format_kronor(min(account.owed, account.left))} som fanns kvar att rekvirera"
-        _record_audit(
-            session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}"
-        )
+        _record_audit(session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}")
         set_off_text = f"{offset} har räknats av från det som inte har använts."
         adjustment, account = (
             replace(adjustment, note=f"{adjustment.note} {set_off_text}".strip()),
@@ -326,24 +265,18 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         )
         if not claim:
             email = render_email(
-                "funding/payments/email/settled.txt",
-                initiative=adjustment.initiative,
-                text=set_off_text,
+                "funding/payments/email/settled.txt", initiative=adjustment.initiative, text=set_off_text
             )
             notifications.queue_to_owner(session, adjustment.initiative, email)
     spare = rules.compute_releasable(account, {line.key: line.spare for line in account.lines})
     _add_line_changes(session, adjustment, spare)
-    log_text = (
-        f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
-    )
+    log_text = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
     _log_adjustment(session, adjustment, "settled", log_text)
     if claim:
         _create_claim(session, adjustment, account, claim)
     if account.left:
         email = render_email(
-            "funding/payments/email/balance_left.txt",
-            initiative=adjustment.initiative,
-            ore=account.left,
+            "funding/payments/email/balance_left.txt", initiative=adjustment.initiative, ore=account.left
         )
         notifications.queue_to_owner(session, adjustment.initiative, email)
 
@@ -352,12 +285,8 @@ def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -
     """Ask a second person to void a payment, which frees its money again (rule PAY)."""
     _lock_and_load_account(session, adjustment)
     row.doubted_by_id, row.doubt = adjustment.actor.person_id, adjustment.note
-    _log_adjustment(
-        session, adjustment, "doubted", f"begärde att posten {_describe_entry(row)} makuleras"
-    )
-    notifications.queue_void_request(
-        session, row, requester=adjustment.actor.name, entry=_describe_entry(row)
-    )
+    _log_adjustment(session, adjustment, "doubted", f"begärde att posten {_describe_entry(row)} makuleras")
+    notifications.queue_void_request(session, row, requester=adjustment.actor.name, entry=_describe_entry(row))
 
 
 def reject_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
@@ -423,23 +352,13 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
 
     A § may get its amounts after it was attested.
     """
-    for initiative in filter(
-        None, [initiatives.find_initiative_for_application(session, signed.application_id)]
-    ):
+    for initiative in filter(None, [initiatives.find_initiative_for_application(session, signed.application_id)]):
         void_overruled_releases(session, actor, initiative)
         queries.lock_initiative(session, initiative)
-        if parts := rules.compute_advance_rebooking(
-            queries.get_account(session, initiative), signed.application_id
-        ):
+        if parts := rules.compute_advance_rebooking(queries.get_account(session, initiative), signed.application_id):
             columns = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
             services.add_payment(session, actor, initiative, PaymentKind.REBOOKED, parts, **columns)
-            _record_audit(
-                session,
-                actor,
-                initiative,
-                "rebooked",
-                "lät förskottet följa styrelsens omfördelning",
-            )
+            _record_audit(session, actor, initiative, "rebooked", "lät förskottet följa styrelsens omfördelning")
 
 
 def void_overruled_releases(session: Session, actor: Actor | None, initiative: Initiative) -> None:
@@ -452,8 +371,5 @@ def void_overruled_releases(session: Session, actor: Actor | None, initiative: I
         # Moves stay: a change already includes them.
         if line_change.year in years and not (line_change.struck_on or line_change.target):
             line_change.struck_on = clock.today()
-            log_text = (
-                f"lät styrelsens beslut ersätta {line_change.name.lower()} på "
-                f"{format_kronor(line_change.ore)}"
-            )
+            log_text = f"lät styrelsens beslut ersätta {line_change.name.lower()} på {format_kronor(line_change.ore)}"
             _record_audit(session, actor, initiative, "struck", log_text)

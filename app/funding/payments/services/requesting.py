@@ -19,20 +19,8 @@ from app.documents.files.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
-from app.funding.payments.domain import (
-    PaymentKind,
-    RequestContent,
-    RequestEvent,
-    RequestState,
-    account,
-)
-from app.funding.payments.models import (
-    Payment,
-    PaymentList,
-    PaymentRequest,
-    RequestFile,
-    RequestLine,
-)
+from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
+from app.funding.payments.models import Payment, PaymentList, PaymentRequest, RequestFile, RequestLine
 from app.funding.payments.services import (
     add_payment,
     advance_request,
@@ -74,9 +62,7 @@ def save_request(
         raise DomainError("payment.one_at_a_time", number=payment_request.number)
     if version != (payment_request.version_id if payment_request else 0):
         raise DomainError("payment.changed")
-    raise_first(
-        account.check_payable(queries.get_account(session, initiative), content_entered.amounts)
-    )
+    raise_first(account.check_payable(queries.get_account(session, initiative), content_entered.amounts))
     domain.validate_vat(content_entered.vat_ore, sum(content_entered.amounts.values()))
     texts = {
         "purpose": content_entered.purpose,
@@ -100,14 +86,10 @@ def save_request(
         setattr(payment_request, name, value)
     payment_request.written_by_id = actor.person_id
     payment_request.lines = [
-        RequestLine(text=key.text, year=key.year, ore=ore)
-        for key, ore in content_entered.amounts.items()
-        if ore
+        RequestLine(text=key.text, year=key.year, ore=ore) for key, ore in content_entered.amounts.items() if ore
     ]
     detached = [file.file_version_id for file in payment_request.files if file.id in removed]
-    payment_request.files = [
-        attachment for attachment in payment_request.files if attachment.id not in removed
-    ]
+    payment_request.files = [attachment for attachment in payment_request.files if attachment.id not in removed]
     session.add(payment_request)
     flag_modified(payment_request, "purpose")  # other lines or files alone are a new version too
     if detached:
@@ -130,9 +112,7 @@ def _attach_evidence(
     """Validate and attach a supporting file, unless the same content is attached."""
     media_type = files.validate_upload(name, content)
     domain.require_no_personal_numbers(file=name)
-    if hashlib.sha256(content).hexdigest() not in {
-        file.file_version.sha256 for file in payment_request.files
-    }:
+    if hashlib.sha256(content).hexdigest() not in {file.file_version.sha256 for file in payment_request.files}:
         stored_file = files.store_applicant_upload(
             session,
             actor=actor,
@@ -156,20 +136,14 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     is_on_owner_side = actor.person_id in initiatives.load_access(session, initiative).owner_side
     raise_first(queries.check_request(session, row))
     verb = "skickade in" if is_on_owner_side else "registrerade"
-    advance_request(
-        session, actor, row, RequestEvent.SEND, f"{verb} rekvisitionen på {row.amount_words}"
-    )
+    advance_request(session, actor, row, RequestEvent.SEND, f"{verb} rekvisitionen på {row.amount_words}")
     if not is_on_owner_side and not row.files:
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()
-    sent_text = f"{row.sent_on} av {actor.name}" + (
-        "" if is_on_owner_side else ", kansliet, efter bifogat original"
-    )
+    sent_text = f"{row.sent_on} av {actor.name}" + ("" if is_on_owner_side else ", kansliet, efter bifogat original")
     _freeze_and_register(session, actor, row, sent_text, RecordDirection.IN)
     name = mask_personal_numbers(initiative.name)
-    record_arrival(
-        session, actor=actor, text=f"Rekvisition {row.number} för {name}", path=row.place
-    )
+    record_arrival(session, actor=actor, text=f"Rekvisition {row.number} för {name}", path=row.place)
     email = render_email(
         "funding/payments/email/request_received.txt",
         initiative=row.initiative,
@@ -182,18 +156,11 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
 
 
 def _build_filename(payment_request: PaymentRequest) -> str:
-    return (
-        f"Rekvisition {payment_request.number} "
-        f"{clean_filename_part(payment_request.initiative.name)}.docx"
-    )
+    return f"Rekvisition {payment_request.number} {clean_filename_part(payment_request.initiative.name)}.docx"
 
 
 def _freeze_and_register(
-    session: Session,
-    actor: Actor,
-    payment_request: PaymentRequest,
-    sent_text: str,
-    direction: RecordDirection,
+    session: Session, actor: Actor, payment_request: PaymentRequest, sent_text: str, direction: RecordDirection
 ) -> None:
     """Store the request as a Word document, and register it in the case (rule O2)."""
     context, is_incoming = (
@@ -230,29 +197,20 @@ def render_request_document(session: Session, payment_request: PaymentRequest) -
 
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
-    if payment_request.file_version and payment_request.state in {
-        *domain.WITH_ASSOCIATION,
-        RequestState.APPROVED,
-    }:
-        return payment_request.file_version.filename, files.read_content(
-            payment_request.file_version
-        )
+    if payment_request.file_version and payment_request.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
+        return payment_request.file_version.filename, files.read_content(payment_request.file_version)
     is_closed = payment_request.file_version and payment_request.state not in domain.WITH_OWNER
     context = (
         documents.build_closed_request_context(payment_request)
         if is_closed
         else documents.build_request_context(session, payment_request)
     )
-    return _build_filename(payment_request), files.render_document(
-        session, REKVISITION, context
-    ).content
+    return _build_filename(payment_request), files.render_document(session, REKVISITION, context).content
 
 
 def _require_no_blockers(session: Session, payment_request: PaymentRequest) -> None:
     holds = queries.list_holds(
-        session,
-        payment_request.initiative,
-        queries.get_account(session, payment_request.initiative),
+        session, payment_request.initiative, queries.get_account(session, payment_request.initiative)
     )
     raise_first([*queries.check_request(session, payment_request), *holds])
 
@@ -262,21 +220,14 @@ def must_confirm_account(session: Session, actor: Actor, payment_request: Paymen
 
     The checker does so, unless she may have entered it. Then it falls to the approver.
     """
-    known_giros = queries.load_payee(
-        session, payment_request.initiative, payment_request.payee
-    ).giros
+    known_giros = queries.load_payee(session, payment_request.initiative, payment_request.payee).giros
     if payment_request.account_confirmed_by_id or payment_request.giro in known_giros:
         return False
     is_approval = payment_request.state is RequestState.CHECKED
-    return (
-        is_approval
-        or queries.load_participants(session, payment_request, actor.person_id).may_confirm_account
-    )
+    return is_approval or queries.load_participants(session, payment_request, actor.person_id).may_confirm_account
 
 
-def _confirm_account(
-    session: Session, actor: Actor, payment_request: PaymentRequest, *, confirmed: bool
-) -> str:
+def _confirm_account(session: Session, actor: Actor, payment_request: PaymentRequest, *, confirmed: bool) -> str:
     """Record who confirmed a new account, and return the words that the log adds about it."""
     if not must_confirm_account(session, actor, payment_request):
         return ""
@@ -303,9 +254,7 @@ def mark_request_checked(
     lock_request(session, row, version)
     _require_no_blockers(session, row)
     confirmation_text = _confirm_account(session, actor, row, confirmed=confirmed)
-    advance_request(
-        session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{confirmation_text}"
-    )
+    advance_request(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{confirmation_text}")
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
     row.project_code = project_code or ""
     session.flush()
@@ -325,17 +274,13 @@ def approve_request(
     _require_no_blockers(session, row)
     log_text = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
     log_text += _confirm_account(session, actor, row, confirmed=confirmed)
-    advance_request(
-        session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, log_text)
-    )
+    advance_request(session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, log_text))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _freeze_and_register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
     parts = account.allocate_to_grants(queries.get_account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
-    text = (
-        f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
-    )
+    text = f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
     record_arrival(session, actor=actor, text=text, path="/utbetalningar")
 
 
@@ -351,15 +296,11 @@ def approve_strongly(
     """Approve after the password and a second factor, bound to the request's frozen document."""
     lock_request(session, row, version)
     statement = f"Jag attesterar rekvisition {row.number} för insats {row.initiative_id}"
-    confirm_strongly(
-        session, actor=actor, bound_to=row.frozen_sha256, statement=statement, **credentials
-    )
+    confirm_strongly(session, actor=actor, bound_to=row.frozen_sha256, statement=statement, **credentials)
     approve_request(session, actor=actor, row=row, version=version, confirmed=confirmed)
 
 
-def return_request(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
-) -> None:
+def return_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
     """Return a request to its owner with an e-mailed reason, and clear its check."""
     lock_request(session, row, version)
     _reject_with_note(session, actor, row, RequestEvent.RETURN, note)
@@ -367,22 +308,14 @@ def return_request(
     row.account_confirmed_by_id = None
 
 
-def refuse_request(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
-) -> None:
+def refuse_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
     """Refuse a request and e-mail the owner why; the money can be requested again."""
     lock_request(session, row, version)
     _reject_with_note(session, actor, row, RequestEvent.REFUSE, note)
 
 
 def stop_payment(
-    session: Session,
-    *,
-    actor: Actor,
-    row: PaymentRequest,
-    version: int,
-    note: str,
-    confirmed: bool = False,
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str, confirmed: bool = False
 ) -> None:
     """Void an approved payment and e-mail the owner; a listed one needs ``confirmed``."""
     lock_request(session, row, version)
@@ -409,11 +342,7 @@ def _reject_with_note(
     advance_request(session, actor, payment_request, event, f"{log_text}: {note}")
     payment_request.remark = note
     register_outgoing_text(
-        session,
-        actor,
-        payment_request.initiative,
-        f"Rekvisition {payment_request.number} {status_text}",
-        note,
+        session, actor, payment_request.initiative, f"Rekvisition {payment_request.number} {status_text}", note
     )
     email = render_email(
         "funding/payments/email/request_answered.txt",
@@ -455,10 +384,7 @@ def _require_payment(payment_request: PaymentRequest) -> Payment:
 
 def can_be_listed(session: Session, payment_request: PaymentRequest) -> bool:
     """Return whether a request is approved, unlisted and within the grant (rule PAY)."""
-    is_unlisted = (
-        payment_request.state is RequestState.APPROVED
-        and _require_payment(payment_request).list_id is None
-    )
+    is_unlisted = payment_request.state is RequestState.APPROVED and _require_payment(payment_request).list_id is None
     return is_unlisted and not queries.check_request(session, payment_request)
 
 
@@ -466,9 +392,7 @@ def create_payment_list(session: Session, *, actor: Actor) -> PaymentList:
     """Put all payable requests on a new list; raises DomainError if there are none."""
     payment_requests = list(queries.list_requests_in_states(session, {RequestState.APPROVED}))
     _lock_all(session, payment_requests)
-    payment_requests = [
-        candidate for candidate in payment_requests if can_be_listed(session, candidate)
-    ]
+    payment_requests = [candidate for candidate in payment_requests if can_be_listed(session, candidate)]
     if not payment_requests:
         raise DomainError("payment.none_to_list")
     number = counters.allocate(session, "payment_list")
@@ -477,19 +401,11 @@ def create_payment_list(session: Session, *, actor: Actor) -> PaymentList:
     for payment_request in payment_requests:
         _require_payment(payment_request).listed = payment_list
         flag_modified(payment_request, "state")  # a page that showed it as unlisted is out of date
-        _record_audit(
-            session,
-            actor,
-            payment_request,
-            "listed",
-            f"satte upp den på utbetalningslista {number}",
-        )
+        _record_audit(session, actor, payment_request, "listed", f"satte upp den på utbetalningslista {number}")
     return payment_list
 
 
-def mark_paid(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, day: date
-) -> None:
+def mark_paid(session: Session, *, actor: Actor, row: PaymentRequest, version: int, day: date) -> None:
     """Record that a request is paid and notify the owner; DomainError on ``day``."""
     lock_request(session, row, version)
     _record_paid(session, actor, row, day)
@@ -503,22 +419,16 @@ def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: 
     """
     payment_requests = [payment.request for payment in listed.payments if payment.request]
     _lock_all(session, payment_requests)
-    payment_requests = [
-        candidate for candidate in payment_requests if candidate.state is RequestState.APPROVED
-    ]
+    payment_requests = [candidate for candidate in payment_requests if candidate.state is RequestState.APPROVED]
     if not payment_requests:
         raise DomainError("payment.changed")
     for payment_request in payment_requests:
         if queries.check_request(session, payment_request):
-            raise DomainError(
-                "payment.held", number=payment_request.number, name=payment_request.initiative.name
-            )
+            raise DomainError("payment.held", number=payment_request.number, name=payment_request.initiative.name)
         _record_paid(session, actor, payment_request, day)
 
 
-def _record_paid(
-    session: Session, actor: Actor, payment_request: PaymentRequest, day: date
-) -> None:
+def _record_paid(session: Session, actor: Actor, payment_request: PaymentRequest, day: date) -> None:
     """Validate the date, mark the request as paid and e-mail the payees."""
     payment = _require_payment(payment_request)
     if day > clock.today():
@@ -526,11 +436,7 @@ def _record_paid(
     if day < payment.made_on:
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
     advance_request(
-        session,
-        actor,
-        payment_request,
-        RequestEvent.PAY,
-        f"registrerade att rekvisitionen betalades {day}",
+        session, actor, payment_request, RequestEvent.PAY, f"registrerade att rekvisitionen betalades {day}"
     )
     payment.paid_on = day
     email = render_email(
@@ -542,27 +448,14 @@ def _record_paid(
     notifications.queue_to_payees(session, payment_request, email)
 
 
-def mark_unpaid(
-    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
-) -> None:
+def mark_unpaid(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
     """Undo the paid mark and e-mail the payees; the payment stays on its list."""
     lock_request(session, row, version)
     domain.require_no_personal_numbers(note=note)
-    advance_request(
-        session,
-        actor,
-        row,
-        RequestEvent.UNPAY,
-        f"registrerade att rekvisitionen inte är betald: {note}",
-    )
+    advance_request(session, actor, row, RequestEvent.UNPAY, f"registrerade att rekvisitionen inte är betald: {note}")
     _require_payment(row).paid_on = None
     for line in queries.get_account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)
-    email = render_email(
-        "funding/payments/email/request_unpaid.txt",
-        initiative=row.initiative,
-        request=row,
-        note=note,
-    )
+    email = render_email("funding/payments/email/request_unpaid.txt", initiative=row.initiative, request=row, note=note)
     notifications.queue_to_payees(session, row, email)

@@ -30,11 +30,7 @@ _transition = audit_log.Transitioner(domain.REQUEST_MACHINE)
 
 
 def cut_agreement(
-    session: Session,
-    actor: Actor | None,
-    initiative: Initiative,
-    agreement: Agreement,
-    cuts: Mapping[Line, int],
+    session: Session, actor: Actor | None, initiative: Initiative, agreement: Agreement, cuts: Mapping[Line, int]
 ) -> None:
     """Lower the lines of a signed agreement; ``cuts`` replace those of any earlier revision."""
     earlier_cuts = Counter(agreement.cuts_by_line)
@@ -72,9 +68,7 @@ def _offset_cuts_against_releases(
                     made_by=release.made_by,
                 )
             )
-        log_text = (
-            f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
-        )
+        log_text = f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
         _record_audit(session, actor, initiative, "struck", log_text)
 
 
@@ -86,14 +80,10 @@ def adjust_money_after_revision(
     adjusting.void_overruled_releases(session, actor, initiative)
     _stop_payments(session, actor, initiative, reason)
     _update_claim(session, actor, initiative, owed_before, reason)
-    _record_audit(
-        session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"
-    )
+    _record_audit(session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})")
 
 
-def _stop_payments(
-    session: Session, actor: Actor | None, initiative: Initiative, reason: str
-) -> None:
+def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative, reason: str) -> None:
     """Stop unlisted approved payments that no longer fit, and e-mail the payees.
 
     The latest goes first. One on a payment list may be paid already, so the office decides about
@@ -110,17 +100,12 @@ def _stop_payments(
         title = f"Rekvisition {request.number} är stoppad"
         services.register_outgoing_text(session, actor, initiative, title, reason)
         email = render_email(
-            "funding/payments/email/request_stopped.txt",
-            initiative=initiative,
-            request=request,
-            cause=reason,
+            "funding/payments/email/request_stopped.txt", initiative=initiative, request=request, cause=reason
         )
         notifications.queue_to_payees(session, request, email)
 
 
-def _update_claim(
-    session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str
-) -> None:
+def _update_claim(session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str) -> None:
     """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
     claimed = sum(claim.outstanding for claim in open_claims)
@@ -131,15 +116,11 @@ def _update_claim(
     for claim in open_claims:
         amount = format_kronor(claim.outstanding)
         claim.struck_on = today
-        _record_audit(
-            session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}"
-        )
+        _record_audit(session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}")
         title = "Återkravet är makulerat"
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
         services.register_outgoing_text(session, actor, initiative, title, text)
-        email = render_email(
-            "funding/payments/email/claim_voided.txt", initiative=initiative, text=text
-        )
+        email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
         notifications.queue_to_owner(session, initiative, email)
     if ore:
         new_claim = RepaymentClaim(

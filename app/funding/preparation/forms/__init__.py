@@ -74,9 +74,7 @@ class ReasonForm(NumbersForm):
 
     where = "skälet"
 
-    reason = LongTextField(
-        "Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", limit=2_000
-    )
+    reason = LongTextField("Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", limit=2_000)
 
 
 class StanceForm(Form):
@@ -91,10 +89,7 @@ class StanceForm(Form):
     ground = RadioField(
         "Jävsgrund",
         [Optional()],
-        choices={
-            **{str(ground): label for ground, label in domain.GROUND_WORDS.items()},
-            "": "Inget jäv",
-        },
+        choices={**{str(ground): label for ground, label in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
     )
     text = LongTextField(
         "Skäl",
@@ -111,12 +106,7 @@ class StanceForm(Form):
     def for_opinion(cls, opinion: Opinion) -> Self:
         """Return the form filled from what has been written so far."""
         stance = domain.RECUSED_WORD if opinion.ground else format_stance(opinion.stance)
-        stored = {
-            "stance": stance,
-            "ore": opinion.ore,
-            "ground": opinion.ground,
-            "text": opinion.text,
-        }
+        stored = {"stance": stance, "ore": opinion.ore, "ground": opinion.ground, "text": opinion.text}
         return cls(data=stored, version=opinion.version_id)
 
     @property
@@ -209,9 +199,7 @@ class PositionForm(NumbersForm, EditForm):
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
     ore = MoneyField("Belopp som gruppen tillstyrker", description="Bara vid delvis tillstyrkan.")
-    text = PrintedTextField(
-        "Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget."
-    )
+    text = PrintedTextField("Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
     notes = PrintedTextField(
         "Anteckningar från mötet",
         limit=20_000,
@@ -226,9 +214,7 @@ class PositionForm(NumbersForm, EditForm):
             "ore": preparation.position_ore,
             "notes": preparation.notes,
         }
-        form = cls(
-            data=stored | {"text": preparation.position_text}, version=preparation.version_id
-        )
+        form = cls(data=stored | {"text": preparation.position_text}, version=preparation.version_id)
         if preparation.position is None and not form.is_submitted():
             stance, form.ore.data = preparation.proposed
             form.stance.data = format_stance(stance)
@@ -244,12 +230,9 @@ class PositionForm(NumbersForm, EditForm):
 class AgendaForm(forms.Form):
     """The meeting, the background text and the attachments for an agenda item."""
 
-    meeting_id = RadioField(
-        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={}
-    )
+    meeting_id = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={})
     background = forms.RichTextField(
-        "Bakgrund",
-        description="Står ovanför förslaget på dagordningen och i protokollet.",
+        "Bakgrund", description="Står ovanför förslaget på dagordningen och i protokollet."
     )
     delegated = BooleanField(
         "Organet avgör ansökan på delegation från styrelsen",

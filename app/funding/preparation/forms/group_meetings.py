@@ -11,12 +11,7 @@ from wtforms.validators import InputRequired, Optional
 
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.forms import NumbersForm
-from app.funding.preparation.forms import (
-    STANCE_BY_WORD,
-    STANCE_CHOICES,
-    PositionForm,
-    format_stance,
-)
+from app.funding.preparation.forms import STANCE_BY_WORD, STANCE_CHOICES, PositionForm, format_stance
 from app.kernel.core.errors import DomainError
 from app.kernel.http.forms import (
     DateField,
@@ -76,10 +71,7 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
         """Validate, and refuse an amount unless the stance is a partial grant."""
         is_valid = bool(super().validate(extra_validators))
         if self.ore.data and STANCE_BY_WORD.get(self.stance.data or "") is not Stance.GRANT_IN_PART:
-            self.ore.errors = [
-                *self.ore.errors,
-                "Välj Tillstyrker delvis, eller ta bort beloppet.",
-            ]
+            self.ore.errors = [*self.ore.errors, "Välj Tillstyrker delvis, eller ta bort beloppet."]
             return False
         return is_valid
 
@@ -107,18 +99,12 @@ class GroupMeetingForm(NumbersForm, EditForm):
 
     held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
     place = TextField("Plats")
-    seated = MultiCheckboxField(
-        "Närvarande", description="De som inte är markerade står som frånvarande i rapporten."
-    )
+    seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
     others = LongTextField(
-        "Fler närvarande",
-        limit=2_000,
-        description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
+        "Fler närvarande", limit=2_000, description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun."
     )
     other_points = PrintedTextField(
-        "Övriga punkter",
-        limit=20_000,
-        description="En rad som börjar med bindestreck blir en punkt.",
+        "Övriga punkter", limit=20_000, description="En rad som börjar med bindestreck blir en punkt."
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -194,9 +180,7 @@ def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
     name, _, member = line.partition(", ")
     for candidate in candidates:
         candidate_name, _, candidate_member = candidate.partition(", ")
-        if candidate_name == name or (
-            candidate_member == member and set(candidate_name.split()) & set(name.split())
-        ):
+        if candidate_name == name or (candidate_member == member and set(candidate_name.split()) & set(name.split())):
             return candidate
     return line
 
@@ -209,15 +193,10 @@ class MatterForm(Form):
     preparation_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")])
 
     @classmethod
-    def for_matters(
-        cls, matters: Iterable[Preparation], unassigned: Iterable[Application]
-    ) -> MatterForm:
+    def for_matters(cls, matters: Iterable[Preparation], unassigned: Iterable[Application]) -> MatterForm:
         """Return the form with the matters to choose among."""
         form = cls()
-        form.preparation_id.choices = {
-            str(preparation.id): preparation.application.name for preparation in matters
-        } | {
-            f"{cls.UNASSIGNED}{row.id}": f"{row.name} (utan skriftliga yttranden)"
-            for row in unassigned
+        form.preparation_id.choices = {str(preparation.id): preparation.application.name for preparation in matters} | {
+            f"{cls.UNASSIGNED}{row.id}": f"{row.name} (utan skriftliga yttranden)" for row in unassigned
         }
         return form

@@ -7,13 +7,7 @@ from app.documents import kinds
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
-from app.funding.applications.routes import (
-    ONE,
-    POST,
-    application_view,
-    redirect_to_page,
-    render_and_download,
-)
+from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page, render_and_download
 from app.funding.preparation import queries
 from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda, briefs
@@ -30,9 +24,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 @application_view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
 def proposal_document(application: Application, _: Access) -> ViewResponse:
     """Download the official letter to the board in Word, from the saved proposal."""
-    return render_and_download(
-        kinds.TJANSTESKRIVELSE, briefs.build_official_letter(db.session(), application)
-    )
+    return render_and_download(kinds.TJANSTESKRIVELSE, briefs.build_official_letter(db.session(), application))
 
 
 @application_view(f"{ONE}/dagordning", HANDLE_APPLICATION, GET_POST)
@@ -56,9 +48,7 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
         if on_agenda
         else upcoming_meetings
     )
-    if form.validate_on_submit() and form.run_service(
-        _put_on_agenda_with_papers, form, application
-    ):
+    if form.validate_on_submit() and form.run_service(_put_on_agenda_with_papers, form, application):
         message = "Ärendet står på dagordningen med förslaget."
         if application.state is not ApplicationState.ON_AGENDA:
             message = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
@@ -88,14 +78,8 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     )
 
 
-def _put_on_agenda_with_papers(
-    session: Session, form: AgendaForm, application: Application
-) -> None:
-    papers = (
-        [agenda.make_brief_paper(session, require_actor(), application)]
-        if form.with_brief.data
-        else []
-    )
+def _put_on_agenda_with_papers(session: Session, form: AgendaForm, application: Application) -> None:
+    papers = [agenda.make_brief_paper(session, require_actor(), application)] if form.with_brief.data else []
     if form.with_application.data:
         papers += agenda.list_application_papers(session, application)
     agenda.put_on_agenda(

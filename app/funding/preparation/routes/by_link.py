@@ -30,9 +30,7 @@ class _RefusedLinkError(Exception):
 @pages.errorhandler(_RefusedLinkError)
 def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
     page = render_template(
-        "funding/preparation/link_refused.html",
-        login_url=error.login_url,
-        typed=request.form.get("text", ""),
+        "funding/preparation/link_refused.html", login_url=error.login_url, typed=request.form.get("text", "")
     )
     return page, _GONE
 
@@ -92,9 +90,7 @@ def opinion(token: str) -> ViewResponse:
         years=queries.list_applied_years(session, application.id),
         files=files,
         has_withheld=bool(withheld),
-        visible=can_see_opinions(
-            unbound=False, own_states=[row.state for row in link.opinions], others_open=True
-        ),
+        visible=can_see_opinions(unbound=False, own_states=[row.state for row in link.opinions], others_open=True),
         hints=rounds.list_own_recusal_hints(
             session,
             access=application_queries.load_access(session, application),

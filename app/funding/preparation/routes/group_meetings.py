@@ -13,24 +13,14 @@ from app.association.organisation import queries as organisation
 from app.funding.applications import routes
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.notifications import get_screening_place
-from app.funding.applications.policies import (
-    KEEP_GROUPS,
-    READ_GROUPS,
-)
+from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.applications.queries import get_effective_answers, load_access
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_group_report_context
-from app.funding.preparation.forms.group_meetings import (
-    GroupMeetingForm,
-    MatterForm,
-    NewMeetingForm,
-)
+from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, NewMeetingForm
 from app.funding.preparation.services import opinions
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.opinions import (
-    can_see_round_opinions,
-    get_meeting_notes_place,
-)
+from app.funding.preparation.services.opinions import can_see_round_opinions, get_meeting_notes_place
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import DomainError, NotFound
@@ -103,9 +93,7 @@ def group_meeting_new() -> ViewResponse:
             place=form.place.data or "",
         )
     ):
-        return flash_and_redirect(
-            "Mötet är skapat.", "applications.group_meeting", meeting_id=meeting.id
-        )
+        return flash_and_redirect("Mötet är skapat.", "applications.group_meeting", meeting_id=meeting.id)
     return form.render("funding/preparation/group_meeting_new.html")
 
 
@@ -122,9 +110,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
     form = GroupMeetingForm.for_meeting(meeting, seats)
     if can_edit:
         form.add_positions(rounds)
-    save = form.with_number_explanation(
-        get_meeting_notes_place(meeting_id), partial(_save_meeting, form=form)
-    )
+    save = form.with_number_explanation(get_meeting_notes_place(meeting_id), partial(_save_meeting, form=form))
     if form.run_on_submit(save, meeting_id=meeting_id):
         return _redirect_after_saving(meeting)
     addable = queries.list_addable_rounds(session, meeting) if can_edit else []
@@ -147,9 +133,7 @@ def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) ->
     for position in form.submitted_positions:
         application = position.round.application
         with position.catch_domain_errors():
-            position.with_number_explanation(
-                get_screening_place(application), services.set_position
-            )(
+            position.with_number_explanation(get_screening_place(application), services.set_position)(
                 session,
                 actor=require_actor(),
                 application_id=application.id,
@@ -166,9 +150,7 @@ def _redirect_after_saving(meeting: GroupMeeting) -> ViewResponse:
         return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
     file, form = meeting.file_version, Form()
     is_current = file is not None and file.data == build_group_report_context(db.session(), meeting)
-    if is_current or form.run_service(
-        opinions.make_report, actor=require_actor(), meeting_id=meeting.id
-    ):
+    if is_current or form.run_service(opinions.make_report, actor=require_actor(), meeting_id=meeting.id):
         return redirect_to(".group_report", meeting_id=meeting.id)
     form.flash_errors()
     return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
@@ -183,9 +165,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
     with db.transaction() as session:
         if choice.startswith(MatterForm.UNASSIGNED):
             application_id = coerce_id(choice.removeprefix(MatterForm.UNASSIGNED))
-            services.assign_to_meeting(
-                session, actor=actor, meeting_id=meeting_id, application_id=application_id
-            )
+            services.assign_to_meeting(session, actor=actor, meeting_id=meeting_id, application_id=application_id)
         else:
             service = opinions.remove_matter if action == "remove" else opinions.add_matter
             service(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(choice))

@@ -37,9 +37,7 @@ _ONE = f"{ONE}/beredning/yttrande"
 @requires(policies.GIVE_OPINION)
 def opinions() -> ViewResponse:
     """List the opinions requested of the user, open ones first."""
-    requested = queries.list_requested_opinions(
-        db.session(), require_actor().person_id, clock.today()
-    )
+    requested = queries.list_requested_opinions(db.session(), require_actor().person_id, clock.today())
     waiting = [row for row in requested if row.waits]
     waiting.sort(key=lambda row: (row.by_when is None, row.by_when))
     return render_template(
@@ -64,9 +62,7 @@ class _OpinionContext:
     def writable(self) -> bool:
         """Say whether the opinion can still be written."""
         is_in_preparation = self.application.state is domain.ApplicationState.IN_PREPARATION
-        return (
-            self.round_.open and is_in_preparation and self.chosen.state is domain.OpinionState.OPEN
-        )
+        return self.round_.open and is_in_preparation and self.chosen.state is domain.OpinionState.OPEN
 
     @property
     def late(self) -> bool:
@@ -83,17 +79,11 @@ def _load_opinion_context(application_id: int) -> _OpinionContext:
     session = db.session()
     application, access = get_application_or_404(application_id, policies.GIVE_OPINION)
     latest_round = queries.find_latest_round(session, application_id)
-    own_opinions = (
-        queries.list_own_opinions(session, latest_round, require_actor().person_id)
-        if latest_round
-        else []
-    )
+    own_opinions = queries.list_own_opinions(session, latest_round, require_actor().person_id) if latest_round else []
     if latest_round is None or not own_opinions:
         raise NotFound
     member_id = request.args.get("medlem", type=int)
-    waiting = [
-        candidate for candidate in own_opinions if candidate.state is domain.OpinionState.OPEN
-    ]
+    waiting = [candidate for candidate in own_opinions if candidate.state is domain.OpinionState.OPEN]
     chosen = next(
         (candidate for candidate in own_opinions if candidate.member_organisation_id == member_id),
         (waiting or own_opinions)[0],
@@ -111,20 +101,14 @@ def opinion(application_id: int) -> ViewResponse:
     except NotFound:
         get_application_or_404(application_id, policies.GIVE_OPINION)
         latest_round = queries.find_latest_round(db.session(), application_id)
-        if (
-            latest_round is None
-            or wants_json()
-            or policies.has_seat_in_body(require_actor(), latest_round.body_id)
-        ):
+        if latest_round is None or wants_json() or policies.has_seat_in_body(require_actor(), latest_round.body_id):
             raise
         flash(f"Ansökan har lämnats till {latest_round.group} för beredning.", "info")
         return redirect_to_page("applications.preparation", application_id)
     form = OpinionForm.for_opinion(context.chosen)
     if form.validate_on_submit():
         for _ in form.save_attempts():
-            save = form.with_number_explanation(
-                notifications.get_screening_place(context.application), save_opinion
-            )
+            save = form.with_number_explanation(notifications.get_screening_place(context.application), save_opinion)
             saved_opinion = form.run_for_result(
                 save, actor=require_actor(), opinion_id=context.chosen.id, **form.service_kwargs
             )
@@ -137,9 +121,7 @@ def opinion(application_id: int) -> ViewResponse:
     return _render_opinion_page(context, form)
 
 
-def _validate_before_sending(
-    application: Application, saved_opinion: Opinion, form: OpinionForm
-) -> None:
+def _validate_before_sending(application: Application, saved_opinion: Opinion, form: OpinionForm) -> None:
     """Show on the form what is missing before sending; the draft stays saved."""
     form.rebase_on(saved_opinion.version_id)
     if not saved_opinion.ground:
@@ -147,15 +129,11 @@ def _validate_before_sending(
             validate_complete_opinion(saved_opinion, application)
 
 
-def _respond_after_saving(
-    application_id: int, saved_opinion: Opinion, form: OpinionForm
-) -> ViewResponse:
+def _respond_after_saving(application_id: int, saved_opinion: Opinion, form: OpinionForm) -> ViewResponse:
     if wants_json():
         return autosave_ok(form, version=saved_opinion.version_id)
     if request.form.get("do") == "send":
-        return redirect_to_page(
-            "applications.opinion_send", application_id, opinion_id=saved_opinion.id
-        )
+        return redirect_to_page("applications.opinion_send", application_id, opinion_id=saved_opinion.id)
     message = "Utkastet är sparat. Bara ni som företräder medlemmen ser det."
     member_id = saved_opinion.member_organisation_id
     return redirect_to_page("applications.opinion", application_id, message, medlem=member_id)
@@ -171,14 +149,9 @@ def _render_opinion_page(context: _OpinionContext, form: OpinionForm) -> ViewRes
         comparison=ruling_queries.build_comparison(session, application),
         years=queries.list_applied_years(session, application.id),
         files=application_queries.list_effective_attachments(session, context.access),
-        visible=can_see_round_opinions(
-            session, actor=actor, access=context.access, round_=context.round_
-        ),
+        visible=can_see_round_opinions(session, actor=actor, access=context.access, round_=context.round_),
         hints=services.list_own_recusal_hints(
-            session,
-            access=context.access,
-            person_id=actor.person_id,
-            member=context.chosen.organisation,
+            session, access=context.access, person_id=actor.person_id, member=context.chosen.organisation
         ),
     )
 
@@ -188,14 +161,10 @@ def _render_opinion_page(context: _OpinionContext, form: OpinionForm) -> ViewRes
 def opinion_send(application_id: int, opinion_id: int) -> ViewResponse:
     """Show the opinion for a last review; on POST, send and lock it."""
     context = _load_opinion_context(application_id)
-    own_opinion = db.or_404(
-        {candidate.id: candidate for candidate in context.own_opinions}.get(opinion_id)
-    )
+    own_opinion = db.or_404({candidate.id: candidate for candidate in context.own_opinions}.get(opinion_id))
     form = VersionForm(version=own_opinion.version_id)
     if form.is_stale():
-        return redirect_to_page(
-            "applications.opinion_send", application_id, opinion_id=own_opinion.id
-        )
+        return redirect_to_page("applications.opinion_send", application_id, opinion_id=own_opinion.id)
     service = (
         partial(recuse, ground=Ground(own_opinion.ground), text=own_opinion.text)
         if own_opinion.ground

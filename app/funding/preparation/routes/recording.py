@@ -29,20 +29,15 @@ def record_opinion(application: Application, _: Access, opinion_id: int) -> View
     """
     opinion = _get_opinion(application, opinion_id)
     form = RecordOpinionForm(data={"received_on": clock.today()})
-    record = form.with_number_explanation(
-        notifications.get_screening_place(application), recording.record_opinion
-    )
+    record = form.with_number_explanation(notifications.get_screening_place(application), recording.record_opinion)
     if form.run_on_submit(record, opinion_id=opinion.id):
-        message = (
-            f"Yttrandet från {opinion.organisation} är registrerat. Ingen e-post har skickats."
-        )
+        message = f"Yttrandet från {opinion.organisation} är registrerat. Ingen e-post har skickats."
         return routes.redirect_to_page("applications.preparation", application.id, message)
     return form.render(
         "funding/preparation/record_opinion.html",
         application=application,
         opinion=opinion,
-        is_open=opinion.state is OpinionState.OPEN
-        and application.state is ApplicationState.IN_PREPARATION,
+        is_open=opinion.state is OpinionState.OPEN and application.state is ApplicationState.IN_PREPARATION,
     )
 
 

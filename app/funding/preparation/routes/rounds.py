@@ -5,18 +5,9 @@ from __future__ import annotations
 from app.funding.applications import routes
 from app.funding.applications.domain import OFFICE_WORDS, Access, ApplicationState
 from app.funding.applications.models import Application, Preparation
-from app.funding.applications.policies import (
-    HANDLE_APPLICATION,
-    READ_GROUPS,
-    READ_PREPARATION,
-)
+from app.funding.applications.policies import HANDLE_APPLICATION, READ_GROUPS, READ_PREPARATION
 from app.funding.preparation import queries
-from app.funding.preparation.forms import (
-    AssignForm,
-    PositionForm,
-    ReasonForm,
-    TimesForm,
-)
+from app.funding.preparation.forms import AssignForm, PositionForm, ReasonForm, TimesForm
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, make_brief
 from app.funding.preparation.services.links import check_request
@@ -38,32 +29,24 @@ _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPAR
 @requires(READ_PREPARATION)
 def preparation(application_id: int) -> ViewResponse:
     """Show every round: who has answered, their opinions and the group's position."""
-    return _render_preparation_page(
-        *routes.get_application_or_404(application_id, READ_PREPARATION), Form()
-    )
+    return _render_preparation_page(*routes.get_application_or_404(application_id, READ_PREPARATION), Form())
 
 
 def _render_preparation_page(application: Application, access: Access, form: Form) -> ViewResponse:
     session, actor = db.session(), require_actor()
     all_rounds = queries.list_rounds(session, application.id)
     rounds_with_visibility = [
-        (round_, can_see_round_opinions(session, actor=actor, access=access, round_=round_))
-        for round_ in all_rounds
+        (round_, can_see_round_opinions(session, actor=actor, access=access, round_=round_)) for round_ in all_rounds
     ]
     return form.render(
         "funding/preparation/preparation.html",
         application=application,
         state_word=OFFICE_WORDS[application.state],
         rounds=rounds_with_visibility,
-        meetings=[
-            round_
-            for round_ in all_rounds
-            if round_.meeting_id and actor.may(READ_GROUPS, round_.body_id)
-        ],
+        meetings=[round_ for round_ in all_rounds if round_.meeting_id and actor.may(READ_GROUPS, round_.body_id)],
         office=actor.may(HANDLE_APPLICATION, access),
         has_proposal=ruling_queries.find_proposal(session, application.id) is not None,
-        own_opinions=all_rounds
-        and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
+        own_opinions=all_rounds and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
         brief_shown=all(visible for _, visible in rounds_with_visibility),
     )
 
@@ -107,10 +90,7 @@ def prepare(application_id: int) -> ViewResponse:
         "funding/preparation/prepare.html",
         application=application,
         groups=groups,
-        members={
-            body.id: queries.list_seated_members(session, body_id=body.id, day=today)
-            for body in groups
-        },
+        members={body.id: queries.list_seated_members(session, body_id=body.id, day=today) for body in groups},
         latest=queries.find_latest_round(session, application_id),
         send_check=check_request(session, application, [body.id for body in groups]),
     )
@@ -123,9 +103,7 @@ def preparation_times(application_id: int) -> ViewResponse:
     application, round_ = _get_open_round_or_404(application_id)
     form = TimesForm(obj=round_)
     if form.run_on_submit(services.reschedule_round, application_id=application_id):
-        return routes.redirect_to_page(
-            "applications.preparation", application_id, "Tiden är ändrad."
-        )
+        return routes.redirect_to_page("applications.preparation", application_id, "Tiden är ändrad.")
     template = "funding/preparation/preparation_times.html"
     return form.render(template, application=application, round_=round_)
 
@@ -189,12 +167,8 @@ def preparation_request_again(application: Application, access: Access) -> ViewR
 def preparation_take_back(application: Application, access: Access) -> ViewResponse:
     """Return an application that is ready for the board to its preparatory group."""
     form = Form()
-    if form.run_service(
-        services.reopen_preparation, actor=require_actor(), application_id=application.id
-    ):
-        return routes.redirect_to_page(
-            "applications.preparation", application.id, "Ansökan bereds igen."
-        )
+    if form.run_service(services.reopen_preparation, actor=require_actor(), application_id=application.id):
+        return routes.redirect_to_page("applications.preparation", application.id, "Ansökan bereds igen.")
     return _render_preparation_page(application, access, form)
 
 
@@ -238,6 +212,4 @@ def _get_for_brief_or_404(application_id: int) -> tuple[Application, Access]:
 def preparation_document(application_id: int) -> ViewResponse:
     """Download the latest stored brief."""
     application, _ = _get_for_brief_or_404(application_id)
-    return routes.download_file_or_404(
-        queries.find_stored_brief(db.session(), application.case_id or 0)
-    )
+    return routes.download_file_or_404(queries.find_stored_brief(db.session(), application.case_id or 0))

@@ -58,27 +58,14 @@ def put_on_agenda(
     is_on_agenda = application.state is ApplicationState.ON_AGENDA
     if not is_on_agenda:
         is_completion_open = application_queries.load_access(session, application).completion_open
-        facts = domain.ApplicationFacts(
-            completion_open=is_completion_open, proposal_made=proposal is not None
-        )
-        domain.APPLICATION_MACHINE.next_state(
-            application.state, ApplicationEvent.PUT_ON_AGENDA, facts
-        )
-    meeting = next(
-        (
-            candidate
-            for candidate in list_open_meetings(session)
-            if candidate.meeting_id == meeting_id
-        ),
-        None,
-    )
+        facts = domain.ApplicationFacts(completion_open=is_completion_open, proposal_made=proposal is not None)
+        domain.APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
+    meeting = next((candidate for candidate in list_open_meetings(session) if candidate.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
     if proposal is None:
         raise DomainError("application.no_proposal")
-    applied = ruling_domain.get_full_amounts(
-        ruling_queries.list_applied_lines(session, application.id)
-    )
+    applied = ruling_domain.get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
     if not application.topic and sum(line.ore for line in proposal.lines) > sum(applied.values()):
         raise DomainError("board.proposal_outdated")
     matter = AgendaMatter(
@@ -136,9 +123,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
         if is_cover:
             papers += [
                 MatterPaper(f"{attachment.title}, {application.name}", attachment.file_version_id)
-                for attachment in application_queries.list_submitted_attachments(
-                    session, submission
-                )
+                for attachment in application_queries.list_submitted_attachments(session, submission)
             ]
     return tuple(papers)
 
@@ -149,9 +134,7 @@ def build_default_background(session: Session, application: Application) -> str:
     latest_round = queries.find_latest_round(session, application.id)
     table = build_comparison(session, application)
     parts = (
-        ruling_domain.describe_application(
-            ruling_queries.build_matter(application), application.applied_ore
-        ),
+        ruling_domain.describe_application(ruling_queries.build_matter(application), application.applied_ore),
         f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
         else answers.get("initiative", {}).get("summary"),
@@ -163,10 +146,6 @@ def build_default_background(session: Session, application: Application) -> str:
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List agenda matters for the applications ready for the board, oldest first."""
     return tuple(
-        AgendaMatter(
-            case_id=row.case_id,
-            heading=row.heading,
-            lacks="" if row.proposed else "Förslag saknas",
-        )
+        AgendaMatter(case_id=row.case_id, heading=row.heading, lacks="" if row.proposed else "Förslag saknas")
         for row in queries.list_ready_for_board(session)
     )

@@ -38,9 +38,7 @@ def build_official_letter(session: Session, application: Application) -> Context
         raise DomainError("application.no_proposal")
     ruling = ruling_queries.read_ruling(proposal)
     frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
-    return preparation_documents.build_official_letter_context(
-        session, application, ruling, frame=frame_years
-    )
+    return preparation_documents.build_official_letter_context(session, application, ruling, frame=frame_years)
 
 
 _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
@@ -61,9 +59,7 @@ def build_brief(session: Session, application: Application) -> Context:
     proposed = ruling_queries.read_ruling(proposal) if proposal else None
     granting_ruling = proposed if proposed and proposed.kind in GRANTING else None
     assumed_ruling = granting_ruling or Ruling(DecisionKind.GRANT, get_full_amounts(lines))
-    frame_years = frame_queries.load_frame_years(
-        session, application=application, ruling=assumed_ruling
-    )
+    frame_years = frame_queries.load_frame_years(session, application=application, ruling=assumed_ruling)
     takes = counted = frame_queries.compute_frame_usage(session, application, assumed_ruling)
     if application.state is ApplicationState.ON_AGENDA:
         counted = takes if granting_ruling else {}

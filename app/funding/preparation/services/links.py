@@ -36,15 +36,9 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 def list_unanswered_seats(session: Session, round_: Preparation) -> list[SeatRow]:
     """Return one seat per e-mail address of those whose organisation has not answered."""
-    waiting = {
-        row.member_organisation_id for row in round_.opinions if row.state is OpinionState.OPEN
-    }
+    waiting = {row.member_organisation_id for row in round_.opinions if row.state is OpinionState.OPEN}
     seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
-    by_email = {
-        seat.email.lower(): seat
-        for seat in seats
-        if seat.email and seat.member_organisation_id in waiting
-    }
+    by_email = {seat.email.lower(): seat for seat in seats if seat.email and seat.member_organisation_id in waiting}
     return list(by_email.values())
 
 
@@ -54,9 +48,7 @@ def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
     A confidential application or a closed login gets no personal link.
     """
     application = round_.application
-    if queries.is_confidential(session, application) or queries.has_closed_login(
-        session, seat.person_id
-    ):
+    if queries.is_confidential(session, application) or queries.has_closed_login(session, seat.person_id):
         url = build_application_url(application, "/beredning/yttrande")
         return render_text("funding/preparation/email/_login_link.txt", link=url)
     token = secrets.token_urlsafe(_TOKEN_BYTES)
@@ -116,17 +108,14 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
     return LinkAccess(LinkHolder(seat.person_id, seat.name), round_, own_opinions)
 
 
-def list_files(
-    session: Session, round_: Preparation
-) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
+def list_files(session: Session, round_: Preparation) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
     """Return the attachments that a link opens, and those that need a login (rules O3, GDPR)."""
     access = application_queries.load_access(session, round_.application)
     files = application_queries.list_effective_attachments(session, access)
     names = {file.file_version.sha256: file.title for file in files}
     findings = screening.list_file_findings(session, names)
     withheld = queries.list_confidential_files(session, names) | {
-        finding.place.split(":")[1]
-        for finding in screening.list_unapproved_findings(session, findings)
+        finding.place.split(":")[1] for finding in screening.list_unapproved_findings(session, findings)
     }
     return (
         [file for file in files if file.file_version.sha256 not in withheld],
@@ -135,13 +124,7 @@ def list_files(
 
 
 def submit_opinion(
-    session: Session,
-    /,
-    *,
-    holder: LinkHolder,
-    opinion: Opinion,
-    ground: Ground | None,
-    **values: Any,
+    session: Session, /, *, holder: LinkHolder, opinion: Opinion, ground: Ground | None, **values: Any
 ) -> None:
     """Save and lock an opinion, or with ``ground`` a recusal, for a link holder.
 
@@ -151,8 +134,6 @@ def submit_opinion(
     opinions.save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
     session.flush()
     if ground:
-        opinions.recuse(
-            session, **common, version=opinion.version_id, ground=ground, text=opinion.text
-        )
+        opinions.recuse(session, **common, version=opinion.version_id, ground=ground, text=opinion.text)
     else:
         opinions.send_opinion(session, **common, version=opinion.version_id)

@@ -8,13 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import (
-    MatterRuling,
-    MatterStage,
-    TermField,
-    Terms,
-    Verdict,
-)
+from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
@@ -89,9 +83,7 @@ class ApplicationMatter(Matter):
 
     def _to_application_ruling(self, ruling: MatterRuling) -> Ruling:
         lines = queries.list_applied_lines(self.session, self.application.id)
-        return terms.from_terms(
-            ruling.verdict, ruling.terms, queries.build_matter(self.application), lines
-        )
+        return terms.from_terms(ruling.verdict, ruling.terms, queries.build_matter(self.application), lines)
 
     def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
         return proposals.to_matter_ruling(self.session, self.application, ruling)
@@ -105,9 +97,7 @@ class ApplicationMatter(Matter):
         if not self._to_matter_ruling(application_ruling).has_same_effect(ruling):
             raise DomainError("matter.outdated")
         try:
-            checked = proposals.validate_proposed_ruling(
-                self.session, self.application, application_ruling
-            )
+            checked = proposals.validate_proposed_ruling(self.session, self.application, application_ruling)
         except DomainError as error:
             error.field = None if error.field == "kind" else error.field
             raise
@@ -116,19 +106,13 @@ class ApplicationMatter(Matter):
 
     def summarize(self, ruling: MatterRuling) -> str:
         return terms.summarize(
-            self._to_application_ruling(ruling),
-            queries.list_applied_lines(self.session, self.application.id),
+            self._to_application_ruling(ruling), queries.list_applied_lines(self.session, self.application.id)
         )
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         place = notifications.get_screening_place(self.application)
         services.approve_false_positives(
-            self.session,
-            actor=actor,
-            place=place,
-            where="beslutet",
-            texts=ruling.terms,
-            reason=reason,
+            self.session, actor=actor, place=place, where="beslutet", texts=ruling.terms, reason=reason
         )
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
@@ -137,9 +121,7 @@ class ApplicationMatter(Matter):
             return None
         current, *former = self._list_wordings(queries.read_ruling(decision))
         # A rättelse quotes and protects the att-satser, so they must read as the § has them.
-        if former and (
-            effect := queries.find_decision_with_paragraph(self.session, self.application.id)
-        ):
+        if former and (effect := queries.find_decision_with_paragraph(self.session, self.application.id)):
             former_only_clauses = set(former[0].clauses) - set(current.clauses)
             if former_only_clauses & set(queries.get_clauses(*effect)):
                 return former[0]
@@ -170,9 +152,7 @@ class ApplicationMatter(Matter):
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
         if self._has_group_position():
-            rounds.close_round(
-                self.session, actor=actor, application_id=self.application.id, is_on_agenda=True
-            )
+            rounds.close_round(self.session, actor=actor, application_id=self.application.id, is_on_agenda=True)
         if self.application.state is ApplicationState.READY_FOR_BOARD:
             services.advance_application(
                 self.session,
@@ -188,9 +168,7 @@ class ApplicationMatter(Matter):
         if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = None
         log_text = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-        services.advance_application(
-            self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, log_text
-        )
+        services.advance_application(self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, log_text)
 
     def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:
         is_pending = counts and self.stage is not MatterStage.DECIDED
@@ -198,38 +176,22 @@ class ApplicationMatter(Matter):
         if is_pending:
             self.on_placed(None, signed.meeting_on)
 
-    def on_adopted(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Record the §, apply its ruling, and void releases that no longer fit."""
         paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
         self.on_placed(actor, signed.meeting_on)
-        decisions.apply_ruling(
-            self.session, actor, self.application, self._to_application_ruling(ruling), paragraph
-        )
+        decisions.apply_ruling(self.session, actor, self.application, self._to_application_ruling(ruling), paragraph)
         adjusting.void_releases_after_decision(self.session, self.case_id)
 
     on_returned = on_adopted
 
     def on_revised(
-        self,
-        actor: Actor | None,
-        ruling: MatterRuling,
-        signed: DecisionRecorded,
-        *,
-        clauses: Sequence[str],
-        cause: str,
+        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded, *, clauses: Sequence[str], cause: str
     ) -> None:
-        session, application, new_ruling = (
-            self.session,
-            self.application,
-            self._to_application_ruling(ruling),
-        )
+        session, application, new_ruling = (self.session, self.application, self._to_application_ruling(ruling))
         revisions.check_revision(session, application, new_ruling)
         paragraph = decisions.record_paragraph(session, application, signed, counts=False)
-        revisions.revise_decision(
-            session, actor, application, new_ruling, paragraph, clauses=clauses, cause=cause
-        )
+        revisions.revise_decision(session, actor, application, new_ruling, paragraph, clauses=clauses, cause=cause)
 
     def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
         """Return the ruling as it is worded now, and as earlier releases did if that differs."""

@@ -15,9 +15,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def offer_group_reports(
-    session: Session, meeting: Meeting, items: Sequence[ItemRow]
-) -> list[AnnexOffer]:
+def offer_group_reports(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
     """Offer each group's latest report as an annex to a meeting's group report items.
 
     The report is not masked, so the annex inherits its applications' secrecy marks.

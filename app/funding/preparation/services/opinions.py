@@ -16,12 +16,7 @@ from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.applications.queries import get_case_id
-from app.funding.applications.services import (
-    IN_OPINION,
-    notify_office,
-    record_audit,
-    require_no_personal_numbers,
-)
+from app.funding.applications.services import IN_OPINION, notify_office, record_audit, require_no_personal_numbers
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
@@ -92,9 +87,7 @@ def save_opinion(
     text, amount = text.strip(), None
     if stance is Stance.GRANT_IN_PART and ore is not None:  # refused if it could never be sent
         amount = validate_stance(stance, ore, "-", application.applied_ore)
-    require_no_personal_numbers(
-        session, notifications.get_screening_place(application), IN_OPINION, text=text
-    )
+    require_no_personal_numbers(session, notifications.get_screening_place(application), IN_OPINION, text=text)
     stored_ground = Ground(ground) if ground else ""
     values = {"stance": stance, "ore": amount, "text": text, "ground": stored_ground}
     texts = [
@@ -108,18 +101,12 @@ def save_opinion(
         ("text", "Skäl", text, opinion.text),
     ]
     if editing.save(session, opinion, values, version=version, texts=texts):
-        user, log_text = _attribute_log_entry(
-            actor, f"skrev på yttrandet från {opinion.organisation}"
-        )
-        audit_log.record(
-            session, actor=user, action="opinion.save", subject=opinion, sentence=log_text
-        )
+        user, log_text = _attribute_log_entry(actor, f"skrev på yttrandet från {opinion.organisation}")
+        audit_log.record(session, actor=user, action="opinion.save", subject=opinion, sentence=log_text)
     return opinion
 
 
-def send_opinion(
-    session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int
-) -> Opinion:
+def send_opinion(session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int) -> Opinion:
     """Lock a saved opinion and notify the office; the others' become visible (PREP).
 
     Raises:
@@ -144,13 +131,7 @@ def validate_complete_opinion(opinion: Opinion, application: Application) -> int
 
 
 def recuse(
-    session: Session,
-    *,
-    actor: Actor | LinkHolder,
-    opinion_id: int,
-    version: int,
-    ground: Ground | None,
-    text: str = "",
+    session: Session, *, actor: Actor | LinkHolder, opinion_id: int, version: int, ground: Ground | None, text: str = ""
 ) -> Opinion:
     """Lock the opinion as a recusal, and notify the office (rule K12, rule K13).
 
@@ -162,18 +143,14 @@ def recuse(
     _require_unchanged(opinion, version)
     if ground is None:
         raise DomainError("opinion.ground_missing", field="ground")
-    require_no_personal_numbers(
-        session, notifications.get_screening_place(application), IN_OPINION, text=text
-    )
+    require_no_personal_numbers(session, notifications.get_screening_place(application), IN_OPINION, text=text)
     opinion.stance, opinion.ore = None, None
     opinion.ground, opinion.text = Ground(ground), text.strip()
     _lock_opinion(session, actor, opinion, application, OpinionEvent.RECUSE)
     return opinion
 
 
-def can_see_round_opinions(
-    session: Session, *, actor: Actor, access: Access, round_: Preparation
-) -> bool:
+def can_see_round_opinions(session: Session, *, actor: Actor, access: Access, round_: Preparation) -> bool:
     """Return whether a person may see the organisations' opinions in a round (rule PREP).
 
     A person who represents an organisation in the group must wait until it has answered, whatever
@@ -181,40 +158,26 @@ def can_see_round_opinions(
     """
     own_member_ids = _get_represented_member_ids(session, actor, round_.body_id)
     # Nobody is kept waiting for opinions that will never be written.
-    relevant_opinions = (
-        round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
-    )
+    relevant_opinions = round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
     return can_see_opinions(
         unbound=is_office(actor, None) or is_auditor(actor, None),
-        own_states=[
-            opinion.state
-            for opinion in relevant_opinions
-            if opinion.member_organisation_id in own_member_ids
-        ],
+        own_states=[opinion.state for opinion in relevant_opinions if opinion.member_organisation_id in own_member_ids],
         others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions)
         and not actor.may(policies.READ_AS_BOARD, access),
         decided=access.state in domain.SETTLED,
     )
 
 
-def _get_represented_member_ids(
-    session: Session, actor: Actor | LinkHolder, body_id: int
-) -> frozenset[int]:
+def _get_represented_member_ids(session: Session, actor: Actor | LinkHolder, body_id: int) -> frozenset[int]:
     """Return the organisations that a person speaks for in a group today."""
-    return queries.map_represented_members(session, actor.person_id, clock.today()).get(
-        body_id, frozenset()
-    )
+    return queries.map_represented_members(session, actor.person_id, clock.today()).get(body_id, frozenset())
 
 
-def _get_writable_opinion(
-    session: Session, actor: Actor | LinkHolder, opinion_id: int
-) -> tuple[Opinion, Application]:
+def _get_writable_opinion(session: Session, actor: Actor | LinkHolder, opinion_id: int) -> tuple[Opinion, Application]:
     """Return opinion and application; raise if not the actor's, locked or closed."""
     opinion = queries.get_opinion(session, opinion_id)
     preparation = queries.get_round(session, opinion.preparation_id)
-    if opinion.member_organisation_id not in _get_represented_member_ids(
-        session, actor, preparation.body_id
-    ):
+    if opinion.member_organisation_id not in _get_represented_member_ids(session, actor, preparation.body_id):
         raise DomainError("opinion.not_yours")
     if opinion.state is not OpinionState.OPEN:
         raise DomainError("opinion.locked")
@@ -246,11 +209,7 @@ def _require_unchanged(opinion: Opinion, version: int) -> None:
 
 
 def _lock_opinion(
-    session: Session,
-    actor: Actor | LinkHolder,
-    opinion: Opinion,
-    application: Application,
-    event: OpinionEvent,
+    session: Session, actor: Actor | LinkHolder, opinion: Opinion, application: Application, event: OpinionEvent
 ) -> None:
     """Lock an opinion or recusal and notify the office; the log omits its content."""
     opinion.given_by_id, opinion.given_by = actor.person_id, actor.name
@@ -262,20 +221,13 @@ def _lock_opinion(
     audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
     record_audit(session, user, application, f"opinion_{event}", log_text, member=member)
     subject = "Yttrande" if is_opinion else "Anmälan om jäv"
-    notify_office(
-        session, user, application, f"{subject} från {member}: {application.name}", "/beredning"
-    )
+    notify_office(session, user, application, f"{subject} från {member}: {application.name}", "/beredning")
 
 
 _record_audit = audit_log.Recorder("group_meeting")
 
 
-_LABELS = {
-    "place": "Plats",
-    "present": "Närvarande",
-    "absent": "Frånvarande",
-    "other_points": "Övriga punkter",
-}
+_LABELS = {"place": "Plats", "present": "Närvarande", "absent": "Frånvarande", "other_points": "Övriga punkter"}
 
 
 def get_meeting_notes_place(meeting_id: int) -> str:
@@ -283,9 +235,7 @@ def get_meeting_notes_place(meeting_id: int) -> str:
     return f"{GroupMeeting.__tablename__}:{meeting_id}"
 
 
-def get_or_create_meeting(
-    session: Session, *, actor: Actor, body: Body, day: date | None
-) -> GroupMeeting | None:
+def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: date | None) -> GroupMeeting | None:
     """Return the group's meeting on a date, creating it if needed; None without a date."""
     if day is None:
         return None
@@ -293,9 +243,7 @@ def get_or_create_meeting(
     return meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
 
 
-def move_round_to_day(
-    session: Session, actor: Actor, round_: Preparation, day: date | None
-) -> None:
+def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: date | None) -> None:
     """Move a round to the group's meeting on a date; a meeting only for it moves along."""
     old_meeting = round_.meeting
     if (
@@ -306,21 +254,13 @@ def move_round_to_day(
         and queries.list_meeting_rounds(session, old_meeting.id) == (round_,)
         and not queries.find_group_meeting_on(session, body_id=old_meeting.body_id, held_on=day)
     ):
-        _record_audit(
-            session,
-            actor,
-            old_meeting,
-            "save",
-            f"flyttade mötet från {old_meeting.held_on} till {day}",
-        )
+        _record_audit(session, actor, old_meeting, "save", f"flyttade mötet från {old_meeting.held_on} till {day}")
         old_meeting.held_on = day
     else:
         round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
 
 
-def create_meeting(
-    session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = ""
-) -> GroupMeeting:
+def create_meeting(session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = "") -> GroupMeeting:
     """Create a preparatory group's meeting on a date.
 
     Raises:
@@ -360,9 +300,7 @@ def save_meeting(
         DomainError: on ``held_on`` or ``other_points``.
     """
     meeting = queries.get_group_meeting(session, meeting_id)
-    require_no_personal_numbers(
-        session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points
-    )
+    require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points)
     if held_on != meeting.held_on:
         _require_free_day(session, meeting.body, held_on)
     texts = (place, present, absent, other_points)
@@ -375,9 +313,7 @@ def save_meeting(
     return meeting
 
 
-def add_matter(
-    session: Session, *, actor: Actor, meeting_id: int, preparation_id: int
-) -> Preparation:
+def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
     """Add a round to a group's meeting.
 
     Raises:
@@ -392,9 +328,7 @@ def add_matter(
     return round_
 
 
-def remove_matter(
-    session: Session, *, actor: Actor, meeting_id: int, preparation_id: int
-) -> Preparation:
+def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
     """Remove a round from a group's meeting; its notes stay with the round.
 
     Raises:
@@ -455,14 +389,9 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     return version
 
 
-def _get_or_open_report_cases(
-    session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion
-) -> list[int]:
+def _get_or_open_report_cases(session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion) -> list[int]:
     """Return the case ids to register a report in; open a case if there is none."""
-    case_ids = {
-        get_case_id(round_.application)
-        for round_ in queries.list_meeting_rounds(session, meeting.id)
-    }
+    case_ids = {get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id)}
     case_ids.update(queries.list_case_ids_with_document(session, version.document_id))
     if not case_ids:
         heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"

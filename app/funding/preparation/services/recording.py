@@ -11,13 +11,7 @@ from app.funding.applications.models import Opinion
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
 from app.funding.preparation import queries
-from app.funding.preparation.domain import (
-    OPINION_MACHINE,
-    Ground,
-    OpinionEvent,
-    OpinionFacts,
-    validate_stance,
-)
+from app.funding.preparation.domain import OPINION_MACHINE, Ground, OpinionEvent, OpinionFacts, validate_stance
 from app.funding.preparation.services.opinions import require_open_round
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -68,9 +62,7 @@ def record_opinion(
     event = OpinionEvent.RECUSE if ground else OpinionEvent.SEND
     member = opinion.organisation
     subject = f"jäv för {member}" if ground else f"yttrandet från {member}"
-    log_text = (
-        f"registrerade {subject}, som lämnades {CHANNEL_WORDS[receipt.channel]} {receipt.day}"
-    )
+    log_text = f"registrerade {subject}, som lämnades {CHANNEL_WORDS[receipt.channel]} {receipt.day}"
     _transition(session, actor, opinion, event, log_text)
     record_audit(session, actor, application, "opinion_recorded", log_text, member=member)
     return opinion
@@ -86,9 +78,7 @@ def undo_record(session: Session, *, actor: Actor, opinion_id: int) -> Opinion:
     application = require_open_round(queries.get_round(session, opinion.preparation_id)).application
     facts = OpinionFacts(opinion.by_office)
     OPINION_MACHINE.next_state(opinion.state, OpinionEvent.UNDO, facts)
-    before = {
-        name: getattr(opinion, name) for name in ("stance", "ore", "text", "ground", "receipt")
-    }
+    before = {name: getattr(opinion, name) for name in ("stance", "ore", "text", "ground", "receipt")}
     log_text = f"ångrade registreringen av yttrandet från {opinion.organisation}"
     opinion.stance, opinion.ore, opinion.text, opinion.ground = None, None, "", ""
     opinion.by_office, opinion.given_by, opinion.sent_at = False, "", None

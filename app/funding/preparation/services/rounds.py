@@ -15,12 +15,7 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, queries
 from app.funding.applications.models import Application, Opinion, Preparation
 from app.funding.applications.notifications import Recipient, get_screening_place
-from app.funding.applications.services import (
-    IN_OPINION,
-    advance_application,
-    record_audit,
-    require_no_personal_numbers,
-)
+from app.funding.applications.services import IN_OPINION, advance_application, record_audit, require_no_personal_numbers
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
@@ -71,26 +66,18 @@ def resend_opinion_request(session: Session, *, actor: Actor, application_id: in
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if round_.meeting_only or not (count := request_opinions(session, round_)):
         raise DomainError("preparation.nobody_to_ask")
-    record_audit(
-        session, actor, round_.application, "request_again", "skickade begäran om yttrande igen"
-    )
+    record_audit(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
     return count
 
 
-def notify_group_of_withdrawal(
-    session: Session, *, application: Application, preparation: Preparation
-) -> None:
+def notify_group_of_withdrawal(session: Session, *, application: Application, preparation: Preparation) -> None:
     """E-mail the group about a withdrawal, unless no opinions were requested."""
     if preparation.meeting_only:
         return
     email = render_email(
-        "funding/preparation/email/opinion_not_needed.txt",
-        application=application,
-        prefix=domain.TO_GROUP_NO_MORE,
+        "funding/preparation/email/opinion_not_needed.txt", application=application, prefix=domain.TO_GROUP_NO_MORE
     )
-    notifications.queue_emails(
-        session, application, email, to=_list_group_recipients(session, preparation.body_id)
-    )
+    notifications.queue_emails(session, application, email, to=_list_group_recipients(session, preparation.body_id))
 
 
 def _list_group_recipients(session: Session, body_id: int) -> list[Recipient]:
@@ -149,9 +136,7 @@ def assign_to_group(
     return round_
 
 
-def assign_to_meeting(
-    session: Session, *, actor: Actor, meeting_id: int, application_id: int
-) -> Preparation:
+def assign_to_meeting(session: Session, *, actor: Actor, meeting_id: int, application_id: int) -> Preparation:
     """Take up a registered application at a group's meeting, without asking for opinions.
 
     Raises:
@@ -172,15 +157,11 @@ def assign_to_meeting(
     )
 
 
-def _enter_preparation(
-    session: Session, actor: Actor, application: Application, body: Body
-) -> None:
+def _enter_preparation(session: Session, actor: Actor, application: Application, body: Body) -> None:
     """Move the application into preparation, or close its open round if it is there."""
     log_text = f"gav ansökan till {body.name} för beredning"
     if application.state is not application_domain.ApplicationState.IN_PREPARATION:
-        advance_application(
-            session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text
-        )
+        advance_application(session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text)
         return
     earlier_round = rows.find_open_round_for_update(session, application.id)
     if earlier_round is not None:
@@ -191,12 +172,7 @@ def _enter_preparation(
 
 
 def reschedule_round(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    meets_on: date | None,
-    due_on: date | None,
+    session: Session, *, actor: Actor, application_id: int, meets_on: date | None, due_on: date | None
 ) -> Preparation:
     """Change a round's due date for opinions, and the date of its group meeting.
 
@@ -204,28 +180,15 @@ def reschedule_round(
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
-    domain.validate_due_date(
-        due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only
-    )
+    domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
     opinions.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
-    record_audit(
-        session,
-        actor,
-        round_.application,
-        "reschedule",
-        f"ändrade tiden för yttrandena: {due_text}",
-    )
+    record_audit(session, actor, round_.application, "reschedule", f"ändrade tiden för yttrandena: {due_text}")
     return round_
 
 
-_LABELS = {
-    "stance": "Ställningstagande",
-    "ore": "Belopp",
-    "text": "Skäl",
-    "notes": "Anteckningar",
-}
+_LABELS = {"stance": "Ställningstagande", "ore": "Belopp", "text": "Skäl", "notes": "Anteckningar"}
 
 
 def set_position(
@@ -251,11 +214,7 @@ def set_position(
     text, notes = text.strip(), notes.strip()
     place = get_screening_place(round_.application)
     require_no_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
-    ore = (
-        domain.validate_stance(stance, ore, text, round_.application.applied_ore)
-        if stance
-        else None
-    )
+    ore = domain.validate_stance(stance, ore, text, round_.application.applied_ore) if stance else None
     values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
     texts = [
         (
@@ -271,9 +230,7 @@ def set_position(
     if "position" in earlier["before"]:
         round_.position_at = clock.now() if stance else None
     log_text = f"registrerade ställningstagandet från {round_.body.name}"
-    audit_log.record(
-        session, actor=actor, action="preparation.position", subject=round_, sentence=log_text
-    )
+    audit_log.record(session, actor=actor, action="preparation.position", subject=round_, sentence=log_text)
     return round_
 
 
@@ -294,17 +251,14 @@ def close_round(
         application_domain.ApplicationEvent.MAKE_READY,
         f"avslutade beredningen i {round_.group}",
         opinions_open=round_.position is None,
-        completion_open=not is_on_agenda
-        and queries.find_open_completion_request(session, application_id) is not None,
+        completion_open=not is_on_agenda and queries.find_open_completion_request(session, application_id) is not None,
     )
     round_.closed_at = clock.now()
     links.delete_opinion_links(session, round_)
     return round_.application
 
 
-def skip_preparation(
-    session: Session, *, actor: Actor, application_id: int, reason: str
-) -> Application:
+def skip_preparation(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Send a registered application on to the board without preparation, for a reason.
 
     Raises:
@@ -314,19 +268,12 @@ def skip_preparation(
     if not reason:
         raise DomainError("preparation.reason_missing", field="reason")
     application = queries.get_application(session, application_id)
-    require_no_personal_numbers(
-        session, get_screening_place(application), IN_OPINION, reason=reason
-    )
+    require_no_personal_numbers(session, get_screening_place(application), IN_OPINION, reason=reason)
     if application.state is not application_domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     log_text = f"lämnade ansökan till styrelsen utan beredning: {reason}"
     advance_application(
-        session,
-        actor,
-        application,
-        application_domain.ApplicationEvent.MAKE_READY,
-        log_text,
-        reason=reason,
+        session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text, reason=reason
     )
     return application
 
@@ -339,9 +286,7 @@ def reopen_preparation(session: Session, *, actor: Actor, application_id: int) -
     """
     application = queries.get_application(session, application_id)
     log_text = "återupptog beredningen av ansökan"
-    advance_application(
-        session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, log_text
-    )
+    advance_application(session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, log_text)
     last_round = rows.find_latest_round_for_update(session, application_id)
     if last_round is not None:
         last_round.closed_at = None
@@ -362,10 +307,7 @@ def list_board_recusal_hints(session: Session, case_id: int) -> tuple[RecusalHin
     for seat in seats:
         members = (seat.member_organisation,) if seat.member_organisation else ()
         seat_holder = SeatHolder(seat.name, seat.email, employers.get(seat.person_id, ""), members)
-        grounds = (
-            *_list_writer_ground(seat.person_id, writer_ids),
-            *domain.list_recusal_reasons(seat_holder, parties),
-        )
+        grounds = (*_list_writer_ground(seat.person_id, writer_ids), *domain.list_recusal_reasons(seat_holder, parties))
         if grounds:
             hints.append(RecusalHint(seat.person_id, seat.name, "; ".join(grounds)))
     return tuple(hints)
@@ -378,14 +320,8 @@ def list_own_recusal_hints(
     parties = domain.extract_involved_parties(queries.get_answers(session, access.application_id))
     person = accounts.get_person(session, person_id)
     seat_holder = SeatHolder(person.name, person.email, person.organisation)
-    grounds = (
-        *_list_writer_ground(person_id, access.parts),
-        *domain.list_recusal_reasons(seat_holder, parties),
-    )
-    return (
-        *domain.list_member_recusal_reasons(member, parties),
-        *(f"Du {reason}" for reason in grounds),
-    )
+    grounds = (*_list_writer_ground(person_id, access.parts), *domain.list_recusal_reasons(seat_holder, parties))
+    return (*domain.list_member_recusal_reasons(member, parties), *(f"Du {reason}" for reason in grounds))
 
 
 def _list_writer_ground(person_id: int, writer_ids: Collection[int]) -> tuple[str, ...]:

@@ -135,9 +135,7 @@ def _compute_period_end(due_on: date, starts_on: date) -> date:
     """Return the month end that a report covers up to, or its due date if there is none."""
     month = (due_on + _DAY).replace(day=1)
     month_starts = (month.replace(month=_COUNTED_FROM.get(month.month, month.month)), month)
-    return next(
-        (month_start - _DAY for month_start in month_starts if month_start > starts_on), due_on
-    )
+    return next((month_start - _DAY for month_start in month_starts if month_start > starts_on), due_on)
 
 
 def compute_periods(
@@ -152,33 +150,19 @@ def compute_periods(
     if all_periods and all_periods[-1].final and all_periods[-1].ends_on >= ends_on:
         return all_periods
     covered_until = max(
-        (period.ends_on for period in all_periods if period.state is not ReportState.WAIVED),
-        default=starts_on - _DAY,
+        (period.ends_on for period in all_periods if period.state is not ReportState.WAIVED), default=starts_on - _DAY
     )
     last_settled_due = max((period.due_on for period in all_periods), default=date.min)
     final_on = max((day.due_on for day in days if day.final), default=None)
     for day in days:
         period_end = _compute_period_end(day.due_on, covered_until + _DAY)
-        if (
-            last_settled_due < day.due_on < (final_on or date.max)
-            and covered_until < period_end < ends_on
-        ):
-            all_periods.append(
-                Period(
-                    len(all_periods) + 1, covered_until + _DAY, period_end, day.due_on, final=False
-                )
-            )
+        if last_settled_due < day.due_on < (final_on or date.max) and covered_until < period_end < ends_on:
+            all_periods.append(Period(len(all_periods) + 1, covered_until + _DAY, period_end, day.due_on, final=False))
             covered_until = period_end
     if final_on:
         period_end = max(ends_on, covered_until)
         all_periods.append(
-            Period(
-                len(all_periods) + 1,
-                min(covered_until + _DAY, period_end),
-                period_end,
-                final_on,
-                final=True,
-            )
+            Period(len(all_periods) + 1, min(covered_until + _DAY, period_end), period_end, final_on, final=True)
         )
     return all_periods
 
@@ -188,9 +172,7 @@ def merge_past_periods(all_periods: Sequence[Period], today: date) -> Period | N
     past_periods = [period for period in all_periods if period.due_on < today]
     if not past_periods:
         return None
-    return replace(
-        past_periods[-1], number=1, starts_on=past_periods[0].starts_on, state=ReportState.BEFORE
-    )
+    return replace(past_periods[-1], number=1, starts_on=past_periods[0].starts_on, state=ReportState.BEFORE)
 
 
 def validate_extension(period: Period, day: date | None, today: date) -> date:
@@ -214,8 +196,7 @@ def get_write_blocker(period: Period, all_periods: Sequence[Period], today: date
 
 
 SENTENCES = {
-    "report.closed": "Rapporten går inte att ändra nu. Öppna den igen för att se aktuella "
-    "uppgifter.",
+    "report.closed": "Rapporten går inte att ändra nu. Öppna den igen för att se aktuella uppgifter.",
     "report.in_order": "Rapporterna bygger på varandra. Den förra behöver bli klar först.",
     "report.not_begun": "Rapporten går att skriva när perioden har börjat.",
     "report.changed": "Rapporten har ändrats sedan du öppnade sidan. Läs den igen.",
@@ -231,21 +212,18 @@ SENTENCES = {
     "report.nobody": "Fyll i antalet nya deltagare. Skriv 0 om ingen har börjat.",
     "report.flow": "{who}: {ended} har avslutats, men bara {there} har deltagit under perioden.",
     "report.flow_later": (
-        "{who}: senare rapporter redovisar {lacking} fler avslutade än antalet pågående. Rätta "
-        "dem först."
+        "{who}: senare rapporter redovisar {lacking} fler avslutade än antalet pågående. Rätta dem först."
     ),
     "report.own_total": "Tabellen ger {counted} deltagare under perioden, men er lista har {own}.",
     "report.own_ongoing": "Tabellen ger {counted} pågående vid slutet, men er lista har {own}.",
     "report.reasons": "{who}: avslutade är {whole}, men summan av orsakerna är {parts}. {advice}",
-    "report.referrers": "Nya deltagare är {whole}, men summan av de remitterade är {parts}. "
-    "{advice}",
+    "report.referrers": "Nya deltagare är {whole}, men summan av de remitterade är {parts}. {advice}",
     "report.forecast": "Prognosen för {year} är lägre än de {used} som redan är använda.",
     "goal.no_result": "Mål {number}: skriv resultatet.",
     "goal.no_verdict": "Mål {number}: välj om det är uppnått.",
     "goal.no_comment": "Mål {number}: skriv i kommentaren varför det inte är uppnått.",
     "goal.disagrees": (
-        "Mål {number}: {result} når inte målvärdet {target}. Ändra bedömningen, eller förklara "
-        "den i kommentaren."
+        "Mål {number}: {result} når inte målvärdet {target}. Ändra bedömningen, eller förklara den i kommentaren."
     ),
     "goal.per_cent": (
         "Mål {number}: skriv antal utan procent, till exempel ”14 av 20 svarande”. Procenten "

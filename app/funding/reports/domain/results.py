@@ -63,9 +63,7 @@ class ParticipantResults:
     def charts(self) -> dict[str, Sequence[Bar]]:
         """Return the charts that have something to show, by heading."""
         bars_by_listing = {Listing.REASON: self.reasons, Listing.REFERRER: self.referrers}
-        return {
-            domain.LISTING_WORDS[listing]: bars for listing, bars in bars_by_listing.items() if bars
-        }
+        return {domain.LISTING_WORDS[listing]: bars for listing, bars in bars_by_listing.items() if bars}
 
     @property
     def hidden_note(self) -> str:
@@ -82,18 +80,12 @@ class ParticipantResults:
         volume = self.whole["volume"]
         if not total:
             return f"{format_count(volume)} deltagare räknas bara som antal." if volume else ""
-        compared = (
-            f", mot {format_count(before)} året innan ({format_percent_change(total, before)})"
-            if before
-            else ""
-        )
+        compared = f", mot {format_count(before)} året innan ({format_percent_change(total, before)})" if before else ""
         sentences = [f"Rapporterna omfattar {format_count(total)} deltagare{compared}."]
         if women:
             sentences.append(f"{format_share(women, total, 'deltagare')} är kvinnor.")
         if ended and to_work is not None:
-            sentences.append(
-                f"{format_share(to_work, ended, 'avslutade')} gick till arbete eller studier."
-            )
+            sentences.append(f"{format_share(to_work, ended, 'avslutade')} gick till arbete eller studier.")
         if volume:
             sentences.append(f"Ytterligare {format_count(volume)} räknas bara som antal.")
         return " ".join(sentences)
@@ -103,14 +95,10 @@ def _count_participants(
     before: Sequence[FigureCount], during: Sequence[FigureCount], work_keys: set[str]
 ) -> dict[str, int]:
     women, men, not_stated = (
-        domain.count_ongoing(before, gender)
-        + domain.sum_figures(during, Measure.CARRIED, Measure.NEW, gender=gender)
+        domain.count_ongoing(before, gender) + domain.sum_figures(during, Measure.CARRIED, Measure.NEW, gender=gender)
         for gender in (Gender.WOMEN, Gender.MEN, Gender.NOT_STATED)
     )
-    volume, ended = (
-        domain.sum_figures(during, Measure.VOLUME),
-        domain.sum_figures(during, Measure.ENDED),
-    )
+    volume, ended = (domain.sum_figures(during, Measure.VOLUME), domain.sum_figures(during, Measure.ENDED))
     to_work = domain.sum_figures(during, Measure.ENDED, breakdowns=work_keys)
     return {
         "participants": women + men + not_stated,
@@ -150,18 +138,12 @@ def compute_participant_results(
         key: _count_participants(before[key], during[key], work_keys) for key in counts
     }
     lines["all"] = _count_participants(
-        [count for initiative_counts in before.values() for count in initiative_counts],
-        all_counts,
-        work_keys,
+        [count for initiative_counts in before.values() for count in initiative_counts], all_counts, work_keys
     )
 
-    cells: dict[_Key, int] = {
-        (key, name): value for key, line in lines.items() for name, value in line.items()
-    }
+    cells: dict[_Key, int] = {(key, name): value for key, line in lines.items() for name, value in line.items()}
     cells |= {
-        ("by", choice.key): domain.sum_figures(
-            all_counts, Measure.ENDED, Measure.REFERRED, breakdowns={choice.key}
-        )
+        ("by", choice.key): domain.sum_figures(all_counts, Measure.ENDED, Measure.REFERRED, breakdowns={choice.key})
         for choice in choices
     }
     cells["all", "new"] = domain.sum_figures(all_counts, Measure.NEW)
@@ -169,15 +151,10 @@ def compute_participant_results(
     referrers = [choice for choice in choices if choice.listing is Listing.REFERRER]
     sums: list[tuple[_Key, Sequence[_Key]]] = [
         (("all", "to_work"), [("by", choice.key) for choice in reasons if choice.key in work_keys]),
-        (
-            ("all", "elsewhere"),
-            [("by", choice.key) for choice in reasons if choice.key not in work_keys],
-        ),
+        (("all", "elsewhere"), [("by", choice.key) for choice in reasons if choice.key not in work_keys]),
         (("all", "new"), [("by", choice.key) for choice in referrers]),
     ]
-    sums += [
-        ((key, whole), [(key, part) for part in parts]) for key in lines for whole, parts in _SUMS
-    ]
+    sums += [((key, whole), [(key, part) for part in parts]) for key in lines for whole, parts in _SUMS]
     sums += [(("all", name), [(key, name) for key in counts]) for name in lines["all"]]
     # That none of two went to work tells how it went for both.
     revealing_cells = [
@@ -190,9 +167,7 @@ def compute_participant_results(
         lines={key: {name: visible_cells[key, name] for name in COLUMNS} for key in counts},
         whole={name: visible_cells["all", name] for name in COLUMNS},
         reasons=_build_bars({choice.name: visible_cells["by", choice.key] for choice in reasons}),
-        referrers=_build_bars(
-            {choice.name: visible_cells["by", choice.key] for choice in referrers}
-        ),
+        referrers=_build_bars({choice.name: visible_cells["by", choice.key] for choice in referrers}),
         least=least,
     )
 

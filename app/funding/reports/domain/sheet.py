@@ -98,14 +98,11 @@ class Sheet:
 
     def _list_asked_choices(self, listing: Listing) -> list[BreakdownChoice]:
         """Return the breakdowns of the year, and those that were answered before they ended."""
-        answered = {
-            name.split("-")[1] for name, answer in self.answers.items() if answer and "-" in name
-        }
+        answered = {name.split("-")[1] for name, answer in self.answers.items() if answer and "-" in name}
         return [
             choice
             for choice in self.choices
-            if choice.listing is listing
-            and (choice.is_asked_in(self.year) or choice.key in answered)
+            if choice.listing is listing and (choice.is_asked_in(self.year) or choice.key in answered)
         ]
 
     @cached_property
@@ -135,11 +132,7 @@ class Sheet:
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
         """The budget lines to report on, by field name, including emptied ones once used."""
-        granted = {
-            key: 0
-            for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items())
-            if ore
-        }
+        granted = {key: 0 for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items()) if ore}
         granted |= {(line.text, line.year): line.ore for line in self.granted}
         return {
             f"used-{_hash_key(text)}-{year}": GrantedLine(text, year, ore)
@@ -160,25 +153,15 @@ class Sheet:
     @cached_property
     def questions(self) -> dict[str, Question]:
         """Return every field by its name."""
-        question_by_name = dict(self._iter_participant_questions()) | dict(
-            self._iter_goal_questions()
-        )
+        question_by_name = dict(self._iter_participant_questions()) | dict(self._iter_goal_questions())
         for name, line in self.lines.items():
-            question_by_name[name] = Question(
-                f"Använt: {line.text} {line.year}", AnswerType.MONEY, required=True
-            )
+            question_by_name[name] = Question(f"Använt: {line.text} {line.year}", AnswerType.MONEY, required=True)
         year = self.forecast_year
-        if not self.period.final and any(
-            granted_line.year == year for granted_line in self.granted
-        ):
-            question_by_name["forecast"] = Question(
-                f"Prognos för hela {year}", AnswerType.MONEY, required=True
-            )
+        if not self.period.final and any(granted_line.year == year for granted_line in self.granted):
+            question_by_name["forecast"] = Question(f"Prognos för hela {year}", AnswerType.MONEY, required=True)
         question_by_name |= self.texts
         if not self.period.unsent:
-            question_by_name["reason"] = Question(
-                "Vad är ändrat, och varför?", AnswerType.LINE, required=True
-            )
+            question_by_name["reason"] = Question("Vad är ändrat, och varför?", AnswerType.LINE, required=True)
         return question_by_name
 
     def _iter_participant_questions(self) -> Iterator[tuple[str, Question]]:
@@ -204,10 +187,7 @@ class Sheet:
         measures = {"": "Vi skriver resultatet själva", **goal_rules.COMPUTED}
         for key in self.goals:
             if self.individual:
-                yield (
-                    f"{key}-measure",
-                    Question("Hur mäts det?", AnswerType.MEASURE, choices=measures),
-                )
+                yield (f"{key}-measure", Question("Hur mäts det?", AnswerType.MEASURE, choices=measures))
             yield f"{key}-result", Question("Resultat sedan starten", AnswerType.LINE)
             yield f"{key}-verdict", Question("Bedömning", AnswerType.VERDICT, choices=verdicts)
             yield f"{key}-comment", Question("Kommentar", AnswerType.TEXT)
@@ -218,8 +198,7 @@ class Sheet:
         return {
             f"{key}-measure": measure
             for key, goal in self.goals.items()
-            if self.individual
-            and (measure := goal_rules.suggest_measure(goal.get("indicator") or ""))
+            if self.individual and (measure := goal_rules.suggest_measure(goal.get("indicator") or ""))
         }
 
     def carry_over_answers(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
@@ -265,36 +244,24 @@ class Sheet:
     @cached_property
     def counts(self) -> list[FigureCount]:
         """Return the answers as figures; those who ended are counted once, by reason."""
-        figure_by_field = {
-            kind.value: (kind, Gender.ALL, "") for kind in (Measure.VOLUME, Measure.ATTENDED)
-        }
+        figure_by_field = {kind.value: (kind, Gender.ALL, "") for kind in (Measure.VOLUME, Measure.ATTENDED)}
         for gender in domain.GENDERS:
+            figure_by_field |= {f"{kind}-{gender}": (kind, gender, "") for kind in (Measure.CARRIED, Measure.NEW)}
             figure_by_field |= {
-                f"{kind}-{gender}": (kind, gender, "") for kind in (Measure.CARRIED, Measure.NEW)
-            }
-            figure_by_field |= {
-                f"why-{choice.key}-{gender}": (Measure.ENDED, gender, choice.key)
-                for choice in self.reasons
+                f"why-{choice.key}-{gender}": (Measure.ENDED, gender, choice.key) for choice in self.reasons
             }
         figure_by_field |= {
-            f"from-{choice.key}": (Measure.REFERRED, Gender.ALL, choice.key)
-            for choice in self.referrers
+            f"from-{choice.key}": (Measure.REFERRED, Gender.ALL, choice.key) for choice in self.referrers
         }
         participant_counts = [
-            FigureCount(
-                measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown
-            )
+            FigureCount(measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown)
             for name, (measure, gender, breakdown) in figure_by_field.items()
             if name in self.questions and (value := self.count(name))
         ]
-        money_by_field = {
-            name: (Measure.USED, line.year, line.text) for name, line in self.lines.items()
-        }
+        money_by_field = {name: (Measure.USED, line.year, line.text) for name, line in self.lines.items()}
         money_by_field["forecast"] = (Measure.FORECAST, self.forecast_year, "")
         return participant_counts + [
-            FigureCount(
-                measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text
-            )
+            FigureCount(measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text)
             for name, (measure, year, text) in money_by_field.items()
             if name in self.questions
         ]
@@ -316,20 +283,14 @@ class Sheet:
             result=result.words,
             value=result.value,
             whole=result.whole,
-            verdict=GoalVerdict(verdict)
-            if verdict in self.questions[f"{key}-verdict"].choices
-            else None,
+            verdict=GoalVerdict(verdict) if verdict in self.questions[f"{key}-verdict"].choices else None,
             comment=self.text(f"{key}-comment"),
         )
 
 
 def map_used_by_line(counts: Sequence[FigureCount]) -> dict[tuple[str, int], int]:
     """Return the öre that one report states as used so far, by granted line and year."""
-    return {
-        (count.breakdown, count.ends_on.year): count.value
-        for count in counts
-        if count.measure is Measure.USED
-    }
+    return {(count.breakdown, count.ends_on.year): count.value for count in counts if count.measure is Measure.USED}
 
 
 def check_report(sheet: Sheet) -> list[DomainError]:
@@ -371,15 +332,10 @@ def _check_flow(sheet: Sheet) -> Iterator[DomainError]:
     for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
         ongoing, ended, field = rows["ongoing"][index], rows["ended"][index], f"ended-{gender}"
         lowest = min(
-            accumulate(
-                (domain.count_ongoing(later_counts, gender) for later_counts in sheet.later),
-                initial=ongoing,
-            )
+            accumulate((domain.count_ongoing(later_counts, gender) for later_counts in sheet.later), initial=ongoing)
         )
         if ongoing < 0:
-            yield DomainError(
-                "report.flow", field=field, who=gender_label, ended=ended, there=ongoing + ended
-            )
+            yield DomainError("report.flow", field=field, who=gender_label, ended=ended, there=ongoing + ended)
         elif lowest < 0:
             yield DomainError("report.flow_later", field=field, who=gender_label, lacking=-lowest)
     total = sum(rows["carried"]) + sum(rows["new"]) + sheet.count("volume")
@@ -405,9 +361,7 @@ def _check_reasons(sheet: Sheet) -> Iterator[DomainError]:
         whole, parts = sheet.rows["ended"][index], sheet.rows["reasons"][index]
         if whole != parts:
             field = f"why-{sheet.reasons[0].key}-{gender}"
-            yield DomainError(
-                "report.reasons", field=field, who=gender_label, **_describe_mismatch(whole, parts)
-            )
+            yield DomainError("report.reasons", field=field, who=gender_label, **_describe_mismatch(whole, parts))
 
 
 def _check_referrers(sheet: Sheet) -> Iterator[DomainError]:
@@ -421,11 +375,7 @@ def _check_referrers(sheet: Sheet) -> Iterator[DomainError]:
 def _check_goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
     """Require a goal's result and verdict, and a comment when it is not met (rule GOAL)."""
     goal, result = sheet.outcome(key), sheet.result(key)
-    details = {
-        "number": list(sheet.goals).index(key) + 1,
-        "result": goal.result,
-        "target": goal.target,
-    }
+    details = {"number": list(sheet.goals).index(key) + 1, "result": goal.result, "target": goal.target}
     if result.fault:
         yield DomainError(result.fault, field=f"{key}-result", **details)
     elif not goal.result and goal.verdict is not GoalVerdict.OPEN:
@@ -447,9 +397,7 @@ def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
     year = sheet.forecast_year
     used_ore = sum(sheet.count(name) for name, line in sheet.lines.items() if line.year == year)
     if "forecast" in sheet.questions and sheet.answers.get("forecast", used_ore) < used_ore:
-        yield DomainError(
-            "report.forecast", field="forecast", year=year, used=format_kronor(used_ore)
-        )
+        yield DomainError("report.forecast", field="forecast", year=year, used=format_kronor(used_ore))
 
 
 def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
@@ -471,20 +419,13 @@ def list_report_warnings(sheet: Sheet, today: date) -> list[str]:
     still_ongoing = sum(sheet.rows["ongoing"]) if sheet.period.final else 0
     warnings = [
         "Rapporten är skriven innan perioden var slut." if today < sheet.period.ends_on else "",
-        f"{format_count(still_ongoing)} deltagare står som pågående när insatsen slutar."
-        if still_ongoing
-        else "",
+        f"{format_count(still_ongoing)} deltagare står som pågående när insatsen slutar." if still_ongoing else "",
     ]
     return [*filter(None, warnings), *iter_money_warnings(sheet)]
 
 
 _NOT_YET = {"goal.no_result", "goal.no_verdict"}
-_TABLES = {
-    "flow": ("carried-", "new-", "ended-"),
-    "reasons": ("why-",),
-    "referrers": ("from-",),
-    "used": ("used-",),
-}
+_TABLES = {"flow": ("carried-", "new-", "ended-"), "reasons": ("why-",), "referrers": ("from-",), "used": ("used-",)}
 
 
 def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str, str]:
@@ -495,31 +436,22 @@ def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str,
     text_by_slot: dict[str, str] = {}
     for name, row in sheet.rows.items():
         text_by_slot |= {
-            f"{name}-{gender}": format_count(count)
-            for gender, count in zip(domain.GENDERS, row, strict=True)
+            f"{name}-{gender}": format_count(count) for gender, count in zip(domain.GENDERS, row, strict=True)
         }
         text_by_slot[name] = format_count(sum(row))
     text_by_slot["referred"] = format_count(domain.sum_figures(sheet.counts, Measure.REFERRED))
     text_by_slot["used"] = format_kronor(domain.sum_figures(sheet.counts, Measure.USED))
-    checks = {
-        "flow": _check_flow(sheet),
-        "reasons": _check_reasons(sheet),
-        "referrers": _check_referrers(sheet),
-    }
+    checks = {"flow": _check_flow(sheet), "reasons": _check_reasons(sheet), "referrers": _check_referrers(sheet)}
     checks["forecast"] = _check_forecast(sheet)
     for key in sheet.goals:
         result = sheet.result(key)
         text_by_slot[key] = f"Resultat: {result.words}" if result.value is not None else ""
         checks[key] = (error for error in _check_goal(sheet, key) if error.code not in _NOT_YET)
-    text_by_slot |= {
-        f"{name}-wrong": "\n".join(map(format_error, errors)) for name, errors in checks.items()
-    }
+    text_by_slot |= {f"{name}-wrong": "\n".join(map(format_error, errors)) for name, errors in checks.items()}
     text_by_slot["used-wrong"] = "\n".join(iter_money_warnings(sheet))
     for table, rows in _TABLES.items():
         messages = [
-            f"{sheet.questions[name].label}: {reason}"
-            for name, reason in parse_errors.items()
-            if name.startswith(rows)
+            f"{sheet.questions[name].label}: {reason}" for name, reason in parse_errors.items() if name.startswith(rows)
         ]
         text_by_slot[f"{table}-wrong"] = "\n".join(messages) or text_by_slot[f"{table}-wrong"]
     for name, row_name in (("reasons", "ended"), ("referrers", "new")):
@@ -530,15 +462,9 @@ def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str,
 
 def list_changed_answers(sheet: Sheet, before: Mapping[str, Any]) -> list[tuple[str, str, str]]:
     """List (question, old, new) for each answer that differs from an earlier version."""
-    goal_prefixes = {
-        key: f"Mål {goal_number}: " for goal_number, key in enumerate(sheet.goals, start=1)
-    }
+    goal_prefixes = {key: f"Mål {goal_number}: " for goal_number, key in enumerate(sheet.goals, start=1)}
     return [
-        (
-            goal_prefixes.get(name.rpartition("-")[0], "") + question.label,
-            old_text or "–",
-            new_text or "–",
-        )
+        (goal_prefixes.get(name.rpartition("-")[0], "") + question.label, old_text or "–", new_text or "–")
         for name, question in sheet.questions.items()
         if (old_text := question.format_answer(before.get(name)))
         != (new_text := question.format_answer(sheet.answers.get(name)))

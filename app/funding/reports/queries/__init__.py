@@ -46,9 +46,7 @@ class Schedule:
 
     def until(self, as_of: date | None) -> "Schedule":
         """Return a copy without the rows of reports that end after a date."""
-        rows = {
-            number: row for number, row in self.rows.items() if row.ends_on <= (as_of or date.max)
-        }
+        rows = {number: row for number, row in self.rows.items() if row.ends_on <= (as_of or date.max)}
         return replace(self, rows=rows)
 
     @property
@@ -83,16 +81,9 @@ def load_schedules(session: Session, initiatives: Sequence[Initiative]) -> list[
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
     for row in db.execute(session, _select_reports(initiative_ids=list(rows))).unique().scalars():
         rows[row.initiative_id][row.number] = row
-    running = [
-        initiative
-        for initiative in initiatives
-        if initiative.state is not InitiativeState.CANCELLED
-    ]
+    running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.CANCELLED]
     days = list_report_days(session, running)
-    return [
-        _build_schedule(initiative, rows[initiative.id], days.get(initiative.id, []))
-        for initiative in initiatives
-    ]
+    return [_build_schedule(initiative, rows[initiative.id], days.get(initiative.id, [])) for initiative in initiatives]
 
 
 @db.prepared
@@ -105,9 +96,7 @@ def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
     )
 
 
-def _build_schedule(
-    initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDayRow]
-) -> Schedule:
+def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDayRow]) -> Schedule:
     periods = domain.compute_periods(
         [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
         days,
@@ -115,9 +104,7 @@ def _build_schedule(
         ends_on=initiative.ends_on,
     )
     periods = [
-        replace(period, state=row.state, extended_to=row.extended_to)
-        if (row := rows.get(period.number))
-        else period
+        replace(period, state=row.state, extended_to=row.extended_to) if (row := rows.get(period.number)) else period
         for period in periods
     ]
     return Schedule(initiative, periods, rows)
@@ -125,9 +112,7 @@ def _build_schedule(
 
 def get_schedule(session: Session, initiative: Initiative) -> Schedule:
     """Return one initiative's report schedule; memoized."""
-    return db.memoize(
-        session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0]
-    )
+    return db.memoize(session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0])
 
 
 def list_all_schedules(session: Session) -> list[Schedule]:
@@ -159,9 +144,7 @@ def _select_possibly_late(*, today: date) -> db.Statement:
         .outerjoin(InitiativeExtension)
         .join(
             AgreementReport,
-            AgreementReport.agreement_id.in_(
-                [Initiative.agreement_id, InitiativeExtension.agreement_id]
-            ),
+            AgreementReport.agreement_id.in_([Initiative.agreement_id, InitiativeExtension.agreement_id]),
         )
         .where(AgreementReport.due_on < today, ~settled.exists())
     )
@@ -181,19 +164,11 @@ def has_begun_reporting(session: Session, initiative: Initiative) -> bool:
 
 def map_used_so_far(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return öre used by granted line and year, as the last report that was sent has it."""
-    batch_ids = [version.batch_id for version in get_schedule(session, initiative).sent.values()][
-        -1:
-    ]
-    return (
-        map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[0]])
-        if batch_ids
-        else {}
-    )
+    batch_ids = [version.batch_id for version in get_schedule(session, initiative).sent.values()][-1:]
+    return map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[0]]) if batch_ids else {}
 
 
-def map_used_by_final_report(
-    session: Session, initiative: Initiative
-) -> dict[tuple[str, int], int] | None:
+def map_used_by_final_report(session: Session, initiative: Initiative) -> dict[tuple[str, int], int] | None:
     """Return öre used by granted line and year; None until the final report is accepted."""
     report_schedule = get_schedule(session, initiative)
     last_report = report_schedule.rows.get(len(report_schedule.periods))
@@ -202,22 +177,14 @@ def map_used_by_final_report(
         if last_report and last_report.final
         else []
     )
-    return (
-        map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[-1]])
-        if batch_ids
-        else None
-    )
+    return map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[-1]]) if batch_ids else None
 
 
-def _list_writers(
-    session: Session, initiative_rows: Sequence[Initiative]
-) -> dict[int, list[Collaborator]]:
+def _list_writers(session: Session, initiative_rows: Sequence[Initiative]) -> dict[int, list[Collaborator]]:
     """Map initiative ids to the owner's collaborator rows that may write or submit."""
     sides = initiatives.list_owner_sides(session, initiative_rows)
     people = {key: {row.person_id for row in side} for key, side in sides.items()}
-    initiative_ids = {
-        key: row.id for row in initiative_rows for key in initiatives.list_application_ids(row)
-    }
+    initiative_ids = {key: row.id for row in initiative_rows for key in initiatives.list_application_ids(row)}
     by_initiative: dict[int, list[Collaborator]] = {row.id: [] for row in initiative_rows}
     for row in session.scalars(
         select(Collaborator)
@@ -236,9 +203,7 @@ def _list_writers(
 
 def load_writer_access(session: Session, initiative: Initiative) -> InitiativeAccess:
     """Return access facts for those on the owner's side who may do more than comment."""
-    return InitiativeAccess(
-        frozenset(row.person_id for row in _list_writers(session, [initiative])[initiative.id])
-    )
+    return InitiativeAccess(frozenset(row.person_id for row in _list_writers(session, [initiative])[initiative.id]))
 
 
 def list_initiative_recipients(session: Session, initiative: Initiative) -> list[tuple[str, str]]:
@@ -246,9 +211,7 @@ def list_initiative_recipients(session: Session, initiative: Initiative) -> list
     return list_recipients(session, [initiative])[initiative.id]
 
 
-def list_recipients(
-    session: Session, initiative_rows: Sequence[Initiative]
-) -> dict[int, list[tuple[str, str]]]:
+def list_recipients(session: Session, initiative_rows: Sequence[Initiative]) -> dict[int, list[tuple[str, str]]]:
     """Return :func:`list_initiative_recipients` for several initiatives, by id."""
     if not initiative_rows:
         return {}
@@ -256,21 +219,14 @@ def list_recipients(
         key: {row.person.email: row.person.name for row in rows}
         for key, rows in _list_writers(session, initiative_rows).items()
     }
-    latest = {
-        initiatives.list_application_ids(row)[-1]: row.id
-        for row in initiative_rows
-        if not people[row.id]
-    }
+    latest = {initiatives.list_application_ids(row)[-1]: row.id for row in initiative_rows if not people[row.id]}
     answers = applications.map_answers_by_application(session, list(latest)) if latest else {}
     for application_id, sections in answers.items():
         contacts = sections.get("contacts", {}).get("people") or ()
         people[latest[application_id]] = {
             row.get("email"): row.get("name") for row in contacts if row.get("role") == "contact"
         }
-    return {
-        key: [(name or "", email) for email, name in names.items() if email]
-        for key, names in people.items()
-    }
+    return {key: [(name or "", email) for email, name in names.items() if email] for key, names in people.items()}
 
 
 def list_reports_to_review(session: Session) -> list[tuple[ProgressReport, str]]:
@@ -288,9 +244,7 @@ def _select_to_review() -> db.Statement:
     )
 
 
-def is_confidential(
-    session: Session, initiative: Initiative, versions: Sequence[ReportVersion]
-) -> bool:
+def is_confidential(session: Session, initiative: Initiative, versions: Sequence[ReportVersion]) -> bool:
     """Say whether the case, or the record of one of the versions, may be secret (rule O3)."""
     file_ids = [version.file_version_id for version in versions]
     statement = _select_if_marked(initiative_id=initiative.id, file_ids=file_ids)
@@ -302,10 +256,7 @@ def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statemen
     marked = (
         select(Record.id)
         .join(RecordFile)
-        .where(
-            RecordFile.file_version_id.in_(file_ids),
-            Record.confidentiality_provision != "",
-        )
+        .where(RecordFile.file_version_id.in_(file_ids), Record.confidentiality_provision != "")
     )
     is_secret = initiatives.is_marked_case() | marked.exists()
     return select(Initiative.id).filter_by(id=initiative_id).where(is_secret)
@@ -343,21 +294,13 @@ class Situation:
     results: ParticipantResults
     summary: str
     outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
-    before: (
-        ParticipantResults | None
-    )  # last year, when this one is whole and can be compared with it
+    before: ParticipantResults | None  # last year, when this one is whole and can be compared with it
 
 
 def get_reporting_years(report_schedule: Schedule) -> range:
     """Return the calendar years that an initiative reports about."""
-    own_periods = [
-        period for period in report_schedule.periods if period.state is not ReportState.BEFORE
-    ]
-    return (
-        range(own_periods[0].starts_on.year, own_periods[-1].ends_on.year + 1)
-        if own_periods
-        else range(0)
-    )
+    own_periods = [period for period in report_schedule.periods if period.state is not ReportState.BEFORE]
+    return range(own_periods[0].starts_on.year, own_periods[-1].ends_on.year + 1) if own_periods else range(0)
 
 
 def load_situation(
@@ -370,14 +313,9 @@ def load_situation(
         if {year - 1, year} & set(get_reporting_years(report_schedule))
     ]
     batch_ids = [
-        version.batch_id
-        for report_schedule in relevant_schedules
-        for version in report_schedule.sent.values()
+        version.batch_id for report_schedule in relevant_schedules for version in report_schedule.sent.values()
     ]
-    counts, goals = (
-        figures.map_counts_by_batch(session, batch_ids),
-        figures.map_goals_by_batch(session, batch_ids),
-    )
+    counts, goals = (figures.map_counts_by_batch(session, batch_ids), figures.map_goals_by_batch(session, batch_ids))
     choices = figures.list_breakdown_choices(session)
 
     def compute_year_results(target_year: int) -> ParticipantResults:
@@ -418,9 +356,7 @@ def load_situation(
     ]
     # A part of a year, or of its initiatives, is not compared with a whole one.
     is_closed = all(
-        _closes_year(initiative_year.latest)
-        for initiative_year in initiative_years
-        if initiative_year.latest
+        _closes_year(initiative_year.latest) for initiative_year in initiative_years if initiative_year.latest
     )
     is_complete = is_closed and not list_unreported_names(relevant_schedules, year)
     before = compute_year_results(year - 1) if is_complete else None
@@ -433,9 +369,7 @@ def load_situation(
         and year not in get_reporting_years(report_schedule)
     ]
     summary = year_results.summary(before.whole["participants"] if before else None)
-    return Situation(
-        year, initiative_years, year_results, summary, list(dict.fromkeys(outside)), before
-    )
+    return Situation(year, initiative_years, year_results, summary, list(dict.fromkeys(outside)), before)
 
 
 def map_reported_figures(
@@ -443,18 +377,12 @@ def map_reported_figures(
 ) -> dict[int, list[FigureCount]]:
     """Map each initiative that has reported participants for a year to all its figures."""
     relevant_schedules = [
-        report_schedule
-        for report_schedule in all_schedules
-        if _list_sent_for_year(report_schedule, year)
+        report_schedule for report_schedule in all_schedules if _list_sent_for_year(report_schedule, year)
     ]
     batch_ids = [
-        version.batch_id
-        for report_schedule in relevant_schedules
-        for version in report_schedule.sent.values()
+        version.batch_id for report_schedule in relevant_schedules for version in report_schedule.sent.values()
     ]
-    return _group_figures_by_initiative(
-        relevant_schedules, figures.map_counts_by_batch(session, batch_ids), year
-    )
+    return _group_figures_by_initiative(relevant_schedules, figures.map_counts_by_batch(session, batch_ids), year)
 
 
 def _group_figures_by_initiative(
@@ -494,11 +422,7 @@ def _get_settled_until(report_schedule: Schedule, sent: Sequence[Period]) -> dat
 
 
 def _list_sent_for_year(report_schedule: Schedule, year: int) -> list[Period]:
-    return [
-        period
-        for period in map(report_schedule.period, report_schedule.sent)
-        if period.ends_on.year == year
-    ]
+    return [period for period in map(report_schedule.period, report_schedule.sent) if period.ends_on.year == year]
 
 
 def _iter_reporting_notes(report_schedule: Schedule, year: int, today: date) -> Iterator[str]:
@@ -510,9 +434,7 @@ def _iter_reporting_notes(report_schedule: Schedule, year: int, today: date) -> 
     if not all(report_schedule.sent[period.number].accepted_at for period in sent):
         yield "Inte godkänt ännu."
     if late := sum(
-        period.unsent and period.is_late(today)
-        for period in report_schedule.periods
-        if period.starts_on.year <= year
+        period.unsent and period.is_late(today) for period in report_schedule.periods if period.starts_on.year <= year
     ):
         yield pluralize(late, "En rapport är sen.", "rapporter är sena.")
 
@@ -530,11 +452,7 @@ class InitiativeResults:
 
 
 def compute_initiative_results(
-    session: Session,
-    report_schedule: Schedule,
-    versions: Mapping[int, ReportVersion],
-    *,
-    least: int,
+    session: Session, report_schedule: Schedule, versions: Mapping[int, ReportVersion], *, least: int
 ) -> InitiativeResults | None:
     """Sum some report versions into an initiative's results; None without any."""
     if not versions:
@@ -543,18 +461,13 @@ def compute_initiative_results(
     counts = figures.map_counts_by_batch(session, batch_ids)
     all_counts = [count for batch in counts.values() for count in batch]
     attended = sum_figures(all_counts, Measure.ATTENDED)
-    last_period, choices = (
-        report_schedule.period(max(versions)),
-        figures.list_breakdown_choices(session),
-    )
+    last_period, choices = (report_schedule.period(max(versions)), figures.list_breakdown_choices(session))
     reported_goals = figures.map_goals_by_batch(session, batch_ids[-1:])[batch_ids[-1]]
     return InitiativeResults(
         since=report_schedule.period(min(versions)).starts_on,
         until=last_period.ends_on,
         final=last_period.final,
-        results=compute_participant_results(
-            {report_schedule.initiative.id: all_counts}, choices, least=least
-        ),
+        results=compute_participant_results({report_schedule.initiative.id: all_counts}, choices, least=least),
         attended=attended if attended >= least else 0,
         goals=[recompute_goal(goal, all_counts, choices) for goal in reported_goals],
     )
@@ -563,24 +476,18 @@ def compute_initiative_results(
 def _compute_year_table(session: Session, year: int, least: int) -> ParticipantResults:
     def compute() -> ParticipantResults:
         counts = map_reported_figures(session, list_all_schedules(session), year)
-        return compute_participant_results(
-            counts, figures.list_breakdown_choices(session), year=year, least=least
-        )
+        return compute_participant_results(counts, figures.list_breakdown_choices(session), year=year, least=least)
 
     return db.memoize(session, f"participants {year} {least}", compute)
 
 
-def compute_public_results(
-    session: Session, report_schedule: Schedule, *, least: int
-) -> InitiativeResults | None:
+def compute_public_results(session: Session, report_schedule: Schedule, *, least: int) -> InitiativeResults | None:
     """Return the publishable results of an initiative's accepted reports (rules SMALL, O3).
 
     What a year's table of all initiatives hides is hidden here too, since its sums may be public.
     Reasons for ending reveal health, even in a large group and from one report to the next.
     """
-    full_results = compute_initiative_results(
-        session, report_schedule, report_schedule.accepted, least=least
-    )
+    full_results = compute_initiative_results(session, report_schedule, report_schedule.accepted, least=least)
     if full_results is None or is_confidential(
         session, report_schedule.initiative, list(report_schedule.accepted.values())
     ):
@@ -593,12 +500,8 @@ def compute_public_results(
     ):
         table = _compute_year_table(session, year, least)
         whole |= {
-            key: value
-            for key, value in table.lines.get(report_schedule.initiative.id, {}).items()
-            if value is None
+            key: value for key, value in table.lines.get(report_schedule.initiative.id, {}).items() if value is None
         }
     lines = {report_schedule.initiative.id: whole}
-    public_results = replace(
-        full_results.results, whole=whole, lines=lines, reasons=(), referrers=()
-    )
+    public_results = replace(full_results.results, whole=whole, lines=lines, reasons=(), referrers=())
     return replace(full_results, results=public_results)

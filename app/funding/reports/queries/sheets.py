@@ -28,19 +28,9 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
         choices=figures.list_breakdown_choices(session),
         agreed_goals=schedule.initiative.goals,
         granted=_list_usable_lines(session, schedule.initiative),
-        earlier=[
-            counts[version.batch_id]
-            for report_number, version in sent.items()
-            if report_number < number
-        ],
-        later=[
-            counts[version.batch_id]
-            for report_number, version in sent.items()
-            if report_number > number
-        ],
-        since=schedule.period(min(sent)).starts_on
-        if sent and schedule.period(1).state is ReportState.BEFORE
-        else None,
+        earlier=[counts[version.batch_id] for report_number, version in sent.items() if report_number < number],
+        later=[counts[version.batch_id] for report_number, version in sent.items() if report_number > number],
+        since=schedule.period(min(sent)).starts_on if sent and schedule.period(1).state is ReportState.BEFORE else None,
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=schedule.rows[number].answers if number in schedule.rows else {},
     )
@@ -49,19 +39,12 @@ def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
     if not sent:
         return replace(sheet, answers=sheet.suggestions)
     last = max(sent)
-    return replace(
-        sheet, answers=sheet.carry_over_answers(sent[last].answers, schedule.rows[last].ends_on)
-    )
+    return replace(sheet, answers=sheet.carry_over_answers(sent[last].answers, schedule.rows[last].ends_on))
 
 
 def _list_usable_lines(session: Session, initiative: Initiative) -> list[GrantedLine]:
     """List the öre per line: granted, adjusted by the office's moves and releases."""
-    ore = Counter(
-        {
-            (line.text, line.year): line.ore
-            for line in initiatives.list_granted_lines(session, initiative)
-        }
-    )
+    ore = Counter({(line.text, line.year): line.ore for line in initiatives.list_granted_lines(session, initiative)})
     ore.update(payments.map_moved_by_line(session, initiative))
     ore.subtract(payments.map_released_by_line(session, initiative))
     return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]

@@ -36,9 +36,7 @@ from app.kernel.http.web import (
     wants_json,
 )
 
-pages = Blueprint(
-    "reports", __name__, url_prefix="/insatser/<int:initiative_id>/rapporter/<int:number>"
-)
+pages = Blueprint("reports", __name__, url_prefix="/insatser/<int:initiative_id>/rapporter/<int:number>")
 
 _EXTENSION = "extension"
 
@@ -46,18 +44,14 @@ _EXTENSION = "extension"
 def _get_schedule_or_404(initiative_id: int, *, to_write: bool = False) -> Schedule:
     """Return an initiative's report schedule; 404 if the user may not read it."""
     session = db.session()
-    initiative = initiatives.get_permitted_initiative(
-        session, require_actor(), initiative_id, READ_INITIATIVE
-    )
+    initiative = initiatives.get_permitted_initiative(session, require_actor(), initiative_id, READ_INITIATIVE)
     if to_write:
         authorize(WRITE_REPORT, queries.load_writer_access(session, initiative))
     return queries.get_schedule(session, initiative)
 
 
 def _can_write(schedule: Schedule) -> bool:
-    return require_actor().may(
-        WRITE_REPORT, queries.load_writer_access(db.session(), schedule.initiative)
-    )
+    return require_actor().may(WRITE_REPORT, queries.load_writer_access(db.session(), schedule.initiative))
 
 
 def _get_write_blocker(schedule: Schedule, number: int) -> str:
@@ -71,9 +65,7 @@ def _get_row_version(schedule: Schedule, number: int) -> int:
 def _run_report_service(
     form: Form, service: Callable[..., None], schedule: Schedule, number: int, **kwargs: Any
 ) -> bool:
-    return form.run_service(
-        service, actor=require_actor(), initiative=schedule.initiative, number=number, **kwargs
-    )
+    return form.run_service(service, actor=require_actor(), initiative=schedule.initiative, number=number, **kwargs)
 
 
 def _list_readable_versions(schedule: Schedule, number: int) -> list[ReportVersion]:
@@ -81,10 +73,7 @@ def _list_readable_versions(schedule: Schedule, number: int) -> list[ReportVersi
     versions = schedule.rows[number].versions if number in schedule.rows else []
     can_read_secret = require_actor().may(READ_REGISTER) or _can_write(schedule)
     return (
-        versions
-        if can_read_secret
-        or not queries.is_confidential(db.session(), schedule.initiative, versions)
-        else []
+        versions if can_read_secret or not queries.is_confidential(db.session(), schedule.initiative, versions) else []
     )
 
 
@@ -120,8 +109,7 @@ def _render_report_page(
         changes=changed,
         outdated=versions
         and any(
-            report_number < number and version.id > versions[-1].id
-            for report_number, version in schedule.sent.items()
+            report_number < number and version.id > versions[-1].id for report_number, version in schedule.sent.items()
         ),
         first=next((candidate for candidate in schedule.periods if candidate.unsent), None),
         closed=SENTENCES.get(_get_write_blocker(schedule, number)),
@@ -164,16 +152,10 @@ def write(initiative_id: int, number: int) -> ViewResponse:
     if row and request.form.get("do") == "check":
         return redirect_to("reports.check", **url_args)
     if row:
-        return flash_and_redirect(
-            "Rapporten är sparad, men inte inskickad.", "reports.write", **url_args
-        )
+        return flash_and_redirect("Rapporten är sparad, men inte inskickad.", "reports.write", **url_args)
     if wants_json():
         return autosave_failed(form)
-    valid_answers = {
-        name: value
-        for name, value in form.data.items()
-        if value is not None and not form[name].errors
-    }
+    valid_answers = {name: value for name, value in form.data.items() if value is not None and not form[name].errors}
     return form.render(
         "funding/reports/write.html",
         initiative=schedule.initiative,
@@ -197,14 +179,9 @@ def check(initiative_id: int, number: int) -> ViewResponse:
     if form.validate_on_submit() and _run_report_service(
         form, services.send_report, schedule, number, version=form.expected_version
     ):
-        return flash_and_redirect(
-            "Rapporten är inskickad och diarieförd.", "reports.report", **url_args
-        )
+        return flash_and_redirect("Rapporten är inskickad och diarieförd.", "reports.report", **url_args)
     session, today = db.session(), clock.today()
-    sheet, association = (
-        build_sheet(session, schedule, number),
-        organisation.get_association(session),
-    )
+    sheet, association = (build_sheet(session, schedule, number), organisation.get_association(session))
     serial = schedule.sent[number].number + 1 if number in schedule.sent else 1
     form.version.data = _get_row_version(schedule, number)
     return form.render(
@@ -213,12 +190,7 @@ def check(initiative_id: int, number: int) -> ViewResponse:
         period=sheet.period,
         faults=[(error.field, format_error(error)) for error in check_report(sheet)],
         d=documents.build_report_context(
-            sheet,
-            schedule.initiative,
-            association,
-            by=require_actor().name,
-            serial=serial,
-            today=today,
+            sheet, schedule.initiative, association, by=require_actor().name, serial=serial, today=today
         ),
         today=today,
     )
@@ -234,9 +206,7 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
     if not _run_report_service(form, service, schedule, number, version=form.expected_version):
         return _render_report_page(schedule, number, form)
     return redirect_to(
-        "reports.report" if is_cancelling else "reports.write",
-        initiative_id=initiative_id,
-        number=number,
+        "reports.report" if is_cancelling else "reports.write", initiative_id=initiative_id, number=number
     )
 
 
@@ -255,8 +225,7 @@ def handle(initiative_id: int, number: int) -> ViewResponse:
     service, values, outcome_text = db.or_404(actions.get(request.form.get("do", "")))
     if form.validate_on_submit() and _run_report_service(form, service, schedule, number, **values):
         return flash_and_redirect(
-            f"{schedule.period(number).name}en om {schedule.initiative.name} {outcome_text}.",
-            "results.index",
+            f"{schedule.period(number).name}en om {schedule.initiative.name} {outcome_text}.", "results.index"
         )
     return _render_report_page(schedule, number, form)
 
@@ -272,9 +241,7 @@ def extend(initiative_id: int, number: int) -> ViewResponse:
         return flash_and_redirect(
             "Sista dagen är flyttad.", "reports.report", initiative_id=initiative_id, number=number
         )
-    response = make_response(
-        _render_report_page(schedule, number, ReportActionForm(formdata=None), form)
-    )
+    response = make_response(_render_report_page(schedule, number, ReportActionForm(formdata=None), form))
     response.status_code = HTTPStatus.UNPROCESSABLE_ENTITY
     return response
 

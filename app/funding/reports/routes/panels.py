@@ -17,12 +17,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel
 from app.funding.reports import documents, notifications, queries
 from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
-from app.funding.reports.queries import (
-    InitiativeResults,
-    Schedule,
-    compute_initiative_results,
-    compute_public_results,
-)
+from app.funding.reports.queries import InitiativeResults, Schedule, compute_initiative_results, compute_public_results
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
@@ -43,15 +38,9 @@ def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             for period in schedule.periods
             if period.unsent and period.is_late(today)
         ]
-        text = (
-            "En rapport är sen"
-            if len(late_deadlines) == 1
-            else f"{len(late_deadlines)} rapporter är sena"
-        )
+        text = "En rapport är sen" if len(late_deadlines) == 1 else f"{len(late_deadlines)} rapporter är sena"
         reminder_tasks = (
-            [Task(text, url_for("results.index"), min(late_deadlines), others=True)]
-            if late_deadlines
-            else []
+            [Task(text, url_for("results.index"), min(late_deadlines), others=True)] if late_deadlines else []
         )
         return reminder_tasks + [
             Task(
@@ -60,11 +49,7 @@ def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             )
             for row, name in queries.list_reports_to_review(session)
         ]
-    own_initiatives = (
-        initiatives.list_initiatives(session, actor, everything=False)
-        if actor.may(WRITE_REPORT)
-        else ()
-    )
+    own_initiatives = initiatives.list_initiatives(session, actor, everything=False) if actor.may(WRITE_REPORT) else ()
     return (
         _list_owner_tasks(session, actor, queries.load_schedules(session, own_initiatives), today)
         if own_initiatives
@@ -76,12 +61,8 @@ def _can_write(session: Session, actor: Actor, initiative: Initiative) -> bool:
     return actor.may(WRITE_REPORT, queries.load_writer_access(session, initiative))
 
 
-def _list_owner_tasks(
-    session: Session, actor: Actor, schedules: Iterable[Schedule], today: date
-) -> list[Task]:
-    own_schedules = [
-        schedule for schedule in schedules if _can_write(session, actor, schedule.initiative)
-    ]
+def _list_owner_tasks(session: Session, actor: Actor, schedules: Iterable[Schedule], today: date) -> list[Task]:
+    own_schedules = [schedule for schedule in schedules if _can_write(session, actor, schedule.initiative)]
     corrections = [
         Task(
             f"Slutför rättelsen av {period.title.lower()} om {schedule.initiative.name}",
@@ -105,28 +86,17 @@ def _list_owner_tasks(
 def build_reports_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
     """Build the panel that lists an initiative's reports with their states."""
     schedule, today = queries.get_schedule(session, initiative), clock.today()
-    tasks = (
-        ()
-        if actor.may(HANDLE_REPORTS)
-        else tuple(_list_owner_tasks(session, actor, [schedule], today))
-    )
+    tasks = () if actor.may(HANDLE_REPORTS) else tuple(_list_owner_tasks(session, actor, [schedule], today))
     return InitiativePanel(
-        _REPORTS,
-        "funding/reports/_reports.html",
-        {"periods": schedule.periods, "today": today},
-        tasks,
+        _REPORTS, "funding/reports/_reports.html", {"periods": schedule.periods, "today": today}, tasks
     )
 
 
-def build_results_panel(
-    session: Session, initiative: Initiative, actor: Actor
-) -> InitiativePanel | None:
+def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
     """Build the panel of results since the start; small groups are hidden if secret."""
     schedule = queries.get_schedule(session, initiative)
     can_read_secret = actor.may(READ_REGISTER) or _can_write(session, actor, initiative)
-    is_secret = not can_read_secret and queries.is_confidential(
-        session, initiative, list(schedule.sent.values())
-    )
+    is_secret = not can_read_secret and queries.is_confidential(session, initiative, list(schedule.sent.values()))
     least = organisation.get_charter(session).smallest_group if is_secret else 0
     return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))
 
@@ -134,9 +104,7 @@ def build_results_panel(
 def build_public_panel(session: Session, initiative: Initiative) -> InitiativePanel | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
     least = organisation.get_charter(session).smallest_group
-    return _build_panel(
-        compute_public_results(session, queries.get_schedule(session, initiative), least=least)
-    )
+    return _build_panel(compute_public_results(session, queries.get_schedule(session, initiative), least=least))
 
 
 def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
@@ -144,9 +112,7 @@ def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
     if totals is None:
         return None
     # An owner's text about a goal can identify a few people, which no program can detect.
-    visible_columns = {"mal", "varde", "bedomning"} | (
-        set() if totals.results.least else {"resultat", "kommentar"}
-    )
+    visible_columns = {"mal", "varde", "bedomning"} | (set() if totals.results.least else {"resultat", "kommentar"})
     goals = [
         {name: sensitive.mask_personal_numbers(row[name]) for name in visible_columns}
         for row in map(documents.build_goal_row, totals.goals)
@@ -155,13 +121,7 @@ def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
         # Reasons for ending reveal health, even in a large group and from one report to the next.
         totals = replace(totals, results=replace(totals.results, reasons=(), referrers=()))
     labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if totals.final else {})
-    counted = {
-        labels[name]: format_count(count)
-        for name, count in totals.results.whole.items()
-        if count != 0
-    }
+    counted = {labels[name]: format_count(count) for name, count in totals.results.whole.items() if count != 0}
     return InitiativePanel(
-        _RESULTS,
-        "funding/reports/_results.html",
-        {"totals": totals, "goals": goals, "counted": counted},
+        _RESULTS, "funding/reports/_results.html", {"totals": totals, "goals": goals, "counted": counted}
     )

@@ -24,19 +24,11 @@ from app.kernel.text.swedish import pluralize
 from app.kernel.text.table_writer import XLSX_MIMETYPE, Row, to_xlsx
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
-_QUARTERS = (
-    "Till och med mars",
-    "Till och med juni",
-    "Till och med september",
-    "Till och med december",
-)
+_QUARTERS = ("Till och med mars", "Till och med juni", "Till och med september", "Till och med december")
 
 
 def _list_years(schedules: Sequence[queries.Schedule]) -> list[int]:
-    return sorted(
-        {year for schedule in schedules for year in queries.get_reporting_years(schedule)},
-        reverse=True,
-    )
+    return sorted({year for schedule in schedules for year in queries.get_reporting_years(schedule)}, reverse=True)
 
 
 def _get_selected_year(schedules: Sequence[queries.Schedule]) -> int:
@@ -53,9 +45,7 @@ def _get_selected_year(schedules: Sequence[queries.Schedule]) -> int:
     return min(max(reported_years, default=today.year), today.year)
 
 
-def _build_year_tabs(
-    schedules: Sequence[queries.Schedule], endpoint: str
-) -> list[dict[str, object]]:
+def _build_year_tabs(schedules: Sequence[queries.Schedule], endpoint: str) -> list[dict[str, object]]:
     return year_tabs(_list_years(schedules), _get_selected_year(schedules), endpoint, "ar")
 
 
@@ -78,14 +68,11 @@ def index() -> ViewResponse:
         for schedule in schedules
     ]
     filled = {quarter for _, cells in rows for quarter, _ in cells}
-    awaited = sorted(
-        iter_awaited(session, schedules if handles else (), today), key=lambda report: report.due_on
-    )
+    awaited = sorted(iter_awaited(session, schedules if handles else (), today), key=lambda report: report.due_on)
     reminded = sent_reminders.map_last_reminder_days(session)
     awaited_ids = {report.subject.id for report in awaited}
     recipients = queries.list_recipients(
-        session,
-        [schedule.initiative for schedule in schedules if schedule.initiative.id in awaited_ids],
+        session, [schedule.initiative for schedule in schedules if schedule.initiative.id in awaited_ids]
     )
     unreachable = {report.key for report in awaited if not recipients[report.subject.id]}
     return render_template(
@@ -122,14 +109,11 @@ def remind() -> ViewResponse:
         flash(format_error(error), "error")
         return redirect_to("results.index")
     return flash_and_redirect(
-        pluralize(email_count, "Ett meddelande är skickat.", "meddelanden är skickade."),
-        "results.index",
+        pluralize(email_count, "Ett meddelande är skickat.", "meddelanden är skickade."), "results.index"
     )
 
 
-def _load_situation(
-    schedules: Sequence[queries.Schedule], *, exact: bool = False
-) -> queries.Situation:
+def _load_situation(schedules: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
     """Load the selected year's overview, hiding small groups unless ``exact`` (rule SMALL).
 
     Files are passed on, so they hide small groups from everybody.
@@ -153,10 +137,7 @@ def _build_context(overview: queries.Situation) -> documents.Context:
 @requires(SEE_ALL)
 def situation() -> ViewResponse:
     """Show the year's overview of all initiatives (Läget i insatserna)."""
-    schedules, handles = (
-        queries.list_all_schedules(db.session()),
-        require_actor().may(HANDLE_REPORTS),
-    )
+    schedules, handles = (queries.list_all_schedules(db.session()), require_actor().may(HANDLE_REPORTS))
     overview = _load_situation(schedules, exact=handles)
     return render_template(
         "funding/reports/situation.html",
@@ -175,17 +156,13 @@ def word() -> ViewResponse:
     """Download the year's overview (Läget i insatserna) in Word, for the board."""
     context = _build_context(_load_situation(queries.list_all_schedules(db.session())))
     rendered = files.render_document(db.session(), LAGET, context)
-    return download(
-        rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX
-    )
+    return download(rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX)
 
 
 def _download_workbook(title: str, table: Iterable[Row]) -> ViewResponse:
     headings, *rows = table
     content = to_xlsx(title, [str(heading) for heading in headings], rows, made_on=clock.today())
-    return download(
-        content, filename=documents.build_filename(title, "xlsx"), media_type=XLSX_MIMETYPE
-    )
+    return download(content, filename=documents.build_filename(title, "xlsx"), media_type=XLSX_MIMETYPE)
 
 
 @pages.get("/laget.xlsx")
@@ -204,9 +181,7 @@ def excel() -> ViewResponse:
 def charts() -> ViewResponse:
     """Download the data of the overview's charts in Excel."""
     overview = _load_situation(queries.list_all_schedules(db.session()))
-    return _download_workbook(
-        f"Orsaker och remittenter {overview.year}", documents.iter_chart_rows(overview)
-    )
+    return _download_workbook(f"Orsaker och remittenter {overview.year}", documents.iter_chart_rows(overview))
 
 
 @pages.get("/siffror.xlsx")
@@ -219,6 +194,5 @@ def every_figure() -> ViewResponse:
         session, [version.batch_id for schedule in schedules for version in schedule.sent.values()]
     )
     return _download_workbook(
-        "Alla siffror",
-        documents.iter_figure_rows(schedules, counts, figures.list_breakdown_choices(session)),
+        "Alla siffror", documents.iter_figure_rows(schedules, counts, figures.list_breakdown_choices(session))
     )

@@ -13,18 +13,9 @@ from datetime import date
 from enum import StrEnum
 from types import MappingProxyType
 
-from app.association.register.domain.wording import (
-    CONDITION_LEAD,
-    format_as_subclause,
-    format_reasons_clause,
-)
+from app.association.register.domain.wording import CONDITION_LEAD, format_as_subclause, format_reasons_clause
 from app.funding.applications import domain
-from app.funding.applications.domain import (
-    ApplicationKind,
-    ApplicationOutcome,
-    DecisionKind,
-    changes,
-)
+from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, changes
 from app.funding.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBudget
 from app.funding.applications.domain.changes import Change, Grant, Line, Topic
 from app.kernel.core import money
@@ -68,8 +59,7 @@ OUTCOMES: Mapping[DecisionKind, ApplicationOutcome] = {
 
 SENTENCES = {
     "revision.moved_in": (
-        "Beslutet är importerat och har ingen paragraf i Klubba. Ansök om en ändring från "
-        "insatsens sida."
+        "Beslutet är importerat och har ingen paragraf i Klubba. Ansök om en ändring från insatsens sida."
     ),
     "revision.moved_on": (
         "Ansökan har handlagts vidare sedan ärendet bordlades eller återremitterades, och kan inte "
@@ -88,9 +78,7 @@ SENTENCES = {
         "Överenskommelsen om ändringen är undertecknad, så insatsens period och insatsägare kan "
         "inte ändras genom det här beslutet. Ansök om en ny ändring från insatsens sida."
     ),
-    "revision.revoked": (
-        "De beviljade medlen är återkallade och insatsen är avslutad. Det behövs en ny ansökan."
-    ),
+    "revision.revoked": ("De beviljade medlen är återkallade och insatsen är avslutad. Det behövs en ny ansökan."),
     "revision.change_under_way": (
         "Ändringen i ärende {number} utgår från det här beslutet. Ändra beloppen i det ärendet, "
         "eller avsluta det först."
@@ -98,15 +86,11 @@ SENTENCES = {
     "revision.changed_since": (
         "Insatsen har ändrats efter det här beslutet. Ansök om en ny ändring från insatsens sida."
     ),
-    "grant.above_applied": (
-        "Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."
-    ),
+    "grant.above_applied": ("Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."),
     "grant.negative": "Beloppet kan inte vara mindre än noll.",
     "grant.no_such_cell": "Sökanden har inte sökt något för den raden det året.",
     "grant.nothing": "Skriv minst ett belopp, eller välj att avslå ansökan.",
-    "grant.not_less": (
-        "Beloppen är lika med hela det sökta beloppet. Välj Bevilja, eller sänk något belopp."
-    ),
+    "grant.not_less": ("Beloppen är lika med hela det sökta beloppet. Välj Bevilja, eller sänk något belopp."),
     "grant.no_reasons": "Skriv skälen till avslaget. De står i beslutet och i beslutsmeddelandet.",
     "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
     "grant.table_to_passed": "Ange en dag efter den {day}, eller lämna fältet tomt.",
@@ -119,16 +103,11 @@ SENTENCES = {
         "Ansökan saknar ett ändamål enligt 2 och 7 §§ lagen om finansiell samordning. "
         "Be sökanden komplettera innan medel beviljas."
     ),
-    "board.no_proposal_now": (
-        "Förslaget skrivs från det att ansökan är registrerad tills styrelsen har beslutat."
-    ),
+    "board.no_proposal_now": ("Förslaget skrivs från det att ansökan är registrerad tills styrelsen har beslutat."),
     "board.proposal_outdated": (
-        "Förslaget till beslut beviljar mer än ansökan nu gäller. Öppna förslaget, se över "
-        "beloppen och spara det igen."
+        "Förslaget till beslut beviljar mer än ansökan nu gäller. Öppna förslaget, se över beloppen och spara det igen."
     ),
-    "board.no_such_meeting": (
-        "Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."
-    ),
+    "board.no_such_meeting": ("Välj ett av de sammanträden som visas. Dagordningen för de andra går inte att ändra."),
     "board.not_on_agenda": "Ärendet är inte på någon dagordning.",
     "board.meeting_begun": (
         "Sammanträdet har börjat. Ange beslutet i paragrafen, eller ta bort paragrafen ur "
@@ -187,9 +166,7 @@ def _sum_nonzero(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
     return {key: ore for key, ore in money.sum_by_key(pairs).items() if ore}
 
 
-def build_applied_lines(
-    budget: ApplicationBudget, *, in_one: bool = False
-) -> tuple[AppliedLine, ...]:
+def build_applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
     """Split the amount applied for into lines by cost, as far as the budget allows.
 
     Costs that name the association as payer are their own lines; the remainder is its share of the
@@ -198,36 +175,20 @@ def build_applied_lines(
     """
     applied = {year: ore for year, ore in sorted(budget.applied.items()) if ore}
     own_lines = _build_association_lines(budget)
-    own_by_year = _sum_nonzero(
-        (year, ore) for line in own_lines for year, ore in line.years.items()
-    )
-    if (
-        in_one
-        or not own_by_year
-        or any(ore > applied.get(year, 0) for year, ore in own_by_year.items())
-    ):
+    own_by_year = _sum_nonzero((year, ore) for line in own_lines for year, ore in line.years.items())
+    if in_one or not own_by_year or any(ore > applied.get(year, 0) for year, ore in own_by_year.items()):
         return (AppliedLine(0, WHOLE_AMOUNT, applied),)
-    remainder = _sum_nonzero(
-        (year, ore - own_by_year.get(year, 0)) for year, ore in applied.items()
-    )
-    return (
-        (*own_lines, AppliedLine(SHARED, _get_shared_costs_label(budget), remainder))
-        if remainder
-        else own_lines
-    )
+    remainder = _sum_nonzero((year, ore - own_by_year.get(year, 0)) for year, ore in applied.items())
+    return (*own_lines, AppliedLine(SHARED, _get_shared_costs_label(budget), remainder)) if remainder else own_lines
 
 
 def _build_association_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
     association_costs = [
-        cost
-        for cost in budget.costs
-        if cost.total and (cost.financier == ASSOCIATION or budget.is_all_ours)
+        cost for cost in budget.costs if cost.total and (cost.financier == ASSOCIATION or budget.is_all_ours)
     ]
     return tuple(
         AppliedLine(
-            position,
-            cost.words,
-            {int(year): ore for year, ore in cost.amounts.items() if year.isdigit() and ore},
+            position, cost.words, {int(year): ore for year, ore in cost.amounts.items() if year.isdigit() and ore}
         )
         for position, cost in enumerate(association_costs, start=1)
     )
@@ -244,9 +205,7 @@ def build_change_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
     years: dict[str, dict[int, int]] = {}
     for (text, year), ore in moved.items():
         years.setdefault(text, {})[year] = ore
-    return tuple(
-        AppliedLine(position, *line) for position, line in enumerate(years.items(), start=1)
-    )
+    return tuple(AppliedLine(position, *line) for position, line in enumerate(years.items(), start=1))
 
 
 def can_be_granted_in_part(lines: Iterable[AppliedLine]) -> bool:
@@ -263,9 +222,7 @@ def check_amounts(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, 
     """Return an error for each amount that is negative or above the applied (rule PART)."""
     applied = get_full_amounts(lines)
     return {
-        cell: DomainError(
-            code, field=get_cell_field_name(*cell), applied=format_kronor(applied.get(cell, 0))
-        )
+        cell: DomainError(code, field=get_cell_field_name(*cell), applied=format_kronor(applied.get(cell, 0)))
         for cell, ore in amounts.items()
         if (code := _get_amount_error_code(ore, applied.get(cell, 0)))
     }
@@ -322,9 +279,7 @@ def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
         kind=kind,
         amounts=amounts,
         conditions=split_att_clauses(ruling.conditions) if kind in GRANTING else (),
-        reasons=ruling.reasons.strip()
-        if kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
-        else "",
+        reasons=ruling.reasons.strip() if kind in {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART} else "",
         refer_to=ruling.refer_to.strip() if kind is DecisionKind.REFER_BACK else "",
         table_to=ruling.table_to if kind is DecisionKind.TABLE else None,
         ends_on=ruling.ends_on if kind in GRANTING else None,
@@ -354,18 +309,12 @@ class Matter:
         return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
 
 
-def compute_grant_after(
-    change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
-) -> Grant:
+def compute_grant_after(change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]) -> Grant:
     """Compute the grant that results when a ruling grants a change, fully or in part."""
     texts = {line.position: line.text for line in lines}
     # A proposal from before a completion may have lines that are no longer asked for.
     amounts = get_full_amounts(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
-    moved = {
-        (texts[position], year): ore
-        for (year, position), ore in amounts.items()
-        if position in texts
-    }
+    moved = {(texts[position], year): ore for (year, position), ore in amounts.items() if position in texts}
     return replace(
         change.before.plus(moved),
         owner=matter.organisation,
@@ -390,27 +339,19 @@ def normalise_end_date(ruling: Ruling, matter: Matter, *, attested: bool = False
     latest = max(before.ends_on, matter.new_end)
     if not earliest <= chosen <= latest:
         raise DomainError("grant.end_outside", field="ends_on", first=earliest, last=latest)
-    years_after_end = [
-        year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year
-    ]
+    years_after_end = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
     if years_after_end and not attested:
         raise DomainError("grant.after_end", field="ends_on", year=years_after_end[0])
     return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
 
 
-def build_clauses(
-    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()
-) -> tuple[str, ...]:
+def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
     """Word a ruling as att-satser for the agenda and the minutes."""
     if matter.change and ruling.kind in GRANTING:
         after = compute_grant_after(matter.change, matter, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
         rejection = ["i övrigt avslå ansökan"] if in_part else []
-        return (
-            *_iter_change_clauses(matter.change, after, matter.name),
-            *rejection,
-            *_iter_condition_clauses(ruling),
-        )
+        return (*_iter_change_clauses(matter.change, after, matter.name), *rejection, *_iter_condition_clauses(ruling))
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
         DecisionKind.GRANT_IN_PART: _iter_partial_grant_clauses,
@@ -428,10 +369,7 @@ def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[st
         first = format_day(before.starts_on)
         yield f"godkänna att {subject}, som skulle ha börjat den {first}, ställs in"
     if after.owner_words != before.owner_words:
-        yield (
-            f"godkänna {after.owner_words} som huvudman för {subject} i stället för "
-            f"{before.owner_words}"
-        )
+        yield (f"godkänna {after.owner_words} som huvudman för {subject} i stället för {before.owner_words}")
     yield from _iter_date_change_clauses(before, after, subject)
     increase = after.total - before.total
     if increase > 0:
@@ -462,9 +400,7 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
         yield f"avsluta {subject} i förtid, {days}"
 
 
-def _iter_grant_clauses(
-    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]
-) -> Iterable[str]:
+def _iter_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
     yield from _iter_extension_clauses(matter)
     if ruling.total:
         amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
@@ -475,9 +411,7 @@ def _iter_grant_clauses(
     yield from _iter_allocation_and_conditions(ruling, lines)
 
 
-def _iter_partial_grant_clauses(
-    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]
-) -> Iterable[str]:
+def _iter_partial_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
     yield from _iter_extension_clauses(matter)
     yield (
         f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
@@ -509,30 +443,20 @@ def _iter_condition_clauses(ruling: Ruling) -> Iterable[str]:
         yield CONDITION_LEAD + format_as_subclause(condition)
 
 
-def _iter_reject_clauses(
-    ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]
-) -> Iterable[str]:
+def _iter_reject_clauses(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     subject_word = changes.get_subject_word(matter.change.topic if matter.change else None)
     rejection = f"avslå ansökan från {matter.applicant} om {subject_word} av insatsen {matter.name}"
     yield f"{rejection} {format_reasons_clause(ruling.reasons)}"
 
 
-def _iter_refer_back_clauses(
-    ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]
-) -> Iterable[str]:
+def _iter_refer_back_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     purpose = format_as_subclause(ruling.refer_to)
     link = "" if purpose.startswith(("till ", "för ")) else "för att "
     yield f"återremittera ärendet {link}{purpose}"
 
 
-def _iter_table_clauses(
-    ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]
-) -> Iterable[str]:
-    when = (
-        f"sammanträdet den {format_day(ruling.table_to)}"
-        if ruling.table_to
-        else "nästa sammanträde"
-    )
+def _iter_table_clauses(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+    when = f"sammanträdet den {format_day(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
     yield f"bordlägga ärendet till {when}"
 
 
@@ -550,37 +474,26 @@ def describe_application(matter: Matter, applied_ore: int) -> str:
         )
     if matter.kind is ApplicationKind.CHANGE and not applied_ore:
         return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
-    return (
-        f"{matter.organisation} ansöker om {amount} för insatsen "
-        f"{matter.name}{_format_period(matter)}."
-    )
+    return f"{matter.organisation} ansöker om {amount} för insatsen {matter.name}{_format_period(matter)}."
 
 
 def _format_period(matter: Matter) -> str:
     if matter.starts_on is None or matter.ends_on is None:
         return ""
     first_year, last_year = matter.starts_on.year, matter.ends_on.year
-    return (
-        f" under {first_year}"
-        if first_year == last_year
-        else f" under perioden {first_year}–{last_year}"
-    )
+    return f" under {first_year}" if first_year == last_year else f" under perioden {first_year}–{last_year}"
 
 
 def _format_yearly_split(ruling: Ruling) -> str:
     years = ruling.by_year
     if len(years) < 2:  # noqa: PLR2004 -- one amount needs no sharing out
         return ""
-    return ", fördelat med " + join_words(
-        f"{format_kronor(ore)} {year}" for year, ore in years.items()
-    )
+    return ", fördelat med " + join_words(f"{format_kronor(ore)} {year}" for year, ore in years.items())
 
 
 OUTCOME_SENTENCES = {
     domain.ApplicationOutcome.GRANTED: "{body} har beslutat att bevilja er ansökan.",
-    domain.ApplicationOutcome.GRANTED_IN_PART: (
-        "{body} har beslutat att delvis bevilja er ansökan."
-    ),
+    domain.ApplicationOutcome.GRANTED_IN_PART: ("{body} har beslutat att delvis bevilja er ansökan."),
     domain.ApplicationOutcome.REJECTED: "{body} har beslutat att avslå er ansökan.",
 }
 

@@ -6,8 +6,7 @@ from dataclasses import dataclass, field
 SENTENCES = {
     "frame.year": "Skriv ett år mellan 2004 och 2100.",
     "frame.budgeted": (
-        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny "
-        "version under Budget."
+        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny version under Budget."
     ),
     "frame.negative": "Ramen kan inte vara mindre än noll.",
     "frame.no_amount": "Ange ramens belopp.",
@@ -63,9 +62,7 @@ class FrameYear:
         return "Räcker inte" if lowest < 0 else ""
 
 
-def compute_frame_years(
-    facts: FrameFacts, *, first: int, years: Iterable[int] = ()
-) -> list[FrameYear]:
+def compute_frame_years(facts: FrameFacts, *, first: int, years: Iterable[int] = ()) -> list[FrameYear]:
     """Compute the frame for this year, the next three, and any further years given.
 
     room = frame − decided − reserved for pending; ``if_agenda`` what is left when all on the
@@ -88,9 +85,7 @@ def _compute_frame_year(facts: FrameFacts, year: int) -> FrameYear:
         # What is granted is no longer reserved: each amount is counted once.
         if_agenda = frame - decided - waiting - on_agenda
         if_here = frame - decided - elsewhere - on_agenda - here
-    return FrameYear(
-        year, frame, decided, reserved, elsewhere, on_agenda, here, room, if_agenda, if_here
-    )
+    return FrameYear(year, frame, decided, reserved, elsewhere, on_agenda, here, room, if_agenda, if_here)
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,9 +111,7 @@ def compute_frame_impact(
     ``if_here``.
     """
     return [
-        _compute_year_impact(
-            frame_year, takes.get(frame_year.year, 0), counted.get(frame_year.year, 0)
-        )
+        _compute_year_impact(frame_year, takes.get(frame_year.year, 0), counted.get(frame_year.year, 0))
         for frame_year in frame_rows
     ]
 

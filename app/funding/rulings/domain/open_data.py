@@ -55,9 +55,7 @@ class PublicGrant:
     @property
     def purpose_words(self) -> tuple[str, ...]:
         """Return the purposes in FinsamL 7 § in words (rule F3)."""
-        return tuple(
-            form.PURPOSES[purpose] for purpose in self.purposes if purpose in form.PURPOSES
-        )
+        return tuple(form.PURPOSES[purpose] for purpose in self.purposes if purpose in form.PURPOSES)
 
     @property
     def kind_word(self) -> str:
@@ -146,9 +144,7 @@ def _build_grant_json(grant: PublicGrant, funder: Funder) -> dict[str, Any]:
         "recipientOrganization": [
             {"id": format_organisation_id(grant.organisation_number), "name": grant.organisation}
         ],
-        "fundingOrganization": [
-            {"id": format_organisation_id(funder.organisation_number), "name": funder.name}
-        ],
+        "fundingOrganization": [{"id": format_organisation_id(funder.organisation_number), "name": funder.name}],
         "beneficiaryLocation": [{"name": name} for name in grant.municipalities],
         "grantProgramme": [{"title": grant.kind_word}],
     }

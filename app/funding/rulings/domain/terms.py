@@ -3,13 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 
-from app.association.register.domain.rulings import (
-    MatterRuling,
-    TermField,
-    Terms,
-    TermType,
-    Verdict,
-)
+from app.association.register.domain.rulings import MatterRuling, TermField, Terms, TermType, Verdict
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import domain
 from app.funding.rulings.domain import AppliedLine, Matter, Ruling
@@ -27,11 +21,7 @@ _GRANTS = (Verdict.ADOPT,)
 
 def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, int]:
     """Return what is applied for in each cell that can be granted in part."""
-    return (
-        dict(sorted(domain.get_full_amounts(lines).items()))
-        if domain.can_be_granted_in_part(lines)
-        else {}
-    )
+    return dict(sorted(domain.get_full_amounts(lines).items())) if domain.can_be_granted_in_part(lines) else {}
 
 
 def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
@@ -65,9 +55,7 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
     )
 
 
-def from_terms(
-    verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]
-) -> Ruling:
+def from_terms(verdict: Verdict, terms: Terms, matter: Matter, lines: Sequence[AppliedLine]) -> Ruling:
     """Build a ruling from a §'s terms; amounts other than those applied for grant in part."""
     if verdict is Verdict.TABLE:
         return Ruling(DecisionKind.TABLE, table_to=_parse_day(terms.get("until")))
@@ -94,8 +82,7 @@ def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine
         terms = {"reason": ruling.refer_to, "until": _format_day(ruling.table_to)}
     elif verdict is Verdict.ADOPT:
         terms |= {
-            domain.get_cell_field_name(*cell): ruling.amounts.get(cell, 0)
-            for cell in _get_partial_grant_cells(lines)
+            domain.get_cell_field_name(*cell): ruling.amounts.get(cell, 0) for cell in _get_partial_grant_cells(lines)
         }
         terms |= {"conditions": "\n".join(ruling.conditions)}
         terms |= {"ends_on": _format_day(ruling.ends_on or matter.new_end)}

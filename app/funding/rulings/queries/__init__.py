@@ -42,11 +42,7 @@ AWAITS_RULING = ~(
     | select(Paragraph.id)
     .join(Meeting, Meeting.id == Paragraph.meeting_id)
     .join(Body, Body.id == Meeting.body_id)
-    .where(
-        Paragraph.record_id == RecordedDecision.record_id,
-        Paragraph.draft.is_(None),
-        Body.kind != BodyKind.BOARD,
-    )
+    .where(Paragraph.record_id == RecordedDecision.record_id, Paragraph.draft.is_(None), Body.kind != BodyKind.BOARD)
     .exists()
 )
 """Holds for a § of a round that has had no ruling. Earlier releases counted any body's §."""
@@ -54,10 +50,7 @@ AWAITS_RULING = ~(
 
 def get_current_round(session: Session, application_id: int) -> int:
     """Return the round: 1, and one more for each time the board referred it back or tabled it."""
-    ended = (
-        row.record_id is not None and row.kind in _ROUND_ENDS
-        for row in list_rulings(session, application_id)
-    )
+    ended = (row.record_id is not None and row.kind in _ROUND_ENDS for row in list_rulings(session, application_id))
     return sum(ended) + 1
 
 
@@ -76,16 +69,10 @@ def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationD
     return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(query).all())
 
 
-def find_ruling_row(
-    session: Session, application_id: int, stage: Stage, number: int = 0
-) -> ApplicationDecision | None:
+def find_ruling_row(session: Session, application_id: int, stage: Stage, number: int = 0) -> ApplicationDecision | None:
     """Return the proposal or the decision of a round, the present one unless it is given."""
     round_and_stage = (number or get_current_round(session, application_id), stage)
-    matches = (
-        row
-        for row in list_rulings(session, application_id)
-        if (row.round, row.stage) == round_and_stage
-    )
+    matches = (row for row in list_rulings(session, application_id) if (row.round, row.stage) == round_and_stage)
     return next(matches, None)
 
 
@@ -101,9 +88,7 @@ def find_decision(session: Session, application_id: int) -> ApplicationDecision 
 
 def find_board_day(session: Session, application_id: int) -> date | None:
     """Return the day of the board's meeting whose agenda the application has been put on."""
-    proposals = (
-        row for row in list_rulings(session, application_id) if row.stage is Stage.PROPOSAL
-    )
+    proposals = (row for row in list_rulings(session, application_id) if row.stage is Stage.PROPOSAL)
     return next((row.meeting_on for row in proposals), None)
 
 
@@ -164,24 +149,18 @@ def find_ground(session: Session, decision: ApplicationDecision) -> str:
     if entry is None or entry.sentence == _STATED_WITHOUT_GROUND:
         return ""
     clauses = domain.build_clauses(
-        read_ruling(decision),
-        build_matter(decision.application),
-        list_applied_lines(session, decision.application_id),
+        read_ruling(decision), build_matter(decision.application), list_applied_lines(session, decision.application_id)
     )
     is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses, decision.reasons))
     return f"{entry.actor_name} {entry.sentence}" if is_this_one else ""
 
 
-def find_replaced_letter(
-    session: Session, decision: ApplicationDecision
-) -> models.DecisionLetter | None:
+def find_replaced_letter(session: Session, decision: ApplicationDecision) -> models.DecisionLetter | None:
     """Return the latest letter about the decisions that a revision has replaced."""
     return session.scalar(
         select(models.DecisionLetter)
         .join(ApplicationDecision)
-        .filter_by(
-            application_id=decision.application_id, round=decision.round, stage=Stage.SUPERSEDED
-        )
+        .filter_by(application_id=decision.application_id, round=decision.round, stage=Stage.SUPERSEDED)
         .order_by(ApplicationDecision.id.desc())
         .limit(1)
     )
@@ -207,23 +186,17 @@ def build_matter(application: Application) -> domain.Matter:
 
 def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     """Return the lines applied for, with öre by year; memoized."""
-    return db.memoize(
-        session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id)
-    )
+    return db.memoize(session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id))
 
 
 def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
-        after = changes.compute_requested_grant(
-            change, get_effective_answers(session, application_id)
-        )
+        after = changes.compute_requested_grant(change, get_effective_answers(session, application_id))
         return domain.build_change_lines(changes.compute_difference(change.before, after))
     section = find_section_row(session, application_id, form.BUDGET)
     budget = read_budget(section.content if section else None)
     lines = domain.build_applied_lines(budget)
-    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(
-        session, application_id
-    ):
+    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(session, application_id):
         return domain.build_applied_lines(budget, in_one=True)
     return lines
 
@@ -234,9 +207,7 @@ def get_grant_after_change(session: Session, application: Application, change: C
     if decision_row is None:
         raise RuntimeError(f"The change {application.id} has no decision in effect")
     lines = list_applied_lines(session, application.id)
-    return domain.compute_grant_after(
-        change, build_matter(application), read_ruling(decision_row), lines
-    )
+    return domain.compute_grant_after(change, build_matter(application), read_ruling(decision_row), lines)
 
 
 def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
@@ -257,9 +228,7 @@ def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision
     return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))
 
 
-def find_paragraph_awaiting_ruling(
-    session: Session, application: Application
-) -> RecordedDecision | None:
+def find_paragraph_awaiting_ruling(session: Session, application: Application) -> RecordedDecision | None:
     """Return the last attested § of this round that has had no ruling yet."""
     return session.scalar(
         select(RecordedDecision)
@@ -311,18 +280,12 @@ def fetch_ore_by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> 
 
 def sum_granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
     """Sum the öre that attested §§ have granted these applications, by calendar year."""
-    query = select_granted_by_year().where(
-        ApplicationDecision.application_id.in_(application_ids), IN_EFFECT
-    )
+    query = select_granted_by_year().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
     return fetch_ore_by_year(session, query.order_by(models.GrantLine.year))
 
 
 def build_comparison(
-    session: Session,
-    application: Application,
-    *,
-    ruling: Ruling | None = None,
-    content: Content | None = None,
+    session: Session, application: Application, *, ruling: Ruling | None = None, content: Content | None = None
 ) -> DisplayTable | None:
     """Build a change's before/after table: as ruled or granted, or else as applied for.
 
@@ -337,7 +300,5 @@ def build_comparison(
         lines = list_applied_lines(session, application.id)
         after = compute_grant_after(change, build_matter(application), ruling, lines)
     else:
-        after = changes.compute_requested_grant(
-            change, content or get_effective_answers(session, application.id)
-        )
+        after = changes.compute_requested_grant(change, content or get_effective_answers(session, application.id))
     return changes.build_comparison_table(change, after)

@@ -52,11 +52,7 @@ def load_frame_years(
     if application and Feature.MONEY in get_hidden_features(session):
         return []
     first_year = clock.today().year
-    years = {
-        *range(first_year, first_year + YEARS_SHOWN),
-        *(ruling.by_year if ruling else ()),
-        *extra_years,
-    }
+    years = {*range(first_year, first_year + YEARS_SHOWN), *(ruling.by_year if ruling else ()), *extra_years}
     facts = load_frame_facts(session, years, application=application, ruling=ruling)
     return compute_frame_years(facts, first=first_year, years=years)
 
@@ -82,21 +78,13 @@ def list_decided_rows(session: Session, years: Sequence[int]) -> list[DecidedRow
     ]
 
 
-def compute_frame_usage(
-    session: Session, application: Application, ruling: Ruling
-) -> dict[int, int]:
+def compute_frame_usage(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
     """Return the öre a ruling would take from each year's frame, or return (rule FRAME)."""
     ore_by_year = dict(ruling.by_year)
     if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
-        texts = {
-            line.position: line.text for line in queries.list_applied_lines(session, application.id)
-        }
-        lines = {
-            (texts.get(position, ""), year): ore for (year, position), ore in ruling.amounts.items()
-        }
-        returned = payment_queries.sum_already_returned_by_year(
-            session, application.extends_id, lines
-        )
+        texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
+        lines = {(texts.get(position, ""), year): ore for (year, position), ore in ruling.amounts.items()}
+        returned = payment_queries.sum_already_returned_by_year(session, application.extends_id, lines)
         ore_by_year |= {year: ore_by_year.get(year, 0) + ore for year, ore in returned.items()}
     return ore_by_year
 
@@ -106,16 +94,10 @@ def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:
     rows = session.execute(_select_proposed_by_year().add_columns(func.min(GrantLine.ore))).all()
     ore_by_year = Counter({year: int(ore) for year, ore, _ in rows})
     if any(smallest_line < 0 for *_, smallest_line in rows):
-        lowering = (
-            _select_proposed_by_year()
-            .with_only_columns(GrantLine.decision_id)
-            .where(GrantLine.ore < 0)
-        )
+        lowering = _select_proposed_by_year().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
         for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
             proposal = session.get_one(ApplicationDecision, decision_id)
-            ore_by_year.update(
-                compute_frame_usage(session, proposal.application, queries.read_ruling(proposal))
-            )
+            ore_by_year.update(compute_frame_usage(session, proposal.application, queries.read_ruling(proposal)))
             ore_by_year.subtract(queries.read_ruling(proposal).by_year)
     return {year: ore for year, ore in ore_by_year.items() if ore}
 

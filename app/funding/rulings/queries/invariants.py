@@ -45,22 +45,15 @@ def _check_application(session: Session, application: Application) -> Iterator[t
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
     """Yield years agreed above the grant, and unclaimed excess payments (I2)."""
-    granted = queries.sum_granted_by_year(
-        session, initiative_queries.list_application_ids(initiative)
-    )
+    granted = queries.sum_granted_by_year(session, initiative_queries.list_application_ids(initiative))
     account = payment_queries.get_account(session, initiative)
     excess = 0
     for year in account.years:
         agreed = sum(line.agreed for line in account.list_year_lines(year))
         if agreed > granted.get(year, 0):
-            yield (
-                "I2",
-                _describe_excess(f"Överenskommelsen för {year}", agreed, granted.get(year, 0)),
-            )
+            yield ("I2", _describe_excess(f"Överenskommelsen för {year}", agreed, granted.get(year, 0)))
         excess += max(sum(line.taken for line in account.list_year_lines(year)) - agreed, 0)
-    claimed = sum(
-        claim.outstanding for claim in payment_queries.list_outstanding_claims(session, initiative)
-    )
+    claimed = sum(claim.outstanding for claim in payment_queries.list_outstanding_claims(session, initiative))
     if excess > claimed:
         uncovered = format_kronor(excess - claimed)
         yield "I2", f"{uncovered} har attesterats utöver överenskommelsen och är inte återkrävt."

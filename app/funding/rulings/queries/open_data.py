@@ -69,9 +69,7 @@ def list_public_grants(
             row.Application,
             row.number,
             row.content,
-            is_open=not (
-                row.confidentiality_provision or extends_confidential_case(row.Application)
-            ),
+            is_open=not (row.confidentiality_provision or extends_confidential_case(row.Application)),
             masked_texts=masked_texts,
             body_name=row.body_name,
             cause=row.cause or "",
@@ -83,11 +81,7 @@ def list_public_grants(
 def get_unnamed_application_ids(session: Session) -> set[int]:
     """Return the ids of applications whose name or applicant the minutes mask (rule GDPR)."""
     masked_texts = _map_masked_texts(session)
-    return {
-        application.id
-        for application in masked_texts
-        if not _is_name_public(application, masked_texts)
-    }
+    return {application.id for application in masked_texts if not _is_name_public(application, masked_texts)}
 
 
 def get_masked_application_ids(session: Session) -> set[int]:
@@ -128,24 +122,14 @@ def _load_masked(session: Session) -> dict[Application, str]:
     }
 
 
-def _is_publishable(
-    text: str, application: Application, masked_texts: Mapping[Application, str]
-) -> bool:
+def _is_publishable(text: str, application: Application, masked_texts: Mapping[Application, str]) -> bool:
     """Return whether a text may be published: for a masked §, only if it is still in it."""
-    return application not in masked_texts or " ".join(text.split()) in " ".join(
-        masked_texts[application].split()
-    )
+    return application not in masked_texts or " ".join(text.split()) in " ".join(masked_texts[application].split())
 
 
-def _get_publishable_amount(
-    ore: int, application: Application, masked_texts: Mapping[Application, str]
-) -> int | None:
+def _get_publishable_amount(ore: int, application: Application, masked_texts: Mapping[Application, str]) -> int | None:
     """Return the amount, or None if the § is masked and no longer states it."""
-    return (
-        ore
-        if application not in masked_texts or is_amount_in_text(ore, masked_texts[application])
-        else None
-    )
+    return ore if application not in masked_texts or is_amount_in_text(ore, masked_texts[application]) else None
 
 
 def _is_name_public(application: Application, masked_texts: Mapping[Application, str]) -> bool:
@@ -162,9 +146,7 @@ def extends_confidential_case(application: Application) -> bool:
     earlier = application.extends
     if earlier is None:
         return False
-    return bool(
-        earlier.case and earlier.case.confidentiality_provision
-    ) or extends_confidential_case(earlier)
+    return bool(earlier.case and earlier.case.confidentiality_provision) or extends_confidential_case(earlier)
 
 
 def _build_public_grant(
@@ -191,15 +173,11 @@ def _build_public_grant(
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,
         direction=application.direction,
-        summary=sensitive.mask_personal_numbers(summary)
-        if _is_publishable(summary, application, masked_texts)
-        else "",
+        summary=sensitive.mask_personal_numbers(summary) if _is_publishable(summary, application, masked_texts) else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(initiative.get("municipalities") or ()),
         applied_ore=_get_publishable_amount(application.applied_ore, application, masked_texts),
-        granted_ore=0
-        if application.declined_on
-        else _get_publishable_amount(granted_ore, application, masked_texts),
+        granted_ore=0 if application.declined_on else _get_publishable_amount(granted_ore, application, masked_texts),
         declined_on=application.declined_on,
         body_name=body_name,
         cause=cause,

@@ -9,10 +9,7 @@ from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, application_view
 from app.funding.rulings import queries
-from app.funding.rulings.domain import (
-    Ruling,
-    get_full_amounts,
-)
+from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import Position, draft_proposal
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
@@ -31,10 +28,7 @@ def proposal(application: Application, _: Access) -> ViewResponse:
     proposal_row = queries.find_proposal(db.session(), application.id)
     position = find_position(db.session(), application.id)
     form = _build_form(application, proposal_row, position)
-    if (
-        _is_save_requested(form)
-        and form.save_on_submit(proposals.save_proposal, application) is not None
-    ):
+    if _is_save_requested(form) and form.save_on_submit(proposals.save_proposal, application) is not None:
         message = "Förslaget är sparat."
         for text, category in build_agenda_notices(db.session(), application, message):
             flash(text, category)
@@ -43,13 +37,7 @@ def proposal(application: Application, _: Access) -> ViewResponse:
     saved = queries.read_ruling(proposal_row) if proposal_row else None
     template = "funding/rulings/proposal.html"
     return _render_ruling_page(
-        template,
-        application,
-        form,
-        may=can_propose,
-        row=proposal_row,
-        saved=saved,
-        position=position,
+        template, application, form, may=can_propose, row=proposal_row, saved=saved, position=position
     )
 
 
@@ -64,16 +52,11 @@ def _build_form(
     lines = queries.list_applied_lines(db.session(), application.id)
     ruling = queries.read_ruling(proposal_row) if proposal_row else draft_proposal(position, lines)
     return build_ruling_form(
-        lines,
-        ruling,
-        proposal_row.version_id if proposal_row else 0,
-        queries.build_matter(application).new_end,
+        lines, ruling, proposal_row.version_id if proposal_row else 0, queries.build_matter(application).new_end
     )
 
 
-def _render_ruling_page(
-    template: str, application: Application, form: RulingForm, **values: object
-) -> ViewResponse:
+def _render_ruling_page(template: str, application: Application, form: RulingForm, **values: object) -> ViewResponse:
     """Render the form with a preview of its att-satser and its effect on the frame."""
     session = db.session()
     ruling = _get_preview_ruling(application, form)
@@ -108,7 +91,5 @@ def _get_preview_ruling(application: Application, form: RulingForm) -> Ruling | 
 @application_view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
 def decision(application: Application, _: Access) -> ViewResponse:
     """Redirect to the § in the minutes, where the ruling is entered (rule DEC)."""
-    workspace_url = url_for(
-        "applications.workspace", application_id=application.id, _anchor="styrelsen"
-    )
+    workspace_url = url_for("applications.workspace", application_id=application.id, _anchor="styrelsen")
     return redirect_to_paragraph(application.case_id, workspace_url)

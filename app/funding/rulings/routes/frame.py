@@ -21,9 +21,7 @@ def frame() -> ViewResponse:
     """Show the frame's remaining room for this year and the next three."""
     year = request.args.get("ar", type=int) or clock.today().year
     frame_row = frame_queries.find_frame(db.session(), year)
-    return _render_frame_page(
-        FrameForm(obj=frame_row, year=year, version=frame_row.version_id if frame_row else 0)
-    )
+    return _render_frame_page(FrameForm(obj=frame_row, year=year, version=frame_row.version_id if frame_row else 0))
 
 
 @pages.post("/ram")
@@ -40,23 +38,16 @@ def _render_frame_page(form: FrameForm) -> ViewResponse:
     session = db.session()
     frames = frame_queries.list_frames(session)
     extra_years = {clock.today().year - 1, request.args.get("ar", type=int)}
-    years_with_data = {
-        *(frame_row.year for frame_row in frames),
-        *session.scalars(select_granted_years().distinct()),
-    }
+    years_with_data = {*(frame_row.year for frame_row in frames), *session.scalars(select_granted_years().distinct())}
     frame_years = frame_queries.load_frame_years(session, extra_years=years_with_data & extra_years)
-    decided = frame_queries.list_decided_rows(
-        session, [frame_year.year for frame_year in frame_years]
-    )
+    decided = frame_queries.list_decided_rows(session, [frame_year.year for frame_year in frame_years])
     return form.render(
         "funding/rulings/frame.html",
         frame=frame_years,
         frames=frames,
         decisions=decided,
         places=map_decision_urls(
-            session,
-            require_actor(),
-            {decided_row.application.decision_cited for decided_row in decided},
+            session, require_actor(), {decided_row.application.decision_cited for decided_row in decided}
         ),
         may_write=require_actor().may(MANAGE_FRAME),
     )

@@ -36,16 +36,10 @@ def record_paragraph(
 
 
 def apply_ruling(
-    session: Session,
-    actor: Actor | None,
-    application: Application,
-    ruling: Ruling,
-    paragraph: RecordedDecision,
+    session: Session, actor: Actor | None, application: Application, ruling: Ruling, paragraph: RecordedDecision
 ) -> None:
     """Store an attested §'s ruling as the current round's decision, and put it in effect."""
-    stated = queries.find_decision(
-        session, application.id
-    )  # as releases 1 and 2 kept it beforehand
+    stated = queries.find_decision(session, application.id)  # as releases 1 and 2 kept it beforehand
     version = stated.version_id if stated else 0
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     _put_in_effect(session, actor, application, row, paragraph)
@@ -62,9 +56,7 @@ def _put_in_effect(
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
     session.flush()
     total = queries.read_ruling(decision).total
-    event = (
-        ApplicationEvent.DECIDE if decision.kind in OUTCOMES else ApplicationEvent(decision.kind)
-    )
+    event = ApplicationEvent.DECIDE if decision.kind in OUTCOMES else ApplicationEvent(decision.kind)
     verdict_text = {
         DecisionKind.GRANT: f"bevilja {money.format_kronor(total) if total > 0 else 'ansökan'}",
         DecisionKind.GRANT_IN_PART: f"bevilja ansökan delvis, {money.format_kronor(total)}",
@@ -81,23 +73,16 @@ def _put_in_effect(
             application.ends_on = decision.ends_on or application.ends_on
             application.decided_on = paragraph.meeting_on
             application.decision_record_id = paragraph.record_id
-        services.advance_application(
-            session, actor, application, event, log_text, paragraph_attested=True
-        )
+        services.advance_application(session, actor, application, event, log_text, paragraph_attested=True)
     if decision.kind is DecisionKind.TABLE:
         _propose_again(session, application, decision.round)
 
 
 def _propose_again(session: Session, application: Application, earlier_round: int) -> None:
     """Copy a tabled case's proposal into its new round."""
-    earlier_proposal = queries.find_ruling_row(
-        session, application.id, Stage.PROPOSAL, earlier_round
-    )
+    earlier_proposal = queries.find_ruling_row(session, application.id, Stage.PROPOSAL, earlier_round)
     if earlier_proposal is None:
         return
     proposed = queries.read_ruling(earlier_proposal)
     new_proposal = write_ruling(session, None, application, Stage.PROPOSAL, proposed, 0)
-    new_proposal.written_at, new_proposal.written_by = (
-        earlier_proposal.written_at,
-        earlier_proposal.written_by,
-    )
+    new_proposal.written_at, new_proposal.written_by = (earlier_proposal.written_at, earlier_proposal.written_by)

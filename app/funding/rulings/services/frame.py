@@ -16,13 +16,7 @@ _FIRST_YEAR, _LAST_YEAR = 2004, 2100  # the law on coordination is from 2003
 
 
 def set_frame(
-    session: Session,
-    *,
-    actor: Actor | None,
-    year: int,
-    ore: int | None,
-    source: str = "",
-    version: int = 0,
+    session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str = "", version: int = 0
 ) -> FundFrame:
     """Set the frame of a year without an adopted budget; raises as :func:`write_frame`."""
     for decision in filter(None, frame_queries.budgeted(session, year)):

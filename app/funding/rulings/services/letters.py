@@ -28,9 +28,7 @@ from app.kernel.text.swedish import pluralize
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
-def get_decision_and_letter(
-    session: Session, application: Application
-) -> tuple[ApplicationDecision, Context]:
+def get_decision_and_letter(session: Session, application: Application) -> tuple[ApplicationDecision, Context]:
     """Return the decision in effect and its letter's template data, as sent or built now.
 
     Raises:
@@ -44,9 +42,7 @@ def get_decision_and_letter(
     if sent_letter is not None and sent_letter.file_version.data is not None:
         return decision, sent_letter.file_version.data
     last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
-    context = documents.build_letter_context(
-        session, application, decision, paragraph, appeal_ends=last_day
-    )
+    context = documents.build_letter_context(session, application, decision, paragraph, appeal_ends=last_day)
     return decision, context
 
 
@@ -87,16 +83,12 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         attachments=attachments,
         link=notifications.build_application_url(application),
     )
-    count = notifications.queue_emails(
-        session, application, email, to=recipients, attachments=attachments
-    )
+    count = notifications.queue_emails(session, application, email, to=recipients, attachments=attachments)
     decision_letter = DecisionLetter(
         decision_id=decision.id,
         file_version_id=file.id,
         sent_at=clock.now(),
-        sent_to=", ".join(
-            dict.fromkeys(recipient.email for recipient in recipients if recipient.email)
-        ),
+        sent_to=", ".join(dict.fromkeys(recipient.email for recipient in recipients if recipient.email)),
     )
     session.add(decision_letter)
     content = f"Beslutsmeddelande, {context['beslutet']}"

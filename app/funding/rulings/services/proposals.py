@@ -21,9 +21,7 @@ from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 
-PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {
-    ApplicationState.ON_AGENDA
-}
+PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {ApplicationState.ON_AGENDA}
 
 
 def save_proposal(
@@ -44,15 +42,11 @@ def save_proposal(
     ruling = validate_proposed_ruling(session, application, proposed_ruling)
     proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
     clause_texts = list(compose_clauses(session, application, ruling))
-    record_audit(
-        session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts
-    )
+    record_audit(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts)
     return proposal
 
 
-def validate_proposed_ruling(
-    session: Session, application: Application, proposed: Ruling
-) -> Ruling:
+def validate_proposed_ruling(session: Session, application: Application, proposed: Ruling) -> Ruling:
     """Normalise and validate a ruling for an application, and return it.
 
     Anything like a personnummer is refused, since it will be public (rule F4), and a grant must
@@ -68,9 +62,7 @@ def validate_proposed_ruling(
         day = queries.find_board_day(session, application.id) or clock.today()
         if ruling.table_to <= day:
             raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
-    attested = bool(
-        application.topic and queries.find_paragraph_awaiting_ruling(session, application)
-    )
+    attested = bool(application.topic and queries.find_paragraph_awaiting_ruling(session, application))
     ruling = domain.normalise_end_date(ruling, queries.build_matter(application), attested=attested)
     require_no_personal_numbers(
         session,
@@ -83,8 +75,7 @@ def validate_proposed_ruling(
     purpose = application_queries.get_answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose; for an imported grant it was assessed back then.
     is_purpose_settled = (
-        application.topic
-        and application_queries.list_application_chain(session, application)[-1].moved_in
+        application.topic and application_queries.list_application_chain(session, application)[-1].moved_in
     )
     if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or is_purpose_settled):
         raise DomainError("grant.no_purpose", field="kind")
@@ -92,12 +83,7 @@ def validate_proposed_ruling(
 
 
 def write_ruling(
-    session: Session,
-    actor: Actor | None,
-    application: Application,
-    stage: Stage,
-    ruling: Ruling,
-    version: int,
+    session: Session, actor: Actor | None, application: Application, stage: Stage, ruling: Ruling, version: int
 ) -> ApplicationDecision:
     """Store a ruling as the current round's proposal or decision, reusing its row.
 
@@ -111,9 +97,7 @@ def write_ruling(
         session.add(row)
     elif (stored := queries.read_ruling(row)) != ruling:
         mine, theirs = (
-            "\n".join(
-                f"att {clause}" for clause in compose_clauses(session, application, compared_ruling)
-            )
+            "\n".join(f"att {clause}" for clause in compose_clauses(session, application, compared_ruling))
             for compared_ruling in (ruling, stored)
         )
         fields = [("", "Förslag eller beslut", mine, theirs)]
@@ -124,9 +108,7 @@ def write_ruling(
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
     row.written_by = actor.name if actor else audit_log.SYSTEM_NAME
-    texts = {
-        line.position: line.text for line in queries.list_applied_lines(session, application.id)
-    }
+    texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
     row.lines = []
     session.flush()  # the old rows leave before the new ones take their places
     row.lines = [
@@ -174,11 +156,7 @@ def build_agenda_notices(
 ) -> list[tuple[str, str]]:
     """Build (text, category) flash messages, warning where an older proposal is shown."""
     open_meetings = list_open_meetings(session)
-    placements = [
-        meeting
-        for meeting in list_meetings_with_case(session, application)
-        if meeting in open_meetings
-    ]
+    placements = [meeting for meeting in list_meetings_with_case(session, application) if meeting in open_meetings]
     if placements and not placed:
         message += " Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
     notices = [(message, "success")]

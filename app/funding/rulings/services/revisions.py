@@ -15,12 +15,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import (
-    ApplicationEvent,
-    ApplicationState,
-    DecisionKind,
-    changes,
-)
+from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, changes
 from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiative_queries
@@ -108,14 +103,10 @@ def revise_decision(
     session.add(decision)
     session.flush()
     log_text = f"registrerade ett ändrat beslut ({cause}): {summarize_ruling(ruling).lower()}"
-    application_services.record_audit(
-        session, actor, application, "decision_revised", log_text, clauses=list(clauses)
-    )
+    application_services.record_audit(session, actor, application, "decision_revised", log_text, clauses=list(clauses))
 
     keep_draft = _get_terms(previous) == _get_terms(decision)
-    agreement_services.withdraw_unsigned_agreement(
-        session, actor, application, keep_draft=keep_draft
-    )
+    agreement_services.withdraw_unsigned_agreement(session, actor, application, keep_draft=keep_draft)
     _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
     _update_next_round(session, decision)
     if initiative and signed_agreement:
@@ -124,16 +115,12 @@ def revise_decision(
         payment_revising.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
         initiative_services.apply_revised_decision(session, actor, initiative, cause)
     if initiative:
-        payment_revising.adjust_money_after_revision(
-            session, actor, initiative, owed_before=owed_before, cause=cause
-        )
+        payment_revising.adjust_money_after_revision(session, actor, initiative, owed_before=owed_before, cause=cause)
     session.flush()
     return decision
 
 
-def _get_effect(
-    session: Session, application: Application
-) -> tuple[ApplicationDecision, RecordedDecision]:
+def _get_effect(session: Session, application: Application) -> tuple[ApplicationDecision, RecordedDecision]:
     effect = queries.find_decision_with_paragraph(session, application.id)
     if effect is None:
         raise DomainError("agreement.nothing_decided")
@@ -148,9 +135,7 @@ def _find_signed_agreement(session: Session, application: Application) -> Agreem
 def _find_initiative(session: Session, application: Application) -> Initiative | None:
     """Return the initiative that an application belongs to, or would change once it is signed."""
     for chained_application in application_queries.list_application_chain(session, application):
-        if initiative := initiative_queries.find_initiative_for_application(
-            session, chained_application.id
-        ):
+        if initiative := initiative_queries.find_initiative_for_application(session, chained_application.id):
             return initiative
     return None
 
@@ -178,16 +163,12 @@ def _get_terms(decision: ApplicationDecision) -> Ruling:
 
 def _check_still_postponed(session: Session, application: Application) -> None:
     """Raise if a tabled or referred application has moved on or awaits a completion."""
-    awaits_completion = (
-        application_queries.find_open_completion_request(session, application.id) is not None
-    )
+    awaits_completion = application_queries.find_open_completion_request(session, application.id) is not None
     if application.state not in _POSTPONED_STATES or awaits_completion:
         raise DomainError("revision.moved_on")
 
 
-def _check_signed(
-    session: Session, application: Application, current: ApplicationDecision, ruling: Ruling
-) -> None:
+def _check_signed(session: Session, application: Application, current: ApplicationDecision, ruling: Ruling) -> None:
     """Raise unless the ruling keeps or lowers a signed agreement's amounts, and no more.
 
     Paying less is all that one party can do alone to a signed agreement.
@@ -269,9 +250,7 @@ def _supersede(session: Session, decision: ApplicationDecision, *, is_signed: bo
 
 
 def _build_lines(session: Session, application: Application, ruling: Ruling) -> list[GrantLine]:
-    texts = {
-        line.position: line.text for line in queries.list_applied_lines(session, application.id)
-    }
+    texts = {line.position: line.text for line in queries.list_applied_lines(session, application.id)}
     return [
         GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
         for (year, position), ore in sorted(ruling.amounts.items())
@@ -312,9 +291,7 @@ def _update_application(
 
     def advance(event: ApplicationEvent, log_text: str) -> None:
         facts = {"paragraph_attested": True, "completion_open": False}
-        application_services.advance_application(
-            session, actor, application, event, log_text, reason="", **facts
-        )
+        application_services.advance_application(session, actor, application, event, log_text, reason="", **facts)
 
     if decision.kind not in GRANTING:
         application.declined_on = None  # there is no grant left to decline
@@ -346,13 +323,9 @@ def _update_next_round(session: Session, decision: ApplicationDecision) -> None:
         for row in later_rows:
             session.delete(row)
         return
-    proposal = queries.find_ruling_row(
-        session, decision.application_id, Stage.PROPOSAL, decision.round
-    )
+    proposal = queries.find_ruling_row(session, decision.application_id, Stage.PROPOSAL, decision.round)
     if decision.kind is DecisionKind.TABLE and proposal and not later_rows:
         proposed = queries.read_ruling(proposal)
-        copy = _build_row(
-            session, decision.application, proposed, decision.round + 1, Stage.PROPOSAL
-        )
+        copy = _build_row(session, decision.application, proposed, decision.round + 1, Stage.PROPOSAL)
         copy.written_at, copy.written_by = proposal.written_at, proposal.written_by
         session.add(copy)

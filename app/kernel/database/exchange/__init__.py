@@ -225,9 +225,7 @@ def column_schema(column: Column[Any], excluded: Any = ()) -> Json:
     """Return the JSON Schema of a column's values, without the ``excluded`` enum members."""
     value_type = python_type(column)
     if issubclass(value_type, Enum):
-        return _or_null(
-            column, {"enum": [str(member.value) for member in value_type if member not in excluded]}
-        )
+        return _or_null(column, {"enum": [str(member.value) for member in value_type if member not in excluded]})
     if value_type in _DEFINITION_NAMES:
         return _or_null(column, {"$ref": f"#/$defs/{_DEFINITION_NAMES[value_type]}"})
     if column.name == "sha256":
@@ -235,16 +233,12 @@ def column_schema(column: Column[Any], excluded: Any = ()) -> Json:
     check = _find_simple_check(column)
     if value_type is int:
         limit = 2 ** (63 if isinstance(column.type, BigInteger) else 31)
-        minimum = (
-            1 if column.name in _ONE_BASED_COLUMNS else {"> 0": 1, ">= 0": 0}.get(check, -limit)
-        )
+        minimum = 1 if column.name in _ONE_BASED_COLUMNS else {"> 0": 1, ">= 0": 0}.get(check, -limit)
         return _or_null(column, {"type": "integer", "minimum": minimum, "maximum": limit - 1})
     # A unique text column is a name, and names must not be blank.
     if check == "<> ''" or _is_unique_text(column):
         return _or_null(column, {"$ref": "#/$defs/words"})
-    return {
-        "type": [_JSON_TYPES[value_type], "null"] if column.nullable else _JSON_TYPES[value_type]
-    }
+    return {"type": [_JSON_TYPES[value_type], "null"] if column.nullable else _JSON_TYPES[value_type]}
 
 
 def _or_null(column: Column[Any], value_schema: Json) -> Json:
@@ -264,9 +258,7 @@ def _find_simple_check(column: Column[Any]) -> str:
 
 def _is_unique_text(column: Column[Any]) -> bool:
     unique_keys = [
-        constraint.columns.keys()
-        for constraint in column.table.constraints
-        if isinstance(constraint, UniqueConstraint)
+        constraint.columns.keys() for constraint in column.table.constraints if isinstance(constraint, UniqueConstraint)
     ]
     unique_keys += [index.columns.keys() for index in column.table.indexes if index.unique]
     return python_type(column) is str and (bool(column.unique) or [column.name] in unique_keys)
@@ -294,9 +286,7 @@ class ValidationContext:
     def positions_by_key(self, name: str, key: str) -> dict[Any, int]:
         """Map each value of ``key`` in the top-level list ``name`` to its 1-based position."""
         rows = self.document[name]
-        return self.memoize(
-            (name, key), lambda: {row[key]: position for position, row in enumerate(rows, 1)}
-        )
+        return self.memoize((name, key), lambda: {row[key]: position for position, row in enumerate(rows, 1)})
 
 
 class Reference:
@@ -362,11 +352,7 @@ class RowReference(Reference):
         self.shape = {"$ref": "#/$defs/words"} if by else POSITION_SCHEMA
 
     def serialize(self, exporter: Exporter, row_id: Any) -> Any:
-        return (
-            exporter.serialize_field(self._model, row_id, self._by)
-            if self._by
-            else self.sort_key(exporter, row_id)
-        )
+        return exporter.serialize_field(self._model, row_id, self._by) if self._by else self.sort_key(exporter, row_id)
 
     def sort_key(self, exporter: Exporter, row_id: Any) -> int:
         return exporter.get_position(self._model, row_id)
@@ -400,9 +386,7 @@ class InlineReference(Reference):
         """Return the id of the matching row, creating it if there is none."""
         model, values = self.part.model, importer.column_values(self.part, value, parent)
         conditions = (getattr(model, name) == values[name] for name in self._same)
-        row_id = importer.session.scalar(
-            select(model.id).where(*conditions).order_by(model.id).limit(1)
-        )
+        row_id = importer.session.scalar(select(model.id).where(*conditions).order_by(model.id).limit(1))
         return int(row_id if row_id is not None else importer.add(model(**values)).id)
 
 
@@ -416,12 +400,7 @@ DEFINITIONS: Json = {
         "format": "date-time",
         "pattern": rf"^{_DATE_PATTERN}T{_TIME_PATTERN}:[0-5][0-9](\.[0-9]{{6}})?Z$",
     },
-    "place": {
-        "description": "A place in a list, from 1.",
-        "type": "integer",
-        "minimum": 1,
-        "maximum": 2**31 - 1,
-    },
+    "place": {"description": "A place in a list, from 1.", "type": "integer", "minimum": 1, "maximum": 2**31 - 1},
     "words": {"description": "Text that is not blank.", "type": "string", "pattern": r"\S"},
 }
 
@@ -429,10 +408,7 @@ DEFINITIONS: Json = {
 @cache
 def build_schema(file_format: Format) -> Json:
     """Return the format's JSON Schema. ``make docs`` writes it to ``docs``."""
-    lists = {
-        listed.name: _array_schema(listed.item_schema(), listed.least)
-        for listed in file_format.lists
-    }
+    lists = {listed.name: _array_schema(listed.item_schema(), listed.least) for listed in file_format.lists}
     fields = {
         "format": {"const": file_format.name},
         "version": {"enum": list(range(1, file_format.version + 1))},
@@ -441,10 +417,7 @@ def build_schema(file_format: Format) -> Json:
         **lists,
     }
     inline = [link.part for link in file_format.links.values() if isinstance(link, InlineReference)]
-    parts = {
-        part.model.__table__.name: _row_schema(file_format, part)
-        for part in [*file_format.iter_parts(), *inline]
-    }
+    parts = {part.model.__table__.name: _row_schema(file_format, part) for part in [*file_format.iter_parts(), *inline]}
     return {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": file_format.title,
@@ -485,12 +458,8 @@ def _part_schema(file_format: Format, part: FilePart | Parts) -> Json:
 
 
 def _row_schema(file_format: Format, part: FilePart) -> Json:
-    fields = {
-        row_field.key: _field_schema(part, row_field) for row_field in file_format.fields(part)
-    }
-    required = [
-        row_field.key for row_field in file_format.fields(part) if is_required(row_field.column)
-    ]
+    fields = {row_field.key: _field_schema(part, row_field) for row_field in file_format.fields(part)}
+    required = [row_field.key for row_field in file_format.fields(part) if is_required(row_field.column)]
     description = (getdoc(part.model) or "").partition("\n")[0]
     children = {name: _part_schema(file_format, child) for name, child in part.parts.items()}
     required += children.keys() - file_format.later.keys()

@@ -55,9 +55,7 @@ class Exporter:
             column = getattr(part.model, part.parent)
             parent_keys = {getattr(row, part.through) for row in parents}
             primary_key = part.model.__mapper__.primary_key
-            rows = self.session.scalars(
-                select(part.model).where(column.in_(parent_keys)).order_by(*primary_key)
-            ).all()
+            rows = self.session.scalars(select(part.model).where(column.in_(parent_keys)).order_by(*primary_key)).all()
             rows_by_parent = self._rows[part] = defaultdict(list)
             for row in rows:
                 rows_by_parent[getattr(row, part.parent)].append(row)
@@ -94,9 +92,7 @@ class Exporter:
 
         A column added after version 1 is omitted when it has its default value.
         """
-        return self._include(
-            str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column)
-        )
+        return self._include(str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column))
 
     def _include(self, name: str, *, has_value: bool) -> bool:
         """Decide whether to write a column or part, raising the file's version if so."""
@@ -109,15 +105,11 @@ class Exporter:
     def _serialize_parts(self, parts: Parts, row: Any) -> Json:
         """Return a row's parts as a nested dict by name, except those ``_include`` rejects."""
         serialized = {
-            name: self._serialize_part(part, row)
-            if isinstance(part, FilePart)
-            else self._serialize_parts(part, row)
+            name: self._serialize_part(part, row) if isinstance(part, FilePart) else self._serialize_parts(part, row)
             for name, part in parts.items()
         }
         return {
-            name: part_json
-            for name, part_json in serialized.items()
-            if self._include(name, has_value=bool(part_json))
+            name: part_json for name, part_json in serialized.items() if self._include(name, has_value=bool(part_json))
         }
 
     def _serialize_part(self, part: FilePart, parent: Any) -> Any:
@@ -170,12 +162,7 @@ class Exporter:
 Rule = Callable[[Json], Iterator[JsonProblem]]
 _WalkedRow = tuple[str, FilePart, Json, Json]
 
-_DUPLICATE_NOUNS = {
-    "person": "personen",
-    "number": "numret",
-    "version": "versionen",
-    "item": "ärendet",
-}
+_DUPLICATE_NOUNS = {"person": "personen", "number": "numret", "version": "versionen", "item": "ärendet"}
 
 
 def parse_file(
@@ -201,21 +188,11 @@ def parse_file(
         )
     validate(document, exchange.build_schema(file_format))
     _fill_defaults(file_format, document)
-    raise_if_problems(
-        problem for listed in file_format.lists for problem in listed.validate(document)
-    )
+    raise_if_problems(problem for listed in file_format.lists for problem in listed.validate(document))
     context = ValidationContext(session, document)
-    raise_if_problems(
-        _check_references(
-            file_format, document, lambda link, *args: link.check_in_file(context, *args)
-        )
-    )
-    raise_if_problems(
-        [*_find_duplicates(file_format, document), *(p for rule in rules for p in rule(document))]
-    )
-    missing = _check_references(
-        file_format, document, lambda link, _, value: link.check_in_database(context, value)
-    )
+    raise_if_problems(_check_references(file_format, document, lambda link, *args: link.check_in_file(context, *args)))
+    raise_if_problems([*_find_duplicates(file_format, document), *(p for rule in rules for p in rule(document))])
+    missing = _check_references(file_format, document, lambda link, _, value: link.check_in_database(context, value))
     raise_if_problems([*missing, *here(document)])
     return document
 
@@ -225,49 +202,35 @@ def _check_format_and_version(file_format: Format, name: Any, version: Any) -> N
     if name != file_format.name:
         actual = json.dumps(name, ensure_ascii=False)[:80]
         message = f"väntade {json.dumps(file_format.name)}, fann {actual}."
-        raise ImportRefused(
-            [JsonProblem("$.format", f"{message} Läs in filen med dess eget kommando.")]
-        )
+        raise ImportRefused([JsonProblem("$.format", f"{message} Läs in filen med dess eget kommando.")])
     if isinstance(version, int) and version > file_format.version:
-        message = (
-            f"väntade {file_format.version}, fann {version}. Filen är skriven av en nyare Klubba."
-        )
+        message = f"väntade {file_format.version}, fann {version}. Filen är skriven av en nyare Klubba."
         advice = "Uppgradera den här, och läs in filen igen."
         raise ImportRefused([JsonProblem("$.version", f"{message} {advice}")])
 
 
 def walk_rows(file_format: Format, document: Json) -> Iterator[_WalkedRow]:
     """Yield (JSON path, part, row, object that holds the row's list) for every row in the file."""
-    yield from _walk_row(
-        file_format, f"$.{file_format.key}", file_format.root, document[file_format.key], document
-    )
+    yield from _walk_row(file_format, f"$.{file_format.key}", file_format.root, document[file_format.key], document)
     yield from _walk_parts(file_format, "$", file_format.parts, document)
 
 
-def _walk_row(
-    file_format: Format, path: str, part: FilePart, row_json: Json, container: Json
-) -> Iterator[_WalkedRow]:
+def _walk_row(file_format: Format, path: str, part: FilePart, row_json: Json, container: Json) -> Iterator[_WalkedRow]:
     yield path, part, row_json, container
     for field in file_format.fields(part):
         if isinstance(field.link, InlineReference) and row_json[field.key] is not None:
             inline_path = f"{path}.{field.key}"
-            yield from _walk_row(
-                file_format, inline_path, field.link.part, row_json[field.key], row_json
-            )
+            yield from _walk_row(file_format, inline_path, field.link.part, row_json[field.key], row_json)
     yield from _walk_parts(file_format, path, part.parts, row_json)
 
 
-def _walk_parts(
-    file_format: Format, path: str, parts: Parts, container: Json
-) -> Iterator[_WalkedRow]:
+def _walk_parts(file_format: Format, path: str, parts: Parts, container: Json) -> Iterator[_WalkedRow]:
     for name, part in parts.items():
         if not isinstance(part, FilePart):
             yield from _walk_parts(file_format, f"{path}.{name}", part, container[name])
             continue
         for path_suffix, row_json in _iter_entries(part, container[name]):
-            yield from _walk_row(
-                file_format, f"{path}.{name}{path_suffix}", part, row_json, container
-            )
+            yield from _walk_row(file_format, f"{path}.{name}{path_suffix}", part, row_json, container)
 
 
 def _iter_entries(part: FilePart, part_json: Any) -> Iterator[tuple[str, Json]]:
@@ -308,11 +271,7 @@ def _check_references(
     for path, part, row_json, container in walk_rows(file_format, document):
         for field in file_format.fields(part):
             value = row_json[field.key] if field.link else None
-            if (
-                field.link
-                and value is not None
-                and (message := check(field.link, container, value))
-            ):
+            if field.link and value is not None and (message := check(field.link, container, value)):
                 yield JsonProblem(f"{path}.{field.key}", message)
 
 
@@ -335,28 +294,20 @@ def _find_duplicates(file_format: Format, document: Json) -> Iterator[JsonProble
 @cache
 def _unique_keys(file_format: Format, part: FilePart) -> tuple[tuple[str, ...], ...]:
     """Return the sets of JSON keys that the table's constraints make unique within a list."""
-    json_keys = {
-        field.name: field.key for field in file_format.fields(part) if field.name != part.keyed
-    }
+    json_keys = {field.name: field.key for field in file_format.fields(part) if field.name != part.keyed}
     constrained = [
         set(constraint.columns.keys()) - {part.parent, *part.omitted}
         for constraint in part.model.__table__.constraints
         if isinstance(constraint, (PrimaryKeyConstraint, UniqueConstraint))
     ]
-    key_sets = {
-        tuple(sorted(json_keys[name] for name in names))
-        for names in constrained
-        if names <= json_keys.keys()
-    }
+    key_sets = {tuple(sorted(json_keys[name] for name in names)) for names in constrained if names <= json_keys.keys()}
     return tuple(sorted(key_sets - {()}))
 
 
 class Importer:
     """The state of one import. Referenced rows are created before the rows that refer to them."""
 
-    def __init__(
-        self, session: Session, actor: Actor | None, file_format: Format, document: Json
-    ) -> None:
+    def __init__(self, session: Session, actor: Actor | None, file_format: Format, document: Json) -> None:
         self.session = session
         self.actor = actor
         self.document = document
@@ -380,9 +331,7 @@ class Importer:
         except DomainError as error:
             raise ImportRefused([JsonProblem("$", format_error(error))]) from error
         except DBAPIError as error:
-            message = (
-                f"databasen tar inte emot {self._format.noun}, eftersom uppgifterna inte går ihop."
-            )
+            message = f"databasen tar inte emot {self._format.noun}, eftersom uppgifterna inte går ihop."
             raise ImportRefused([JsonProblem("$", f"{message} ({error.orig})")]) from error
         return self.root
 
@@ -419,9 +368,7 @@ class Importer:
             if field.name not in part.late
         }
         computed = {
-            name: omitted.compute(self, row_json, parent)
-            for name, omitted in part.omitted.items()
-            if omitted.compute
+            name: omitted.compute(self, row_json, parent) for name, omitted in part.omitted.items() if omitted.compute
         }
         return from_file | computed
 
@@ -455,9 +402,7 @@ class Importer:
         parent_id = None if parent is self.root else parent.id
         created = self.created_rows[part.model, parent_id] = []
         for position, row_json in enumerate(part_json, 1):
-            placement = {part.parent: getattr(parent, part.through)} | (
-                {part.place: position} if part.place else {}
-            )
+            placement = {part.parent: getattr(parent, part.through)} | ({part.place: position} if part.place else {})
             row = part.model(**self.column_values(part, row_json, parent), **placement)
             self.session.add(row)
             created.append(row)

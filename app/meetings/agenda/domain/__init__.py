@@ -146,25 +146,16 @@ FINISHED = frozenset({_S.POSTED, _S.FINAL, _S.CANCELLED})
 
 SENTENCES = {
     "meeting.ends_before_start": (
-        "Sluttiden ligger före starttiden. Ange en senare sluttid. Slutar sammanträdet en annan "
-        "dag, fyll i den dagen."
+        "Sluttiden ligger före starttiden. Ange en senare sluttid. Slutar sammanträdet en annan dag, fyll i den dagen."
     ),
-    "meeting.ends_another_time": (
-        "Ange en dag efter den då sammanträdet börjar, högst två veckor senare."
-    ),
-    "meeting.same_day": (
-        "Det finns redan ett sammanträde den dagen. Välj en annan dag eller andra klockslag."
-    ),
+    "meeting.ends_another_time": ("Ange en dag efter den då sammanträdet börjar, högst två veckor senare."),
+    "meeting.same_day": ("Det finns redan ett sammanträde den dagen. Välj en annan dag eller andra klockslag."),
     "meeting.no_items": "Dagordningen är tom. Lägg till minst ett ärende.",
     "meeting.no_recipients": "Ingen är sammankallad. Lägg in ledamöter under Förbundet.",
     "meeting.agenda_closed": "Sammanträdet har börjat. Nya ärenden läggs till i protokollet.",
     "meeting.no_place": "Fyll i var sammanträdet hålls.",
-    "meeting.link_unreadable": (
-        "Länken går inte att öppna. Klistra in hela adressen, den börjar med https."
-    ),
-    "meeting.no_reason": (
-        "Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."
-    ),
+    "meeting.link_unreadable": ("Länken går inte att öppna. Klistra in hela adressen, den börjar med https."),
+    "meeting.no_reason": ("Skriv varför sammanträdet ställs in. Skälet står i meddelandet till alla."),
     "meeting.started": "Sammanträdet har börjat, och uppgifterna rättas i protokollet.",
     "agenda.has_ruling": (
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
@@ -176,9 +167,7 @@ SENTENCES = {
     ),
     "agenda.offer_gone": "Dokumentet föreslås inte längre som bilaga. Ladda om sidan.",
     "agenda.no_heading": "Fyll i ärendets rubrik.",
-    "agenda.author_without_login": (
-        "Någon av dem saknar konto. Bjud in personen först, under Personer."
-    ),
+    "agenda.author_without_login": ("Någon av dem saknar konto. Bjud in personen först, under Personer."),
     "agenda.minutes": "Skriv hur många minuter ärendet tar, högst 1440.",
     "agenda.election_count": "Skriv hur många som ska väljas, minst 1.",
     "agenda.item_unknown": "Ärendet finns inte längre på dagordningen. Ladda om sidan.",
@@ -186,35 +175,25 @@ SENTENCES = {
     "waiting.no_heading": "Skriv vad ärendet gäller.",
     "waiting.gone": "Ärendet är redan upptaget eller struket. Ladda om sidan.",
     "waiting.no_reason": "Skriv varför ärendet stryks.",
-    "waiting.must_notify": (
-        "Beslutet ska anmälas för styrelsen och kan inte strykas. Ta upp det på dagordningen."
-    ),
+    "waiting.must_notify": ("Beslutet ska anmälas för styrelsen och kan inte strykas. Ta upp det på dagordningen."),
     "reply.closed": "Det går inte längre att svara på kallelsen. Kontakta kansliet i stället.",
-    "reply.moved": (
-        "Sammanträdet flyttas till en annan dag. Vänta på den nya kallelsen och svara på den."
-    ),
-    "reply.not_called": (
-        "Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."
-    ),
+    "reply.moved": ("Sammanträdet flyttas till en annan dag. Vänta på den nya kallelsen och svara på den."),
+    "reply.not_called": ("Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."),
     "reply.unknown": (
-        "Länken gäller inte. Öppna den i det senaste meddelandet om sammanträdet, eller logga in "
-        "och svara där."
+        "Länken gäller inte. Öppna den i det senaste meddelandet om sammanträdet, eller logga in och svara där."
     ),
     "reply.too_many": "För många försök har gjorts. Vänta en kvart och öppna länken igen.",
     "summons.packet_secret": (
         "Handlingspaketet kan inte bifogas, eftersom något i handlingarna är sekretessmarkerat "
         "eller behöver prövas innan det skickas med vanlig e-post."
     ),
-    "summons.packet_large": (
-        "Handlingspaketet kan inte bifogas. Bilagorna är {size}, och gränsen är 10 MB."
-    ),
+    "summons.packet_large": ("Handlingspaketet kan inte bifogas. Bilagorna är {size}, och gränsen är 10 MB."),
     "summons.late": (
         "Kallelsen skulle ha skickats senast den {last_day}, {days} dagar före sammanträdet. "
         "Kryssa för att den ändå ska skickas. Att den är sen antecknas i händelserna."
     ),
     "summons.nothing_changed": (
-        "Inget har ändrats sedan kallelsen skickades. Ändra något först, "
-        "eller ladda ned den kallelse som gäller."
+        "Inget har ändrats sedan kallelsen skickades. Ändra något först, eller ladda ned den kallelse som gäller."
     ),
 }
 
@@ -260,9 +239,7 @@ def minutes_between(first: time, later: time) -> int | None:
     minutes = (later.hour - first.hour) * 60 + later.minute - first.minute
     if minutes >= 0:
         return minutes
-    return (
-        minutes + _MINUTES_PER_DAY if minutes + _MINUTES_PER_DAY <= _MAX_OVERNIGHT_MINUTES else None
-    )
+    return minutes + _MINUTES_PER_DAY if minutes + _MINUTES_PER_DAY <= _MAX_OVERNIGHT_MINUTES else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -275,9 +252,7 @@ class Hours:
     ends_on: date | None = None
 
     @classmethod
-    def of(
-        cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None
-    ) -> Hours:
+    def of(cls, held_on: date, starts_at: time, ends_at: time, ends_on: date | None = None) -> Hours:
         """Build validated hours from user input; "18.00–01.30" ends the next day.
 
         Raises:
@@ -291,9 +266,7 @@ class Hours:
             ends_on = held_on + timedelta(days=1) if ends_at < starts_at else None
         return cls(held_on, starts_at, ends_at, ends_on)
 
-    def with_actual_times(
-        self, opened_at: time | None, closed_at: time | None, closed_on: date | None
-    ) -> Hours:
+    def with_actual_times(self, opened_at: time | None, closed_at: time | None, closed_on: date | None) -> Hours:
         """Return the actual hours, using the planned start or end where none is recorded."""
         starts_at = opened_at or self.starts_at
         if closed_at is None:
@@ -310,9 +283,7 @@ class Hours:
         """Whether the meeting spans several days, rather than just running past midnight."""
         if self.ends_on is None:
             return False
-        is_overnight = self.ends_at < self.starts_at and minutes_between(
-            self.starts_at, self.ends_at
-        )
+        is_overnight = self.ends_at < self.starts_at and minutes_between(self.starts_at, self.ends_at)
         return not is_overnight or self.ends_on != self.held_on + timedelta(days=1)
 
     @property
@@ -332,13 +303,8 @@ class Hours:
         last = format_day(self.last_day)
         if not self.several_days:
             return format_day(self.held_on)
-        same_year_and_month = (
-            self.held_on.year == self.last_day.year,
-            self.held_on.month == self.last_day.month,
-        )
-        pattern = (
-            "d" if all(same_year_and_month) else "d MMMM" if same_year_and_month[0] else "d MMMM y"
-        )
+        same_year_and_month = (self.held_on.year == self.last_day.year, self.held_on.month == self.last_day.month)
+        pattern = "d" if all(same_year_and_month) else "d MMMM" if same_year_and_month[0] else "d MMMM y"
         return f"{format_day(self.held_on, pattern)}–{last}"
 
     @property

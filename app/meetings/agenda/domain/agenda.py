@@ -58,20 +58,7 @@ _STANDING_KINDS = {
     StandingPart.OTHER_QUESTIONS: ItemKind.INFORMATION,
     StandingPart.CLOSING: ItemKind.INFORMATION,
 }
-_NUMBER_WORDS = (
-    "en",
-    "två",
-    "tre",
-    "fyra",
-    "fem",
-    "sex",
-    "sju",
-    "åtta",
-    "nio",
-    "tio",
-    "elva",
-    "tolv",
-)
+_NUMBER_WORDS = ("en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio", "elva", "tolv")
 _PREVIOUS_MINUTES_CLAUSE = re.compile(
     r"lägga (protokollet från den \d{1,2} \w+ \d{4}(?: kl\. \d\d\.\d\d)?|föregående protokoll)"
     r" till handlingarna"
@@ -146,12 +133,8 @@ def build_standing_items(lines: str, previous_meeting: str) -> tuple[StandingIte
 def _build_standing_item(heading: str, previous_meeting: str) -> StandingItem:
     """Build a standing item, deriving its part, kind and proposal from the heading."""
     standing = classify_standing_heading(heading)
-    is_information = standing is StandingPart.NONE and heading.casefold().startswith(
-        ("inform", "rapport")
-    )
-    kind = (
-        ItemKind.INFORMATION if is_information else _STANDING_KINDS.get(standing, ItemKind.DECISION)
-    )
+    is_information = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
+    kind = ItemKind.INFORMATION if is_information else _STANDING_KINDS.get(standing, ItemKind.DECISION)
     return StandingItem(heading, standing, kind, default_proposal(standing, previous_meeting))
 
 
@@ -160,9 +143,7 @@ def default_proposal(standing: StandingPart, previous_meeting: str) -> tuple[str
     if standing is StandingPart.AGENDA:
         return ("godkänna dagordningen",)
     if standing is StandingPart.PREVIOUS_MINUTES:
-        minutes = (
-            f"protokollet från {previous_meeting}" if previous_meeting else "föregående protokoll"
-        )
+        minutes = f"protokollet från {previous_meeting}" if previous_meeting else "föregående protokoll"
         return (f"lägga {minutes} till handlingarna",)
     if standing is StandingPart.ATTESTERS:
         return ("utse en ledamot att tillsammans med ordföranden justera protokollet",)
@@ -186,15 +167,9 @@ def update_previous_minutes_clause(
     if not _PREVIOUS_MINUTES_CLAUSE.fullmatch(clause):
         return clause
     hand_picked_clauses = {
-        default_proposal(StandingPart.PREVIOUS_MINUTES, name)[0]
-        for name in meeting_names
-        if name != old_previous
+        default_proposal(StandingPart.PREVIOUS_MINUTES, name)[0] for name in meeting_names if name != old_previous
     }
-    return (
-        clause
-        if clause in hand_picked_clauses
-        else default_proposal(StandingPart.PREVIOUS_MINUTES, new_previous)[0]
-    )
+    return clause if clause in hand_picked_clauses else default_proposal(StandingPart.PREVIOUS_MINUTES, new_previous)[0]
 
 
 def index_for_new_item(headings: Sequence[str], closing_headings: Sequence[str]) -> int:
@@ -213,9 +188,7 @@ def move_in_order(order: Sequence[int], item_id: int, step: int) -> tuple[int, .
     return (*other_ids[:index], item_id, *other_ids[index:])
 
 
-def compute_item_labels(
-    subordinate: Sequence[bool], sent_labels: Sequence[str] = ()
-) -> tuple[str, ...]:
+def compute_item_labels(subordinate: Sequence[bool], sent_labels: Sequence[str] = ()) -> tuple[str, ...]:
     """Number the items 1, 2, 2 a, 2 b, 3; a subordinate item is lettered under the one before.
 
     ``sent_labels`` has each item's number in the summons, empty for an item added since. Those
@@ -238,9 +211,7 @@ def compute_item_labels(
 def _labels_after_summons(sent_labels: Sequence[str]) -> tuple[str, ...]:
     """Keep the numbers in the summons, and give each item added since a free letter."""
     used_labels = set(sent_labels)
-    previous_label = next(
-        label for label in sent_labels if label
-    )  # for what is put in before the first one
+    previous_label = next(label for label in sent_labels if label)  # for what is put in before the first one
     labels = []
     for label in sent_labels:
         assigned_label = label or _next_free_label(previous_label.split()[0], used_labels)

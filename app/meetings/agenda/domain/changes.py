@@ -54,9 +54,7 @@ def describe_changes(old: Context, new: Context) -> list[str]:
 def only_convened_changed(old: Context, new: Context) -> bool:
     """Return whether the summonses differ only in who is convened."""
     same_convener = old.get("sammankallande") == new.get("sammankallande")
-    return same_convener and describe_changes(old, new) == list(
-        _describe_convened_changes(old, new)
-    )
+    return same_convener and describe_changes(old, new) == list(_describe_convened_changes(old, new))
 
 
 def _map_items_by_id(context: Context) -> dict[int, Mapping[str, Any]]:

@@ -9,9 +9,7 @@ MAX_HEADING_LENGTH = 300  # characters
 
 _BULLET = re.compile(r"^[•·▪◦\uf0b7]\s*")
 # A space and three digits continue an amount ("1 000 kr"), and four digits are a year.
-_NUMBERED = re.compile(
-    r"(?:§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?!\s[0-9]{3}\b)[.):]?\s+(?P<words>.+)"
-)
+_NUMBERED = re.compile(r"(?:§\s*)?(?P<number>[0-9]{1,3}(?:\.[0-9]{1,2})*)(?!\s[0-9]{3}\b)[.):]?\s+(?P<words>.+)")
 
 
 def split_headings(text: str) -> tuple[str, ...]:

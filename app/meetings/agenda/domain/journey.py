@@ -55,31 +55,23 @@ def build_steps(
     current_index = _STEP_INDEX_BY_STATE[state]
     stepper = []
     for number, (label, event) in enumerate(_STEPS):
-        step_state = (
-            "done" if number < current_index else "current" if number == current_index else "coming"
-        )
+        step_state = "done" if number < current_index else "current" if number == current_index else "coming"
         day = fixed_days.get(label) or (event_days.get(event) if event else None)
         is_deadline = False
         if label == "Kallelse" and day is None and summons_days is not None:
             day, is_deadline = domain.last_summons_day(held_on, summons_days), True
         displayed_day = (
-            day
-            if step_state == "done" or is_deadline or label in fixed_days or state is _S.POSTED
-            else None
+            day if step_state == "done" or is_deadline or label in fixed_days or state is _S.POSTED else None
         )
         stepper.append(Step(label, step_state, displayed_day, at_latest=is_deadline))
     return tuple(stepper)
 
 
-def _build_cancelled_steps(
-    planned_on: date | None, event_days: Mapping[MeetingEvent, date]
-) -> tuple[Step, ...]:
+def _build_cancelled_steps(planned_on: date | None, event_days: Mapping[MeetingEvent, date]) -> tuple[Step, ...]:
     """Build a cancelled meeting's steps: done up to the cancellation, the rest skipped."""
     days = {label: event_days.get(event) if event else None for label, event in _STEPS}
     days["Planerat"] = planned_on
-    return tuple(
-        Step(label, "done" if days[label] else "skipped", days[label]) for label, _ in _STEPS
-    )
+    return tuple(Step(label, "done" if days[label] else "skipped", days[label]) for label, _ in _STEPS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,14 +83,10 @@ class NextStep:
     text: str
 
 
-_SEE_POSTING = NextStep(
-    "Visa anslaget", "publication.board", "Anslaget sitter uppe tills överklagandetiden är slut."
-)
+_SEE_POSTING = NextStep("Visa anslaget", "publication.board", "Anslaget sitter uppe tills överklagandetiden är slut.")
 _OFFICE_NEXT = {
     _S.PLANNED: NextStep(
-        "Skriv dagordningen",
-        "meetings.agenda",
-        "De fasta ärendena finns redan. Lägg till det som ska tas upp.",
+        "Skriv dagordningen", "meetings.agenda", "De fasta ärendena finns redan. Lägg till det som ska tas upp."
     ),
     _S.DRAFTING: NextStep(
         "Granska och skicka kallelsen",
@@ -110,23 +98,15 @@ _OFFICE_NEXT = {
         "minutes.attendance",
         "Pricka av närvaron när sammanträdet börjar. Protokollet skrivs efter dagordningen.",
     ),
-    _S.IN_SESSION: NextStep(
-        "Skriv protokollet", "minutes.edit", "Paragraferna är hämtade från dagordningen."
-    ),
+    _S.IN_SESSION: NextStep("Skriv protokollet", "minutes.edit", "Paragraferna är hämtade från dagordningen."),
     _S.MINUTES_DRAFTING: NextStep(
-        "Skriv klart protokollet",
-        "minutes.edit",
-        "När alla paragrafer är klara låses protokollet för justering.",
+        "Skriv klart protokollet", "minutes.edit", "När alla paragrafer är klara låses protokollet för justering."
     ),
     _S.FROZEN: NextStep(
-        "Gå till justeringen",
-        "signing.attestation",
-        "Protokollet är låst och väntar på underskrifter.",
+        "Gå till justeringen", "signing.attestation", "Protokollet är låst och väntar på underskrifter."
     ),
     _S.ATTESTED: NextStep(
-        "Gå till anslagstavlan",
-        "publication.board",
-        "Protokollet är justerat och ska tillkännages på anslagstavlan.",
+        "Gå till anslagstavlan", "publication.board", "Protokollet är justerat och ska tillkännages på anslagstavlan."
     ),
     _S.POSTED: _SEE_POSTING,
 }
@@ -136,14 +116,8 @@ _READERS_NEXT = {
         "reading.papers",
         "Alla ärenden, förslag och bilagor på en sida, som också kan läsas utan nät.",
     ),
-    _S.IN_SESSION: NextStep(
-        "Läs handlingarna", "reading.papers", "Alla ärenden, förslag och bilagor på en sida."
-    ),
-    _S.FROZEN: NextStep(
-        "Läs protokollet",
-        "signing.attestation",
-        "Protokollet är låst och väntar på underskrifter.",
-    ),
+    _S.IN_SESSION: NextStep("Läs handlingarna", "reading.papers", "Alla ärenden, förslag och bilagor på en sida."),
+    _S.FROZEN: NextStep("Läs protokollet", "signing.attestation", "Protokollet är låst och väntar på underskrifter."),
     _S.POSTED: _SEE_POSTING,
 }
 
@@ -151,8 +125,7 @@ _READERS_NEXT = {
 _SUMMON_AGAIN = NextStep(
     "Granska och skicka kallelsen",
     "meetings.summons",
-    "De som fick besked om att sammanträdet är inställt får veta att det hålls när en reviderad "
-    "kallelse skickas.",
+    "De som fick besked om att sammanträdet är inställt får veta att det hålls när en reviderad kallelse skickas.",
 )
 
 
@@ -174,9 +147,7 @@ def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
 
 
 LEAD_MEETING = NextStep(
-    "Öppna ordförandeläget",
-    "minutes.lead",
-    "Ett ärende i taget, med yrkanden och förslag till ordalydelse.",
+    "Öppna ordförandeläget", "minutes.lead", "Ett ärende i taget, med yrkanden och förslag till ordalydelse."
 )
 
 
@@ -185,9 +156,7 @@ def can_be_led(state: MeetingState, held_on: date, today: date) -> bool:
     return state is _S.IN_SESSION or (state is _S.SUMMONED and held_on == today)
 
 
-def next_step(
-    state: MeetingState, *, is_office: bool, cancellation_sent: bool = False
-) -> NextStep | None:
+def next_step(state: MeetingState, *, is_office: bool, cancellation_sent: bool = False) -> NextStep | None:
     """Return the meeting's next step, for the office or for a reader.
 
     ``cancellation_sent`` means that the latest notice sent was a cancellation.
@@ -261,11 +230,7 @@ def check_before_meeting(facts: AgendaFacts) -> tuple[Lack, ...]:
 def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
     """List what to fix before the summons is sent, most urgent first (rule SUM)."""
     findings = (
-        *(
-            ()
-            if facts.state is _S.SUMMONED
-            else _check_summons_deadline(facts, "send", ". Den kan skickas ändå")
-        ),
+        *(() if facts.state is _S.SUMMONED else _check_summons_deadline(facts, "send", ". Den kan skickas ändå")),
         *_check_time_and_place(facts),
         *_check_mentioned_annexes(facts),
         *_check_email_addresses(facts),
@@ -277,23 +242,12 @@ def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 
 def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Like ``check_before_sending``, with one line for all decisions that lack a proposal."""
-    without_proposal = [
-        item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal
-    ]
+    without_proposal = [item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal]
     if not without_proposal:
         return check_before_sending(facts)
-    items = [
-        replace(item, has_proposal=True) if item in without_proposal else item
-        for item in facts.items
-    ]
-    text = (
-        f"Ärende {join_words(item.label for item in without_proposal)} har inget förslag "
-        "till beslut"
-    )
-    return (
-        *check_before_sending(replace(facts, items=items)),
-        Lack(text, f"item:{without_proposal[0].id}"),
-    )
+    items = [replace(item, has_proposal=True) if item in without_proposal else item for item in facts.items]
+    text = f"Ärende {join_words(item.label for item in without_proposal)} har inget förslag till beslut"
+    return (*check_before_sending(replace(facts, items=items)), Lack(text, f"item:{without_proposal[0].id}"))
 
 
 def _check_summons_deadline(facts: AgendaFacts, place: str, suffix: str) -> Iterator[Lack]:
@@ -350,9 +304,7 @@ def _check_changes_since_summons(facts: AgendaFacts) -> Iterator[Lack]:
         yield Lack(text, "summons")
 
 
-_NAMES_AN_ANNEX = re.compile(
-    r"\b(?:bilaga|bilagan|bilagor|bilagorna|bifogas|bifogad|bifogat)\b", re.IGNORECASE
-)
+_NAMES_AN_ANNEX = re.compile(r"\b(?:bilaga|bilagan|bilagor|bilagorna|bifogas|bifogad|bifogat)\b", re.IGNORECASE)
 _MIDNIGHT = time(0)
 _URGENCY_BY_KIND = {"missing": 0, "late": 1}
 

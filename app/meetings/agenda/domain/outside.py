@@ -13,22 +13,15 @@ class OutsideMethod(StrEnum):
     OTHER = "other"
 
 
-METHOD_WORDS = {
-    OutsideMethod.EMAIL: "med e-post",
-    OutsideMethod.POST: "med post",
-    OutsideMethod.OTHER: "på annat sätt",
-}
+METHOD_WORDS = {OutsideMethod.EMAIL: "med e-post", OutsideMethod.POST: "med post", OutsideMethod.OTHER: "på annat sätt"}
 METHOD_CHOICES = {str(method): words.capitalize() for method, words in METHOD_WORDS.items()}
 
 SENTENCES = {
     "summons.outside_too_late": "Ange ett datum senast {last_day}.",
-    "summons.outside_too_early": (
-        "Den förra kallelsen skickades {first_day}. Ange det datumet eller ett senare."
-    ),
+    "summons.outside_too_early": ("Den förra kallelsen skickades {first_day}. Ange det datumet eller ett senare."),
     "meeting.not_held_yet": "Sammanträdet har inte börjat. Ändra tiden om den är fel.",
     "meeting.no_members_that_day": (
-        "Ingen ledamot har ett uppdrag som gäller {day}. Ändra uppdragens startdatum under "
-        "Förbundet."
+        "Ingen ledamot har ett uppdrag som gäller {day}. Ändra uppdragens startdatum under Förbundet."
     ),
 }
 
@@ -49,13 +42,9 @@ class OutsideSending:
         """Refuse a sending date in the future, after the meeting or before the last summons."""
         last_day = min(held_on, today)
         if self.sent_on > last_day:
-            raise DomainError(
-                "summons.outside_too_late", field="sent_on", last_day=last_day.isoformat()
-            )
+            raise DomainError("summons.outside_too_late", field="sent_on", last_day=last_day.isoformat())
         if previous_on is not None and self.sent_on < previous_on:
-            raise DomainError(
-                "summons.outside_too_early", field="sent_on", first_day=previous_on.isoformat()
-            )
+            raise DomainError("summons.outside_too_early", field="sent_on", first_day=previous_on.isoformat())
 
 
 def build_sending(sent_on: date | None, method: OutsideMethod | None) -> OutsideSending | None:

@@ -49,9 +49,7 @@ class SubstituteChanges:
     unserved: tuple[int, ...] = ()
 
 
-def next_substitute(
-    people: Iterable[SummonedPerson], regular: SummonedPerson
-) -> SummonedPerson | None:
+def next_substitute(people: Iterable[SummonedPerson], regular: SummonedPerson) -> SummonedPerson | None:
     """Return the substitute to ask to serve for a regular (rule SUB, rules of procedure).
 
     Substitutes from the same member organisation come first, then the others, each in call order.
@@ -60,15 +58,9 @@ def next_substitute(
     available = [
         person
         for person in people
-        if person.substitute
-        and person.serves_for is None
-        and person.answer is not ReplyAnswer.ABSENT
+        if person.substitute and person.serves_for is None and person.answer is not ReplyAnswer.ABSENT
     ]
-    return min(
-        available,
-        key=lambda person: (not _has_same_member(person, regular), person.order),
-        default=None,
-    )
+    return min(available, key=lambda person: (not _has_same_member(person, regular), person.order), default=None)
 
 
 def _has_same_member(person: SummonedPerson, other: SummonedPerson) -> bool:
@@ -85,8 +77,7 @@ def compute_substitute_changes(people: Sequence[SummonedPerson]) -> SubstituteCh
     released = tuple(
         (person.person_id, person.serves_for)
         for person in people
-        if person.serves_for is not None
-        and not _should_keep_serving(person, people_by_id.get(person.serves_for))
+        if person.serves_for is not None and not _should_keep_serving(person, people_by_id.get(person.serves_for))
     )
     for substitute_id, _ in released:
         people_by_id[substitute_id] = replace(people_by_id[substitute_id], serves_for=None)
@@ -95,20 +86,14 @@ def compute_substitute_changes(people: Sequence[SummonedPerson]) -> SubstituteCh
 
 
 def _should_keep_serving(substitute: SummonedPerson, regular: SummonedPerson | None) -> bool:
-    return (
-        substitute.substitute
-        and substitute.answer is not ReplyAnswer.ABSENT
-        and _is_absent_regular(regular)
-    )
+    return substitute.substitute and substitute.answer is not ReplyAnswer.ABSENT and _is_absent_regular(regular)
 
 
 def _is_absent_regular(person: SummonedPerson | None) -> bool:
     return person is not None and person.regular and person.answer is ReplyAnswer.ABSENT
 
 
-def _assign_substitutes(
-    people_by_id: dict[int, SummonedPerson],
-) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
+def _assign_substitutes(people_by_id: dict[int, SummonedPerson]) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
     """Assign substitutes to absent regulars who have none, updating ``people_by_id``.
 
     Return the new (substitute, regular) id pairs, and the ids of regulars left without one.
@@ -116,9 +101,7 @@ def _assign_substitutes(
     served_ids = {person.serves_for for person in people_by_id.values()}
     assignments, unserved = [], []
     absent_regulars = (
-        person
-        for person in people_by_id.values()
-        if _is_absent_regular(person) and person.person_id not in served_ids
+        person for person in people_by_id.values() if _is_absent_regular(person) and person.person_id not in served_ids
     )
     for regular in sorted(absent_regulars, key=lambda person: person.order):
         substitute = next_substitute(people_by_id.values(), regular)

@@ -34,10 +34,7 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
     """
     is_recipients_message = or_(
         OutboxMessage.id == SummonsRecipient.outbox_message_id,
-        and_(
-            OutboxMessage.subject_type == SENT_AGAIN,
-            OutboxMessage.subject_id == SummonsRecipient.id,
-        ),
+        and_(OutboxMessage.subject_type == SENT_AGAIN, OutboxMessage.subject_id == SummonsRecipient.id),
     )
     rows = session.execute(
         select(

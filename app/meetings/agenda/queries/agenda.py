@@ -18,14 +18,7 @@ from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.agenda.domain.agenda import compute_item_labels
-from app.meetings.agenda.models import (
-    AgendaItem,
-    Annex,
-    ItemAuthor,
-    Meeting,
-    ProposalClause,
-    WaitingMatter,
-)
+from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, ProposalClause, WaitingMatter
 from app.meetings.agenda.queries.budget import adopts_budget
 from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, list_meetings_where
 
@@ -85,9 +78,7 @@ def list_annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
 
 def list_item_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
     """Return the annexes of one item, in order."""
-    return session.scalars(
-        select(Annex).where(Annex.agenda_item_id == item.id).order_by(Annex.number)
-    ).all()
+    return session.scalars(select(Annex).where(Annex.agenda_item_id == item.id).order_by(Annex.number)).all()
 
 
 @prepared
@@ -109,9 +100,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
             func.coalesce(Case.number, "").label("case_number"),
             AgendaItem.version_id.label("version"),
             AgendaItem.sent_as,
-            func.coalesce(
-                func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
-            ).label("secrecy"),
+            func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "").label("secrecy"),
             AgendaItem.marked_up,
             ProposalClause.text.label("clause"),
             adopts_budget().label("adopts_budget"),
@@ -126,9 +115,7 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
 
 def _load_item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
     statement = _select_item_rows(meeting_id=meeting_id)
-    return db.memoize(
-        session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all()
-    )
+    return db.memoize(session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all())
 
 
 def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
@@ -139,9 +126,7 @@ def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
     return list(dict.fromkeys(row.id for row in rows if row.adopts_budget))
 
 
-def load_agenda(
-    session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None
-) -> tuple[ItemRow, ...]:
+def load_agenda(session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None) -> tuple[ItemRow, ...]:
     """Return the agenda in order with numbers, proposals and annexes, in two statements."""
     fields_by_item: dict[int, dict[str, Any]] = {}
     clauses: dict[int, tuple[str, ...]] = {}
@@ -153,10 +138,7 @@ def load_agenda(
             details = {name: fields.pop(f"own_{name}") for name in ItemDetails.__slots__}
             words, blocks = fields.pop("background_words"), fields.pop("background_blocks")
             background = AgendaItem.background.read(words, blocks, marked=fields.pop("marked_up"))
-            fields_by_item[row_item_id] = fields | {
-                "details": ItemDetails(**details),
-                "background": background,
-            }
+            fields_by_item[row_item_id] = fields | {"details": ItemDetails(**details), "background": background}
         if clause is not None:
             clauses[row_item_id] = (*clauses.get(row_item_id, ()), clause)
     annexes_by_item: dict[int | None, list[AnnexRow]] = {}
@@ -168,10 +150,7 @@ def load_agenda(
     )
     return tuple(
         ItemRow(
-            label=label,
-            clauses=clauses.get(item_id, ()),
-            annexes=tuple(annexes_by_item.get(item_id, ())),
-            **fields,
+            label=label, clauses=clauses.get(item_id, ()), annexes=tuple(annexes_by_item.get(item_id, ())), **fields
         )
         for (item_id, fields), label in zip(fields_by_item.items(), labels, strict=True)
     )
@@ -180,17 +159,13 @@ def load_agenda(
 def get_item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
     """Return an agenda item by id if it belongs to the meeting; raises NotFound."""
     in_meeting = AgendaItem.meeting_id == meeting_id
-    return db.or_404(
-        next(iter(_list_items_where(session, AgendaItem.id == item_id, in_meeting)), None)
-    )
+    return db.or_404(next(iter(_list_items_where(session, AgendaItem.id == item_id, in_meeting)), None))
 
 
 def get_item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
     """Return an item of any meeting of a body; raises NotFound."""
     in_body = Meeting.body_id == body_id
-    return db.or_404(
-        next(iter(_list_items_where(session, AgendaItem.id == item_id, in_body)), None)
-    )
+    return db.or_404(next(iter(_list_items_where(session, AgendaItem.id == item_id, in_body)), None))
 
 
 def _list_items_where(session: Session, *conditions: ColumnElement[bool]) -> Sequence[AgendaItem]:
@@ -208,15 +183,10 @@ def _select_items(*conditions: ColumnElement[bool]) -> Select[AgendaItem]:
     )
 
 
-def find_item_created_by_form(
-    session: Session, meeting: Meeting, form_token: str
-) -> AgendaItem | None:
+def find_item_created_by_form(session: Session, meeting: Meeting, form_token: str) -> AgendaItem | None:
     """Return the item that an earlier submit of the same form created, if it still exists."""
     entries = audit_log.list_entries(session, meeting) if form_token else ()
-    item_id = next(
-        (entry.details["item"] for entry in entries if entry.details.get("form") == form_token),
-        None,
-    )
+    item_id = next((entry.details["item"] for entry in entries if entry.details.get("form") == form_token), None)
     return session.get(AgendaItem, item_id) if item_id else None
 
 
@@ -254,9 +224,7 @@ def list_item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]
             AuditEntry.user_id,
             func.lag(AuditEntry.user_id).over(order_by=AuditEntry.id).label("before"),
         )
-        .where(
-            AuditEntry.subject_type == AgendaItem.__tablename__, AuditEntry.subject_id == item.id
-        )
+        .where(AuditEntry.subject_type == AgendaItem.__tablename__, AuditEntry.subject_id == item.id)
         .subquery()
     )
     user_changed = rows.c.user_id.is_distinct_from(rows.c.before)
@@ -284,9 +252,7 @@ def list_meetings_about_case(session: Session, case_id: int) -> Sequence[Meeting
 def find_item_about_case(session: Session, *, meeting_id: int, case_id: int) -> AgendaItem | None:
     """Return the first item of a meeting about a case, or None."""
     has_case = AgendaItem.case_id == case_id
-    return next(
-        iter(_list_items_where(session, AgendaItem.meeting_id == meeting_id, has_case)), None
-    )
+    return next(iter(_list_items_where(session, AgendaItem.meeting_id == meeting_id, has_case)), None)
 
 
 def list_items_about_case(session: Session, case_id: int) -> Sequence[AgendaItem]:
@@ -306,10 +272,7 @@ def find_annex_of_document(session: Session, *, item_id: int, file_version_id: i
     return session.scalar(
         select(Annex)
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
-        .where(
-            Annex.agenda_item_id == item_id,
-            FileVersion.document_id == document.scalar_subquery(),
-        )
+        .where(Annex.agenda_item_id == item_id, FileVersion.document_id == document.scalar_subquery())
         .order_by(Annex.number)
         .limit(1)
     )
@@ -326,15 +289,11 @@ def list_waiting_matters(session: Session, *, body_id: int, day: date) -> Sequen
 
 @prepared
 def _select_waiting_matters(*, body_id: int, day: date) -> Statement:
-    priority = case(
-        (WaitingMatter.not_before.is_(None), 1), (WaitingMatter.not_before <= day, 0), else_=2
-    )
+    priority = case((WaitingMatter.not_before.is_(None), 1), (WaitingMatter.not_before <= day, 0), else_=2)
     return (
         select(WaitingMatter)
         .where(
-            WaitingMatter.body_id == body_id,
-            WaitingMatter.agenda_item_id.is_(None),
-            WaitingMatter.dropped_at.is_(None),
+            WaitingMatter.body_id == body_id, WaitingMatter.agenda_item_id.is_(None), WaitingMatter.dropped_at.is_(None)
         )
         .order_by(priority, WaitingMatter.not_before, WaitingMatter.added_at, WaitingMatter.id)
         .options(joinedload(WaitingMatter.case))
@@ -363,9 +322,7 @@ def list_matters_of_item(session: Session, item_id: int) -> Sequence[WaitingMatt
     return _list_matters_where(session, WaitingMatter.agenda_item_id == item_id)
 
 
-def _list_matters_where(
-    session: Session, condition: ColumnElement[bool]
-) -> Sequence[WaitingMatter]:
+def _list_matters_where(session: Session, condition: ColumnElement[bool]) -> Sequence[WaitingMatter]:
     return session.scalars(select(WaitingMatter).where(condition).order_by(WaitingMatter.id)).all()
 
 

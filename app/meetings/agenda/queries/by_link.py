@@ -28,11 +28,7 @@ marked_documents: Hook[[Session, Collection[str]], set[str]] = Hook()
 
 def list_link_reader_ids(session: Session, meeting: Meeting) -> set[int]:
     """Return the ids of the people who may read the papers by link today, without a login."""
-    return (
-        list_entitled_person_ids(session, meeting)
-        if organisation.get_charter(session).papers_by_link
-        else set()
-    )
+    return list_entitled_person_ids(session, meeting) if organisation.get_charter(session).papers_by_link else set()
 
 
 def list_entitled_person_ids(session: Session, meeting: Meeting) -> set[int]:
@@ -45,10 +41,7 @@ def list_entitled_person_ids(session: Session, meeting: Meeting) -> set[int]:
     if today > meeting.hours.last_day + LINK_LIFETIME:
         return set()
     seated_at_meeting, seated_now = (
-        {
-            seat.person_id
-            for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=day)
-        }
+        {seat.person_id for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=day)}
         for day in (meeting.held_on, max(today, meeting.held_on))
     )
     closed_accounts = select(User.person_id).where(User.closed_at.is_not(None))
@@ -90,16 +83,13 @@ def compute_withheld(session: Session, meeting: Meeting, context: Mapping[str, A
     names = {annex.get("sha256", ""): annex["text"] for annex in summons_annexes}
     findings = [*scan_summons(context), *screening.list_file_findings(session, names)]
     flagged_places = {
-        tuple(finding.place.split(":")[:2])
-        for finding in screening.list_unapproved_findings(session, findings)
+        tuple(finding.place.split(":")[:2]) for finding in screening.list_unapproved_findings(session, findings)
     }
     secret_item_ids = {item.id for item in load_agenda(session, meeting.id, ()) if item.secrecy}
     withheld_items = [
         item
         for item in sent_items
-        if item.get("sekretess")
-        or item["id"] in secret_item_ids
-        or ("agenda_item", str(item["id"])) in flagged_places
+        if item.get("sekretess") or item["id"] in secret_item_ids or ("agenda_item", str(item["id"])) in flagged_places
     ]
     files = {
         *(annex.get("sha256", "") for item in withheld_items for annex in item["bilagor"]),
@@ -110,13 +100,9 @@ def compute_withheld(session: Session, meeting: Meeting, context: Mapping[str, A
     return Withheld(frozenset(item["id"] for item in withheld_items), frozenset(files))
 
 
-def _list_secret_files(
-    session: Session, sha256s: Collection[str], secret_item_ids: Collection[int]
-) -> set[str]:
+def _list_secret_files(session: Session, sha256s: Collection[str], secret_item_ids: Collection[int]) -> set[str]:
     """Return the files marked as secret: as annex, by item, in the register or by source."""
-    as_annex = select(Annex.file_version_id).where(
-        (Annex.secrecy != "") | Annex.agenda_item_id.in_(secret_item_ids)
-    )
+    as_annex = select(Annex.file_version_id).where((Annex.secrecy != "") | Annex.agenda_item_id.in_(secret_item_ids))
     registered = (
         select(RecordFile.file_version_id)
         .join(Record, Record.id == RecordFile.record_id)

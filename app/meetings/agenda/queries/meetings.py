@@ -265,9 +265,7 @@ class MovedMeeting(NotFound):
         self.meeting = meeting
 
 
-def get_meeting_on(
-    session: Session, day: date, body_id: int | None = None, *, lock: bool = False
-) -> Meeting:
+def get_meeting_on(session: Session, day: date, body_id: int | None = None, *, lock: bool = False) -> Meeting:
     """Return the meeting for a URL's day; raise MovedMeeting if it has been moved.
 
     A plain date means the board's first meeting. With ``body_id`` it is that body's first meeting
@@ -299,9 +297,7 @@ def _select_first_on_day(lock: bool, *, day: date) -> Statement:  # noqa: FBT001
 
 
 def _select_first_of_body(*, day: date, body_id: int, lock: bool) -> Statement:
-    return _select_first_meeting(lock=lock).where(
-        Meeting.held_on == day, Meeting.body_id == body_id
-    )
+    return _select_first_meeting(lock=lock).where(Meeting.held_on == day, Meeting.body_id == body_id)
 
 
 def _select_first_meeting(*, lock: bool) -> Select[Meeting]:
@@ -310,20 +306,14 @@ def _select_first_meeting(*, lock: bool) -> Select[Meeting]:
         .join(Meeting.body)
         .order_by(Meeting.starts_at, Meeting.id)
         .limit(1)
-        .options(
-            contains_eager(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener)
-        )
+        .options(contains_eager(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener))
     )
     if not lock:
         return statement
-    return statement.with_for_update(read=True, of=Meeting).execution_options(
-        populate_existing=True
-    )
+    return statement.with_for_update(read=True, of=Meeting).execution_options(populate_existing=True)
 
 
-def list_moved_meetings(
-    session: Session, *, only_summoned: bool = False
-) -> list[tuple[int, MeetingDate]]:
+def list_moved_meetings(session: Session, *, only_summoned: bool = False) -> list[tuple[int, MeetingDate]]:
     """Return (meeting id, old day) for every move of a meeting, the latest first.
 
     ``only_summoned`` keeps the moves made after the summons, whose e-mails have the old URL.
@@ -336,37 +326,24 @@ def list_moved_meetings(
     return [
         (meeting_id, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
         for meeting_id, details in rows
-        if "held_on" in details.get("before", {})
-        and (details.get("told", True) or not only_summoned)
+        if "held_on" in details.get("before", {}) and (details.get("told", True) or not only_summoned)
     ]
 
 
-def allocate_meeting_date(
-    session: Session, body: Body, held_on: date, own_id: int | None = None
-) -> MeetingDate:
+def allocate_meeting_date(session: Session, body: Body, held_on: date, own_id: int | None = None) -> MeetingDate:
     """Return an unused URL date for a body's meeting; the board's first gets the plain date.
 
     A URL that has been e-mailed for another meeting stays reserved, even after a move.
     """
-    other_days = session.scalars(
-        select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0))
-    )
+    other_days = session.scalars(select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0)))
     used_slugs = {other_day.slug for other_day in other_days}
     used_slugs |= {
-        old_day.slug
-        for meeting_id, old_day in list_moved_meetings(session, only_summoned=True)
-        if meeting_id != own_id
+        old_day.slug for meeting_id, old_day in list_moved_meetings(session, only_summoned=True) if meeting_id != own_id
     }
-    name = (
-        ""
-        if body.kind is BodyKind.BOARD
-        else re.sub(r"-(?=\d+$)", "", json_notation.unique_slugs([body.name])[0])
-    )
+    name = "" if body.kind is BodyKind.BOARD else re.sub(r"-(?=\d+$)", "", json_notation.unique_slugs([body.name])[0])
     stem = "-".join(filter(None, (held_on.isoformat(), name)))
     numbered_slugs = (f"{stem}-{suffix}" for suffix in count(2))
-    return MeetingDate.from_slug(
-        next(slug for slug in chain([stem], numbered_slugs) if slug not in used_slugs)
-    )
+    return MeetingDate.from_slug(next(slug for slug in chain([stem], numbered_slugs) if slug not in used_slugs))
 
 
 def select_meeting_case_ids() -> Select[int]:
@@ -386,10 +363,7 @@ def lock_meeting(session: Session, meeting_id: int) -> None:
 
 def find_meeting_id_on_day(session: Session, *, body_id: int, day: date) -> int | None:
     """Return the id of the body's first meeting on a day, if there is one."""
-    return next(
-        (day_meeting.id for day_meeting in list_meetings_on_day(session, body_id=body_id, day=day)),
-        None,
-    )
+    return next((day_meeting.id for day_meeting in list_meetings_on_day(session, body_id=body_id, day=day)), None)
 
 
 def list_meetings_on_day(session: Session, *, body_id: int, day: date) -> Sequence[Meeting]:
@@ -399,9 +373,7 @@ def list_meetings_on_day(session: Session, *, body_id: int, day: date) -> Sequen
 
 def find_latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
     """Return the body's latest meeting by day, whose hours and place the next one often has."""
-    return session.scalar(
-        select(Meeting).where(Meeting.body_id == body_id).order_by(Meeting.held_on.desc()).limit(1)
-    )
+    return session.scalar(select(Meeting).where(Meeting.body_id == body_id).order_by(Meeting.held_on.desc()).limit(1))
 
 
 def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) -> Sequence[Meeting]:
@@ -410,9 +382,7 @@ def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) ->
 
 def list_meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
     """Return the meetings of a body in the order of their days, cancelled ones left out."""
-    return list_meetings_where(
-        session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED
-    )
+    return list_meetings_where(session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED)
 
 
 def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
@@ -434,16 +404,12 @@ def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
     )
 
 
-def list_year_with_next_meeting(
-    session: Session, year: int, today: date
-) -> tuple[list[MeetingRow], MeetingRow | None]:
+def list_year_with_next_meeting(session: Session, year: int, today: date) -> tuple[list[MeetingRow], MeetingRow | None]:
     """Return a year's meetings and the next one, which may be of another year; one statement.
 
     The current year also has the unfinished meetings of earlier years.
     """
-    statement = _select_between_or_coming(
-        first=date(year, 1, 1), last=date(year, 12, 31), today=today
-    )
+    statement = _select_between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
     rows = db.fetch_all(session, MeetingRow, statement)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
     years = range(1, year + 1) if year == today.year else (year,)
@@ -453,13 +419,9 @@ def list_year_with_next_meeting(
 @prepared
 def _select_between_or_coming(*, first: date, last: date, today: date) -> Statement:
     """Select the meetings in a period, all upcoming ones, and unfinished earlier ones."""
-    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
-        domain.NOT_OVER
-    )
+    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(domain.NOT_OVER)
     unfinished = (Meeting.held_on < first) & Meeting.state.not_in(domain.FINISHED)
-    return _select_meeting_rows().where(
-        or_(Meeting.held_on.between(first, last), coming, unfinished)
-    )
+    return _select_meeting_rows().where(or_(Meeting.held_on.between(first, last), coming, unfinished))
 
 
 def list_meeting_years(session: Session) -> tuple[int, ...]:

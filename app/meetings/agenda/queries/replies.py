@@ -36,9 +36,7 @@ class ReplyRow(NamedTuple):
     asked_for: date
 
 
-def _is_still_summoned(
-    person_id: ColumnExpressionArgument[Any] = Reply.person_id,
-) -> ColumnElement[bool]:
+def _is_still_summoned(person_id: ColumnExpressionArgument[Any] = Reply.person_id) -> ColumnElement[bool]:
     """Build the SQL condition that the person still has a seat or an invitation.
 
     A seat may end after the summons is sent.
@@ -50,9 +48,7 @@ def _is_still_summoned(
         or_(Seat.valid_to.is_(None), Seat.valid_to >= Meeting.held_on),
     )
     invited = exists().where(
-        Invitee.person_id == person_id,
-        Invitee.meeting_id == Meeting.id,
-        Invitee.part == InviteePart.OTHER,
+        Invitee.person_id == person_id, Invitee.meeting_id == Meeting.id, Invitee.part == InviteePart.OTHER
     )
     return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
 
@@ -126,17 +122,12 @@ def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Se
     return session.scalars(select(Meeting).where(*coming, has_lost_seat).order_by(Meeting.id)).all()
 
 
-def build_summoned_from_seats(
-    seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]
-) -> list[SummonedPerson]:
+def build_summoned_from_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[SummonedPerson]:
     """Combine each reply with the person's seat on the day of the meeting."""
     seats_by_person: dict[int, tuple[int, SeatRow]] = {}
     for order, seat in enumerate(seats):
         seats_by_person.setdefault(seat.person_id, (order, seat))
-    return [
-        _to_summoned_person(row, *seats_by_person.get(row.person_id, (len(seats_by_person), None)))
-        for row in rows
-    ]
+    return [_to_summoned_person(row, *seats_by_person.get(row.person_id, (len(seats_by_person), None))) for row in rows]
 
 
 def _to_summoned_person(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> SummonedPerson:
@@ -152,9 +143,7 @@ def _to_summoned_person(row: Reply | AheadRow, order: int, seat: SeatRow | None)
     )
 
 
-def build_summoned_from_convened(
-    convened: Convened, rows: Iterable[ReplyRow]
-) -> list[SummonedPerson]:
+def build_summoned_from_convened(convened: Convened, rows: Iterable[ReplyRow]) -> list[SummonedPerson]:
     """Combine the convened regulars and substitutes with their replies, without a query."""
     by_person = {row.person_id: row for row in rows}
     columns = ((convened.regulars, True), (convened.substitutes, False))
@@ -211,10 +200,6 @@ def _select_upcoming_replies(*, today: date) -> db.Statement:
         .join(Reply, Reply.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)
         .outerjoin(regular, regular.id == Reply.serves_for_id)
-        .where(
-            Meeting.state == MeetingState.SUMMONED,
-            Meeting.held_on >= today,
-            _is_still_summoned(),
-        )
+        .where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today, _is_still_summoned())
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )

@@ -5,19 +5,7 @@ from datetime import date, datetime
 from itertools import groupby
 from typing import NamedTuple
 
-from sqlalchemy import (
-    ColumnElement,
-    Text,
-    and_,
-    case,
-    cast,
-    exists,
-    func,
-    literal,
-    or_,
-    select,
-    union_all,
-)
+from sqlalchemy import ColumnElement, Text, and_, case, cast, exists, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
@@ -32,14 +20,7 @@ from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.kernel.database.db import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingEvent, MeetingState, SummonsKind
-from app.meetings.agenda.models import (
-    AgendaItem,
-    Invitee,
-    Meeting,
-    Summons,
-    SummonsOpening,
-    SummonsRecipient,
-)
+from app.meetings.agenda.models import AgendaItem, Invitee, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.queries.addresses import SENT_AGAIN
 from app.meetings.agenda.queries.agenda import AUTOSAVED
 from app.meetings.agenda.queries.meetings import (
@@ -81,9 +62,7 @@ class InvitedRow(NamedTuple):
 
 def load_convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
-    seats = organisation_queries.list_seats_on(
-        session, body_id=meeting.body_id, day=meeting.held_on
-    )
+    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seen_ids: set[int] = set()
     regulars = tuple(_iter_seated_convenees(seats, seen_ids, regular=True))
     substitutes = tuple(_iter_seated_convenees(seats, seen_ids, regular=False))
@@ -93,9 +72,7 @@ def load_convened(session: Session, meeting: Meeting) -> Convened:
     return Convened(regulars, substitutes, others, informed)
 
 
-def _iter_seated_convenees(
-    seats: Iterable[SeatRow], seen_ids: set[int], *, regular: bool
-) -> Iterator[Convenee]:
+def _iter_seated_convenees(seats: Iterable[SeatRow], seen_ids: set[int], *, regular: bool) -> Iterator[Convenee]:
     """Yield the regulars or the substitutes not in ``seen_ids``, and add them to it.
 
     Members of a preparatory body count as its regulars.
@@ -111,9 +88,7 @@ def _iter_seated_convenees(
         yield Convenee(seat.person_id, seat.name, role, organisation, seat.email, regular)
 
 
-def _iter_invited_convenees(
-    invited: Iterable[InvitedRow], seen_ids: set[int], part: InviteePart
-) -> Iterator[Convenee]:
+def _iter_invited_convenees(invited: Iterable[InvitedRow], seen_ids: set[int], part: InviteePart) -> Iterator[Convenee]:
     """Yield the invitees of one column who are not in ``seen_ids``, and add them to it."""
     for row in invited:
         if row.part is not part or row.person_id in seen_ids:
@@ -126,9 +101,7 @@ def _iter_invited_convenees(
 
 def list_invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
     """Return who outside the body gets the summons, in the order they were added."""
-    return db.fetch_all(
-        session, InvitedRow, _select_invitees(meeting_id=meeting.id, held_on=meeting.held_on)
-    )
+    return db.fetch_all(session, InvitedRow, _select_invitees(meeting_id=meeting.id, held_on=meeting.held_on))
 
 
 @prepared
@@ -162,17 +135,13 @@ def _select_invitees(*, meeting_id: int, held_on: date) -> Statement:
 
 def list_invitee_entities(session: Session, meeting_id: int) -> Sequence[Invitee]:
     """Return a meeting's invitees as ORM entities."""
-    return session.scalars(
-        select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)
-    ).all()
+    return session.scalars(select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)).all()
 
 
 def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
     """Return a meeting's summonses with recipients and delivery status, newest first."""
     newest_first = (Summons.version.desc(), SummonsRecipient.id)
-    is_first_row = (
-        func.row_number().over(order_by=newest_first) == 1
-    )  # it is large, and each row has a recipient
+    is_first_row = func.row_number().over(order_by=newest_first) == 1  # it is large, and each row has a recipient
     rows = session.execute(
         select(
             Summons.id,
@@ -184,9 +153,7 @@ def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
             Summons.outside_on,
             Summons.outside_method,
             Summons.file_version_id,
-            case((is_first_row, func.coalesce(cast(FileVersion.data, Text), "")), else_="").label(
-                "data"
-            ),
+            case((is_first_row, func.coalesce(cast(FileVersion.data, Text), "")), else_="").label("data"),
             *_RECIPIENT_COLUMNS,
         )
         .outerjoin(FileVersion, FileVersion.id == Summons.file_version_id)
@@ -204,9 +171,7 @@ def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
     return tuple(summons_rows)
 
 
-def find_last_summons(
-    session: Session, meeting_id: int, *conditions: ColumnElement[bool]
-) -> Summons | None:
+def find_last_summons(session: Session, meeting_id: int, *conditions: ColumnElement[bool]) -> Summons | None:
     """Return the meeting's newest summons that matches the conditions, with its document."""
     return session.scalar(
         select(Summons)
@@ -242,9 +207,7 @@ def find_last_summons_with_document(session: Session, meeting_id: int) -> Summon
 def get_summons(session: Session, *, meeting_id: int, version: int) -> Summons:
     """Return one version of the summons with its document; a cancellation is NotFound."""
     matching_summons = find_last_summons(session, meeting_id, Summons.version == version)
-    return db.or_404(
-        matching_summons if matching_summons and matching_summons.file_version else None
-    )
+    return db.or_404(matching_summons if matching_summons and matching_summons.file_version else None)
 
 
 @prepared
@@ -256,9 +219,7 @@ def _select_history(*, meeting_id: int) -> Statement:
         AuditEntry.subject_id.in_(own_items),
         AuditEntry.action != AUTOSAVED,
     )
-    about_meeting = and_(
-        AuditEntry.subject_type == Meeting.__tablename__, AuditEntry.subject_id == meeting_id
-    )
+    about_meeting = and_(AuditEntry.subject_type == Meeting.__tablename__, AuditEntry.subject_id == meeting_id)
     events = (
         select(
             literal(0).label("step"),
@@ -273,14 +234,9 @@ def _select_history(*, meeting_id: int) -> Statement:
         .limit(EVENTS_SHOWN)
         .subquery()
     )
-    steps = select(
-        literal(1),
-        StateChange.id,
-        StateChange.at,
-        literal(""),
-        StateChange.event,
-        literal(""),
-    ).where(StateChange.subject_type == Meeting.__tablename__, StateChange.subject_id == meeting_id)
+    steps = select(literal(1), StateChange.id, StateChange.at, literal(""), StateChange.event, literal("")).where(
+        StateChange.subject_type == Meeting.__tablename__, StateChange.subject_id == meeting_id
+    )
     both = union_all(select(events), steps).subquery()
     return select(both).order_by(both.c.step, both.c.id.desc())
 
@@ -297,9 +253,7 @@ def load_history(session: Session, meeting: Meeting) -> Story:
     return Story(tuple(events), event_times)
 
 
-def load_meeting_whole(
-    session: Session, meeting: Meeting, *, as_draft: bool = True
-) -> MeetingWhole:
+def load_meeting_whole(session: Session, meeting: Meeting, *, as_draft: bool = True) -> MeetingWhole:
     """Return everything that the meeting's page needs, in at most eight statements.
 
     ``as_draft`` gives the agenda as it is being written rather than as it was sent.
@@ -326,9 +280,7 @@ def was_summoned(session: Session, meeting_id: int, person_id: int) -> bool:
     return _has_received_summons(session, person_id, Meeting.id == meeting_id)
 
 
-def _has_received_summons(
-    session: Session, person_id: int, *conditions: ColumnElement[bool]
-) -> bool:
+def _has_received_summons(session: Session, person_id: int, *conditions: ColumnElement[bool]) -> bool:
     statement = (
         select(SummonsRecipient.id)
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
@@ -360,11 +312,7 @@ def list_deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
         opened.person_id == SummonsRecipient.person_id,
     )
     statement = (
-        select(
-            *_RECIPIENT_COLUMNS,
-            SummonsOpening.first_at.label("opened_at"),
-            opened_earlier.label("opened_earlier"),
-        )
+        select(*_RECIPIENT_COLUMNS, SummonsOpening.first_at.label("opened_at"), opened_earlier.label("opened_earlier"))
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
         .outerjoin(OutboxMessage, OutboxMessage.id == _newest_message_id())
         .outerjoin(
@@ -410,6 +358,4 @@ def list_meetings_to_remind(session: Session, *, first: date, last: date) -> Seq
     """Return the summoned meetings of these days whose office wants a reminder, oldest first."""
     summoned = Meeting.state == MeetingState.SUMMONED
     wants_reminder = Meeting.remind_unopened.is_(True)
-    return list_meetings_where(
-        session, wants_reminder, summoned, Meeting.held_on.between(first, last)
-    )
+    return list_meetings_where(session, wants_reminder, summoned, Meeting.held_on.between(first, last))

@@ -15,23 +15,11 @@ from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
-from app.meetings.agenda.domain.agenda import (
-    ItemDetails,
-    ItemKind,
-    StandingPart,
-    classify_standing_heading,
-)
+from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
 from app.meetings.agenda.domain.changes import COLUMNS
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
-from app.meetings.agenda.queries.meetings import (
-    AnnexRow,
-    Convened,
-    Convenee,
-    ItemRow,
-    Papers,
-    SentPapers,
-)
+from app.meetings.agenda.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
 
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches
 
@@ -63,9 +51,7 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
     sent = None if use_draft else find_sent_papers(session, meeting)
     if sent is None:
         annex_rows = list_annexes(session, meeting.id)
-        return Papers(
-            load_agenda(session, meeting.id, annex_rows), annex_rows, format_time_and_place(meeting)
-        )
+        return Papers(load_agenda(session, meeting.id, annex_rows), annex_rows, format_time_and_place(meeting))
     current_time = format_time_and_place(meeting)
     # Pages show the current day, so do not put another day's hours beside it.
     shown_time = sent.time if sent.time.get("dag") == current_time["dag"] else current_time
@@ -75,13 +61,9 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
     return Papers((*sent.items, *late_items), sent.annexes, shown_time, sent)
 
 
-def find_sent_papers(
-    session: Session, meeting: Meeting, version: int | None = None
-) -> SentPapers | None:
+def find_sent_papers(session: Session, meeting: Meeting, version: int | None = None) -> SentPapers | None:
     """Return the contents of the newest summons with a document, optionally up to a version."""
-    newest = session.execute(
-        _select_summons_document(meeting.id, min(version or _MAX_VERSION, _MAX_VERSION))
-    ).first()
+    newest = session.execute(_select_summons_document(meeting.id, min(version or _MAX_VERSION, _MAX_VERSION))).first()
     if newest is None:
         return None
     summons_version, file_id, context_json = newest
@@ -100,9 +82,7 @@ def get_annex_for_reader(
     """
     if version is None:
         as_draft = as_draft or meeting.state not in AGENDA_OPEN
-        annex_row = find_annex_by_number(
-            load_papers(session, meeting, as_draft=as_draft).annexes, number
-        )
+        annex_row = find_annex_by_number(load_papers(session, meeting, as_draft=as_draft).annexes, number)
         if annex_row is not None:
             return annex_row
     sent = find_sent_papers(session, meeting, version)
@@ -130,28 +110,16 @@ def _select_summons_files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]
     """Select the files that were registered with a summons, in annex order."""
     summons = aliased(RecordFile)
     return (
-        select(
-            FileVersion.id,
-            FileVersion.filename,
-            FileVersion.media_type,
-            FileVersion.size,
-            FileVersion.sha256,
-        )
+        select(FileVersion.id, FileVersion.filename, FileVersion.media_type, FileVersion.size, FileVersion.sha256)
         .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
         .join(Record, Record.id == RecordFile.record_id)
         .join(summons, summons.record_id == Record.id)
-        .where(
-            Record.case_id == case_id,
-            summons.file_version_id == file_id,
-            FileVersion.id != file_id,
-        )
+        .where(Record.case_id == case_id, summons.file_version_id == file_id, FileVersion.id != file_id)
         .order_by(RecordFile.id)
     )
 
 
-def _parse_sent_papers(
-    version: int, context_json: str, files: Sequence[tuple[Any, ...]]
-) -> SentPapers:
+def _parse_sent_papers(version: int, context_json: str, files: Sequence[tuple[Any, ...]]) -> SentPapers:
     context = json.loads(context_json)
     annex_rows = tuple(_parse_annexes(context, files))
     return SentPapers(
@@ -159,10 +127,7 @@ def _parse_sent_papers(
         context.get("tid", {}),
         str(context.get("sammankallande", "")),
         Convened(*(_parse_convenees(context.get(column, ())) for column in COLUMNS)),
-        tuple(
-            _parse_item(item, position, annex_rows)
-            for position, item in enumerate(context.get("arenden", ()), 1)
-        ),
+        tuple(_parse_item(item, position, annex_rows) for position, item in enumerate(context.get("arenden", ()), 1)),
         tuple(sorted(annex_rows, key=lambda annex: annex.number)),
     )
 
@@ -170,14 +135,11 @@ def _parse_sent_papers(
 def _parse_convenees(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...]:
     """Parse a column of a summons into convenees that have no id or e-mail address."""
     return tuple(
-        Convenee(0, person["namn"], person["roll"], person["organisation"], "", required=True)
-        for person in column
+        Convenee(0, person["namn"], person["roll"], person["organisation"], "", required=True) for person in column
     )
 
 
-def _parse_annexes(
-    context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]
-) -> Iterator[AnnexRow]:
+def _parse_annexes(context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]) -> Iterator[AnnexRow]:
     """Yield every annex that the summons names with its file.
 
     A summons of the first release names no checksums: there the files come in the numbers' order.
@@ -206,9 +168,7 @@ def _parse_item(item: Mapping[str, Any], position: int, annex_rows: Sequence[Ann
         id=item["id"],
         position=position,
         kind=ItemKind(item["slag"]) if "slag" in item else _guess_item_kind(item),
-        standing=StandingPart(item["fast"])
-        if "fast" in item
-        else classify_standing_heading(item["rubrik"]),
+        standing=StandingPart(item["fast"]) if "fast" in item else classify_standing_heading(item["rubrik"]),
         heading=item["rubrik"],
         background=json.dumps(blocks, ensure_ascii=False) if blocks else "",
         presenter=item["foredragande"].removeprefix("Föredragande: "),

@@ -90,9 +90,7 @@ class Tab(NamedTuple):
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint; 0 for none."""
-        return max(
-            (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
-        )
+        return max((len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0)
 
 
 TABS = (
@@ -110,16 +108,8 @@ TABS = (
             *("minutes.roll_call", "minutes.call", "minutes.recusal", "minutes.open_meeting"),
         ),
     ),
-    Tab(
-        "Kallelse",
-        (("meetings.summons", _ALL_STATES),),
-        ("meetings.summons", "meetings.sen", "packets."),
-    ),
-    Tab(
-        "Protokoll",
-        (("minutes.edit", _WRITING), ("minutes.read", _AFTER)),
-        ("minutes.", "review.", "commissions."),
-    ),
+    Tab("Kallelse", (("meetings.summons", _ALL_STATES),), ("meetings.summons", "meetings.sen", "packets.")),
+    Tab("Protokoll", (("minutes.edit", _WRITING), ("minutes.read", _AFTER)), ("minutes.", "review.", "commissions.")),
     Tab(
         "Efter mötet",
         (("meetings.after", _AFTER),),

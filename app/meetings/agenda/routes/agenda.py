@@ -20,13 +20,7 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, routes
 from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_starting_times
 from app.meetings.agenda.models import AgendaItem, Meeting
-from app.meetings.agenda.policies import (
-    PLAN_MEETINGS,
-    READ_AGENDA,
-    READ_ANNEX,
-    WISH_MATTER,
-    WRITE_ITEM,
-)
+from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.routes import parts, sheet
 from app.meetings.agenda.services import agenda as agenda_services
@@ -43,8 +37,7 @@ def _map_item_summaries(meeting: Meeting, items: Sequence[queries.ItemRow]) -> d
     """Return each item's one-line summary (planned time and contents) by item id."""
     times = format_starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
     return {
-        row.id: ", ".join(_iter_summary_parts(row, start_time))
-        for row, start_time in zip(items, times, strict=True)
+        row.id: ", ".join(_iter_summary_parts(row, start_time)) for row, start_time in zip(items, times, strict=True)
     }
 
 
@@ -97,14 +90,10 @@ def order(day: date) -> ViewResponse:
     with db.transaction() as session:
         if dragged:
             new_order = _apply_drag_to_stored_order(meeting, page_order, moved_id)
-            agenda_services.order_items(
-                session, actor=require_actor(), meeting=meeting, order=new_order
-            )
+            agenda_services.order_items(session, actor=require_actor(), meeting=meeting, order=new_order)
         elif direction in {"up", "down"} and number.isdigit():
             step = -1 if direction == "up" else 1
-            agenda_services.move_item(
-                session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step
-            )
+            agenda_services.move_item(session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step)
     if web.wants_json():
         rows = item_queries.load_agenda(db.session(), meeting.id)
         if dragged and [row.id for row in rows] != page_order:
@@ -123,9 +112,7 @@ def _announce_position(meeting: Meeting, item_id: int) -> None:
             flash(f"”{row.heading}” är nu ärende {row.label}.", "unseen")
 
 
-def _apply_drag_to_stored_order(
-    meeting: Meeting, page_order: list[int], moved_id: int
-) -> list[int]:
+def _apply_drag_to_stored_order(meeting: Meeting, page_order: list[int], moved_id: int) -> list[int]:
     """Return the stored order with the dragged item placed as it is on the user's page."""
     stored_order = [item.id for item in item_queries.list_item_entities(db.session(), meeting.id)]
     if moved_id not in page_order or sorted(page_order) != sorted(stored_order):
@@ -146,9 +133,7 @@ def new_item(day: date) -> ViewResponse:
         return web.redirect_to("meetings.agenda", day=day, under=under, _anchor="nytt-arende")
     form_token = request.form.get("once", "")
     # If the item exists, the form was submitted before but the response was lost.
-    return _handle_item_form(
-        meeting, item_queries.find_item_created_by_form(db.session(), meeting, form_token)
-    )
+    return _handle_item_form(meeting, item_queries.find_item_created_by_form(db.session(), meeting, form_token))
 
 
 @routes.pages.route(_ITEM, methods=GET_POST)
@@ -176,23 +161,14 @@ def _handle_item_form(meeting: Meeting, agenda_item: AgendaItem | None) -> ViewR
     return sheet.render_sheet(meeting, agenda_item.id if agenda_item else None, item_form=form)
 
 
-def _save_item(
-    session: Session, meeting: Meeting, agenda_item: AgendaItem | None, form: forms.ItemForm
-) -> AgendaItem:
+def _save_item(session: Session, meeting: Meeting, agenda_item: AgendaItem | None, form: forms.ItemForm) -> AgendaItem:
     """Update the item from the form, or add a new one if ``agenda_item`` is None."""
     common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
     if agenda_item is None:
-        return agenda_services.add_item(
-            session, **common_kwargs, once=form.once.data or "", **form.to_values()
-        )
+        return agenda_services.add_item(session, **common_kwargs, once=form.once.data or "", **form.to_values())
     version, is_autosave = form.version.data or 0, web.wants_json()
     return agenda_services.edit_item(
-        session,
-        **common_kwargs,
-        item_id=agenda_item.id,
-        version=version,
-        autosaved=is_autosave,
-        **form.to_values(),
+        session, **common_kwargs, item_id=agenda_item.id, version=version, autosaved=is_autosave, **form.to_values()
     )
 
 
@@ -211,13 +187,7 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
             return sheet.render_sheet(meeting, item.id, refused=annex_form)
         _announce_annexes(annex_form)
     if step := {"up": -1, "down": 1}.get(request.form.get("move", "")):
-        form.run_service(
-            agenda_services.move_item,
-            actor=require_actor(),
-            meeting=meeting,
-            item_id=item.id,
-            step=step,
-        )
+        form.run_service(agenda_services.move_item, actor=require_actor(), meeting=meeting, item_id=item.id, step=step)
         _announce_position(meeting, item.id)
     if key := request.form.get("offer"):
         form.run_service(offers.accept_offer, actor=require_actor(), meeting=meeting, key=key)
@@ -235,18 +205,12 @@ def remove_item(day: date, item_id: int) -> ViewResponse:
     item_row = _get_item_row_or_404(meeting, item_id)
     if request.method == "POST":
         with db.transaction() as session:
-            agenda_services.remove_item(
-                session, actor=require_actor(), meeting=meeting, item_id=item_id
-            )
+            agenda_services.remove_item(session, actor=require_actor(), meeting=meeting, item_id=item_id)
         return web.flash_and_redirect(
-            f"Ärendet ”{item_row.heading}” är borttaget från dagordningen.",
-            "meetings.agenda",
-            day=day,
+            f"Ärendet ”{item_row.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
         )
     back_url = parts.item_url(day, item_id)
-    return render_template(
-        "meetings/agenda/remove_item.html", meeting=meeting, item=item_row, back=back_url
-    )
+    return render_template("meetings/agenda/remove_item.html", meeting=meeting, item=item_row, back=back_url)
 
 
 def _get_item_row_or_404(meeting: Meeting, item_id: int) -> queries.ItemRow:
@@ -303,33 +267,21 @@ def annex(day: date, number: int) -> ViewResponse:
 
     ``?kallelse=2`` asks for the one sent with that version of the summons.
     """
-    return web.download_stored(
-        _get_readable_annex(day, number, request.args.get("kallelse", type=int))
-    )
+    return web.download_stored(_get_readable_annex(day, number, request.args.get("kallelse", type=int)))
 
 
 def _get_annex_or_404(meeting: Meeting, number: int) -> queries.AnnexRow:
-    return db.or_404(
-        item_queries.find_annex_by_number(
-            item_queries.list_annexes(db.session(), meeting.id), number
-        )
-    )
+    return db.or_404(item_queries.find_annex_by_number(item_queries.list_annexes(db.session(), meeting.id), number))
 
 
 def _get_readable_annex(day: date, number: int, version: int | None) -> queries.AnnexRow:
     """Return an annex that the user may read; a signer may even after their seat has ended."""
     session = db.session()
     meeting = queries.get_meeting_on(session, day)
-    annex_row = item_queries.find_annex_by_number(
-        item_queries.list_annexes(session, meeting.id), number
-    )
+    annex_row = item_queries.find_annex_by_number(item_queries.list_annexes(session, meeting.id), number)
     if version or annex_row is None or not is_signer_for_annex(session, require_actor(), annex_row):
-        may_plan = require_actor().may(
-            PLAN_MEETINGS, routes.get_authorized_meeting(day, READ_AGENDA)
-        )
-        annex_row = queries.get_annex_for_reader(
-            session, meeting, number, as_draft=may_plan, version=version
-        )
+        may_plan = require_actor().may(PLAN_MEETINGS, routes.get_authorized_meeting(day, READ_AGENDA))
+        annex_row = queries.get_annex_for_reader(session, meeting, number, as_draft=may_plan, version=version)
     authorize(READ_ANNEX, annex_row)
     return annex_row
 
@@ -347,9 +299,7 @@ def edit_annex(day: date, number: int) -> ViewResponse:
     if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
         flash("Bilagan är ändrad.", "success")
         return sheet.redirect_to_item(day, annex_row.item_id)
-    return form.render(
-        "meetings/agenda/rename_annex.html", meeting=meeting, annex=annex_row, back=back_url
-    )
+    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=annex_row, back=back_url)
 
 
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
@@ -367,9 +317,7 @@ def remove_annex(day: date, number: int) -> ViewResponse:
         flash(f"Bilagan ”{annex_row.title}” är borttagen.", "success")
         return sheet.redirect_to_item(day, annex_row.item_id)
     back_url = parts.item_url(day, annex_row.item_id)
-    return form.render(
-        "meetings/agenda/remove_annex.html", meeting=meeting, annex=annex_row, back=back_url
-    )
+    return form.render("meetings/agenda/remove_annex.html", meeting=meeting, annex=annex_row, back=back_url)
 
 
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)
@@ -383,11 +331,7 @@ def authors(day: date, item_id: int) -> ViewResponse:
     names_by_id = item_queries.map_possible_authors(session)
     form.people.choices = {str(person_id): name for person_id, name in names_by_id.items()}
     if form.validate_on_submit() and form.run_service(
-        waiting.set_authors,
-        actor=require_actor(),
-        meeting=meeting,
-        item_id=item_id,
-        person_ids=form.people.data or (),
+        waiting.set_authors, actor=require_actor(), meeting=meeting, item_id=item_id, person_ids=form.people.data or ()
     ):
         flash("Medförfattarna är sparade.", "success")
         return sheet.redirect_to_item(day, item_id)
@@ -480,9 +424,7 @@ def copy_item(day: date) -> ViewResponse:
     ):
         flash(f"Ärendet ”{new_item.heading}” är kopierat. Läs igenom det.", "success")
         return sheet.redirect_to_item(day, new_item.id)
-    return form.render(
-        "meetings/agenda/copy_item.html", meeting=meeting, others=other_meetings, source=source
-    )
+    return form.render("meetings/agenda/copy_item.html", meeting=meeting, others=other_meetings, source=source)
 
 
 @routes.pages.route("/<day:day>/dagordning/som-forra", methods=GET_POST)
@@ -491,12 +433,8 @@ def copy_agenda(day: date) -> ViewResponse:
     """Copy items from the previous meeting's agenda; all are preselected."""
     meeting, session = routes.get_authorized_meeting(day, PLAN_MEETINGS), db.session()
     other_meetings = item_queries.list_meetings_to_copy_from(session, meeting)
-    not_cancelled = (
-        other for other in other_meetings if other.state is not domain.MeetingState.CANCELLED
-    )
-    source = next(
-        (other for other in not_cancelled if other.hours.begins < meeting.hours.begins), None
-    )
+    not_cancelled = (other for other in other_meetings if other.state is not domain.MeetingState.CANCELLED)
+    source = next((other for other in not_cancelled if other.hours.begins < meeting.hours.begins), None)
     if source is None:
         return _copy_from_imported_minutes(meeting)
     rows = waiting.list_items_to_copy(session, meeting, source)
@@ -513,27 +451,19 @@ def _copy_from_imported_minutes(meeting: Meeting) -> ViewResponse:
     form = forms.CopyAgendaForm(data={"items": list(headings)})
     form.items.choices = {str(number): heading for number, heading in headings.items()}
     if form.validate_on_submit() and form.run_service(
-        waiting.copy_imported_headings,
-        actor=require_actor(),
-        meeting=meeting,
-        numbers=form.items.data or (),
+        waiting.copy_imported_headings, actor=require_actor(), meeting=meeting, numbers=form.items.data or ()
     ):
         return web.flash_and_redirect(_COPIED, "meetings.agenda", day=meeting.day)
-    return form.render(
-        "meetings/agenda/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True
-    )
+    return form.render("meetings/agenda/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True)
 
 
 def list_author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return a task for each item that the user has been asked to write."""
     return [
         Task(
-            text=f"Skriv underlaget till ”{item.heading}”, sammanträdet "
-            f"{ui.short_date(item.meeting.day)}",
+            text=f"Skriv underlaget till ”{item.heading}”, sammanträdet {ui.short_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
-            due=domain.last_summons_day(
-                item.meeting.day, organisation_queries.get_charter(session).summons_days + 1
-            ),
+            due=domain.last_summons_day(item.meeting.day, organisation_queries.get_charter(session).summons_days + 1),
             mine=True,
         )
         for item in item_queries.list_items_written_by(session, actor.person_id, today)

@@ -49,9 +49,7 @@ def _resolve_link(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
     session = db.session()
     summons = queries.find_last_summons_with_document(session, meeting_id)
     meeting = queries.get_meeting(session, meeting_id) if summons else None
-    person_id = (
-        by_link.find_link_owner_id(session, meeting, token, current_actor()) if meeting else None
-    )
+    person_id = by_link.find_link_owner_id(session, meeting, token, current_actor()) if meeting else None
     if summons is None or meeting is None or person_id is None:
         raise _InvalidLinkError
     return meeting, summons, person_id
@@ -61,9 +59,7 @@ def _split_withheld(meeting: Meeting, summons: Summons) -> tuple[Withheld, list[
     """Return the parts that need a login, and the annexes that do not."""
     withheld_parts = compute_withheld(db.session(), meeting, summons.data)
     papers = db.or_404(find_sent_papers(db.session(), meeting, summons.version))
-    return withheld_parts, [
-        annex_row for annex_row in papers.annexes if annex_row.sha256 not in withheld_parts.files
-    ]
+    return withheld_parts, [annex_row for annex_row in papers.annexes if annex_row.sha256 not in withheld_parts.files]
 
 
 @pages.get("")

@@ -27,11 +27,7 @@ def add_headings(day: date) -> web.ViewResponse:
     if not form.validate_on_submit():
         return sheet.render_sheet(meeting, new_form=form)
     added = form.run_for_result(
-        headings.add_headings,
-        actor=require_actor(),
-        meeting=meeting,
-        headings=form.lines,
-        subordinate=under,
+        headings.add_headings, actor=require_actor(), meeting=meeting, headings=form.lines, subordinate=under
     )
     if added is None:
         return sheet.render_sheet(meeting, new_form=form)
@@ -75,9 +71,7 @@ def rename_item(day: date, item_id: int) -> web.ViewResponse:
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
     form, is_autosave = forms.HeadingForm(obj=item), web.wants_json()
-    if form.run_on_submit(
-        agenda.edit_item, meeting=meeting, item_id=item_id, autosaved=is_autosave
-    ):
+    if form.run_on_submit(agenda.edit_item, meeting=meeting, item_id=item_id, autosaved=is_autosave):
         if is_autosave:
             regions = sheet.render_regions(meeting)
             return web.autosave_ok(form, version=item.version_id, regions=regions)

@@ -19,13 +19,7 @@ from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meetings import MeetingRow, MeetingWhole, RecipientRow, SummonsRow
 
 # Prefixes of the audit actions that make the sent summons out of date.
-AGENDA_CHANGE_ACTIONS = (
-    "agenda.",
-    "agenda_item.",
-    "meeting.edited",
-    "meeting.invitees",
-    "meeting.put_back",
-)
+AGENDA_CHANGE_ACTIONS = ("agenda.", "agenda_item.", "meeting.edited", "meeting.invitees", "meeting.put_back")
 
 
 def get_changes_since_summons(whole: MeetingWhole) -> ChangesSinceSummons:
@@ -43,22 +37,15 @@ def _check_summons_outdated(whole: MeetingWhole) -> tuple[bool, list[str]]:
     names_by_id = {convenee.person_id: convenee.name for convenee in whole.convened.everybody}
     later_actions = (event.action for event in whole.story.events if event.at > newest.sent_at)
     was_edited = any(action.startswith(AGENDA_CHANGE_ACTIONS) for action in later_actions)
-    changed = bool(
-        recipient_ids - names_by_id.keys() or was_edited or get_changes_since_summons(whole)
-    )
-    return changed, [
-        name for person_id, name in names_by_id.items() if person_id not in recipient_ids
-    ]
+    changed = bool(recipient_ids - names_by_id.keys() or was_edited or get_changes_since_summons(whole))
+    return changed, [name for person_id, name in names_by_id.items() if person_id not in recipient_ids]
 
 
 def build_agenda_facts(whole: MeetingWhole, summons_days: int | None) -> journey.AgendaFacts:
     """Collect the facts that the checks for missing things need about a meeting."""
     meeting, convened = whole.meeting, whole.convened
     charter = organisation_queries.get_charter(db.session())
-    fixed_headings = {
-        standing_item.heading
-        for standing_item in agenda.build_standing_items(charter.fixed_items, "")
-    }
+    fixed_headings = {standing_item.heading for standing_item in agenda.build_standing_items(charter.fixed_items, "")}
     changed, unsummoned = _check_summons_outdated(whole)
     return journey.AgendaFacts(
         state=meeting.state,
@@ -69,11 +56,7 @@ def build_agenda_facts(whole: MeetingWhole, summons_days: int | None) -> journey
         place=meeting.place,
         items=[_build_item_facts(item, fixed_headings) for item in whole.items],
         regulars=len(convened.regulars),
-        without_address=[
-            (convenee.person_id, convenee.name)
-            for convenee in convened.everybody
-            if not convenee.email
-        ],
+        without_address=[(convenee.person_id, convenee.name) for convenee in convened.everybody if not convenee.email],
         changed_since=changed,
         unsummoned=unsummoned,
     )
@@ -86,8 +69,7 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
         label=item.label,
         kind=item.kind,
         has_proposal=bool(item.clauses),
-        fixed=item.standing is not domain.StandingPart.NONE
-        or (item.heading in fixed_headings and is_empty),
+        fixed=item.standing is not domain.StandingPart.NONE or (item.heading in fixed_headings and is_empty),
         elects=bool(item.details.election_of),
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
@@ -149,22 +131,14 @@ def to_list_entry(row: MeetingRow) -> MeetingListEntry:
     return MeetingListEntry(row, domain.STATE_WORDS[row.state], STATE_MARKS[row.state])
 
 
-def group_meetings(
-    rows: Iterable[MeetingRow], today: date
-) -> tuple[tuple[str, tuple[MeetingListEntry, ...]], ...]:
+def group_meetings(rows: Iterable[MeetingRow], today: date) -> tuple[tuple[str, tuple[MeetingListEntry, ...]], ...]:
     """Group a year's meetings as upcoming, unfinished and finished (latest first)."""
     meeting_rows = list(rows)
     done = [row for row in meeting_rows if row.state in domain.FINISHED]
-    coming = [
-        row for row in meeting_rows if row.state in domain.NOT_OVER and row.hours.last_day >= today
-    ]
+    coming = [row for row in meeting_rows if row.state in domain.NOT_OVER and row.hours.last_day >= today]
     unfinished = [row for row in meeting_rows if row not in done and row not in coming]
     groups = [("Kommande", coming), ("Inte klara", unfinished), ("Klara", done[::-1])]
-    return tuple(
-        (heading, tuple(map(to_list_entry, group_rows)))
-        for heading, group_rows in groups
-        if group_rows
-    )
+    return tuple((heading, tuple(map(to_list_entry, group_rows))) for heading, group_rows in groups if group_rows)
 
 
 def describe_delivery(recipients: Sequence[RecipientRow]) -> str:
@@ -177,18 +151,12 @@ def describe_delivery(recipients: Sequence[RecipientRow]) -> str:
 
 def list_item_start_times(items: Sequence[ItemRow], starts_at: time) -> list[str]:
     """Return each item's estimated start: from the summons if it has one, else computed."""
-    planned = agenda.format_starting_times(
-        starts_at, [item.details.planned_minutes for item in items]
-    )
+    planned = agenda.format_starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [item.at or planned_time for item, planned_time in zip(items, planned, strict=True)]
 
 
 def _build_recipient_row(recipient: RecipientRow) -> dict[str, str]:
-    mark, word = (
-        (recipient.letter.mark, recipient.letter.word)
-        if recipient.email
-        else ("info", "Skickas på papper")
-    )
+    mark, word = (recipient.letter.mark, recipient.letter.word) if recipient.email else ("info", "Skickas på papper")
     return {"name": recipient.name, "note": recipient.email, "kind": mark, "state": word}
 
 

@@ -26,11 +26,7 @@ from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.meetings import (
-    find_latest_meeting,
-    list_meeting_years,
-    list_year_with_next_meeting,
-)
+from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meeting_years, list_year_with_next_meeting
 from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
 from app.meetings.agenda.services import planning, restoring, summoning, waiting
 from app.meetings.legacy_minutes import routes as legacy_routes
@@ -84,16 +80,12 @@ def new() -> ViewResponse:
         if meeting.hours.ends <= clock.now():
             return redirect_to("minutes.record_held", day=meeting.day)
         message = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
-        return flash_and_redirect(
-            message, "meetings.agenda", day=meeting.day, _anchor="nytt-arende"
-        )
+        return flash_and_redirect(message, "meetings.agenda", day=meeting.day, _anchor="nytt-arende")
     heading = "Registrera hållet sammanträde" if "hallet" in request.args else "Planera sammanträde"
     return _render_meeting_form(form, heading, url_for("meetings.index"))
 
 
-def _render_meeting_form(
-    form: Form, heading: str, back_url: str, meeting: Meeting | None = None
-) -> ViewResponse:
+def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeting | None = None) -> ViewResponse:
     return form.render(
         "meetings/agenda/form.html",
         page_heading=heading,
@@ -144,15 +136,10 @@ def reinstate(day: date) -> ViewResponse:
     """Reinstate a cancelled meeting, and name the items dropped as already taken up."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
-        removed_headings = planning.reinstate_meeting(
-            session, actor=require_actor(), meeting=meeting
-        )
+        removed_headings = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
     message = "Sammanträdet hålls."
     if removed_headings:
-        message += (
-            " Följande har redan tagits upp och har därför tagits bort: "
-            f"{', '.join(removed_headings)}."
-        )
+        message += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(removed_headings)}."
     return flash_and_redirect(message, "meetings.workspace", day=day)
 
 
@@ -184,10 +171,7 @@ _WAITING = "/<day:day>/dagordning/vantar"
 def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     """Build the agenda page's rows for waiting matters, then for cases ready for the board."""
     rows = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
-    return [
-        *(_build_waiting_row(matter, meeting.day) for matter in rows),
-        *_list_ready_case_rows(session, meeting),
-    ]
+    return [*(_build_waiting_row(matter, meeting.day) for matter in rows), *_list_ready_case_rows(session, meeting)]
 
 
 def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
@@ -235,9 +219,7 @@ def take_up(day: date) -> ViewResponse:
         raise NotFound
     with db.transaction() as session:
         if action == "take":
-            waiting.take_up_matter(
-                session, actor=require_actor(), meeting=meeting, waiting_id=int(number)
-            )
+            waiting.take_up_matter(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
         elif not any(register.matter_called(session, require_actor(), int(number), meeting.id)):
             raise NotFound
     return flash_and_redirect("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
@@ -253,9 +235,7 @@ def drop_matter(day: date, waiting_id: int) -> ViewResponse:
         raise NotFound
     form = DropForm()
     if form.run_on_submit(services.drop_matter, waiting_id=waiting_id):
-        return flash_and_redirect(
-            f"Ärendet ”{matter.heading}” är struket.", "meetings.agenda", day=day
-        )
+        return flash_and_redirect(f"Ärendet ”{matter.heading}” är struket.", "meetings.agenda", day=day)
     return form.render("meetings/agenda/drop_matter.html", meeting=meeting, matter=matter)
 
 
@@ -311,9 +291,7 @@ def put_back(day: date, entry_id: int) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
-            heading = restoring.restore_removed(
-                session, actor=require_actor(), meeting=meeting, entry_id=entry_id
-            )
+            heading = restoring.restore_removed(session, actor=require_actor(), meeting=meeting, entry_id=entry_id)
     except DomainError as error:
         flash(" ".join(format_reasons(error)), "error")
     else:

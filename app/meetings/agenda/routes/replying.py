@@ -32,29 +32,21 @@ from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.agenda.queries import ReplyRow, sending
 from app.meetings.agenda.queries.meetings import Convened, Convenee, MeetingWhole
-from app.meetings.agenda.queries.replies import (
-    build_summoned_from_convened,
-    get_reply,
-    is_still_summoned,
-)
+from app.meetings.agenda.queries.replies import build_summoned_from_convened, get_reply, is_still_summoned
 from app.meetings.agenda.services import replying
 
 _Answers = Mapping[int, ReplyAnswer | None]  # by person
 _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not asked
 
 
-def compute_quorum_forecast(
-    meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]
-) -> Forecast:
+def compute_quorum_forecast(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
     """Forecast the quorum from the current replies (rule F13/K11)."""
     is_board = meeting.body.kind is BodyKind.BOARD
     seats = organisation_queries.get_charter(db.session()).board_seats if is_board else 0
     return forecast_quorum(build_summoned_from_convened(convened, rows), seats)
 
 
-def group_replies_by_column(
-    convened: Convened, rows: Sequence[ReplyRow]
-) -> list[tuple[str, list[dict[str, Any]]]]:
+def group_replies_by_column(convened: Convened, rows: Sequence[ReplyRow]) -> list[tuple[str, list[dict[str, Any]]]]:
     """Group the reply lines of everyone asked by their column in the summons."""
     by_person = {row.person_id: row for row in rows}
     stand_ins_by_regular = {row.serves_for_id: row for row in rows if row.serves_for_id}
@@ -62,10 +54,7 @@ def group_replies_by_column(
     for heading, people in zip(_COLUMNS, convened, strict=False):
         lines = [
             _build_reply_line(
-                convenee,
-                row,
-                stand_ins_by_regular.get(convenee.person_id),
-                regular=convenee in convened.regulars,
+                convenee, row, stand_ins_by_regular.get(convenee.person_id), regular=convenee in convened.regulars
             )
             for convenee in people
             if (row := by_person.get(convenee.person_id))
@@ -75,9 +64,7 @@ def group_replies_by_column(
     return groups
 
 
-def _build_reply_line(
-    convenee: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool
-) -> dict[str, Any]:
+def _build_reply_line(convenee: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool) -> dict[str, Any]:
     mark, word = describe_answer(row.answer)
     unserved = regular and row.answer is ReplyAnswer.ABSENT and stand_in is None
     return {
@@ -90,9 +77,7 @@ def _build_reply_line(
         "at": row.answered_at,
         "by": row.answered_by if row.answered_by != row.name else "",
         "comment": row.comment,
-        "note": "Ingen ersättare kvar att tillfråga"
-        if unserved
-        else _describe_substitution(row, stand_in),
+        "note": "Ingen ersättare kvar att tillfråga" if unserved else _describe_substitution(row, stand_in),
     }
 
 
@@ -107,9 +92,7 @@ def _describe_substitution(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     return ""
 
 
-def build_convened_columns(
-    convened: Convened, answers: _Answers
-) -> list[tuple[str, list[dict[str, str]]]]:
+def build_convened_columns(convened: Convened, answers: _Answers) -> list[tuple[str, list[dict[str, str]]]]:
     """List the convened people by column of the summons, each with their answer."""
     columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), convened, strict=True)
     return [
@@ -127,9 +110,7 @@ def _build_convenee_row(convenee: Convenee, answers: _Answers) -> dict[str, str]
     return person
 
 
-def build_replies_panel(
-    whole: MeetingWhole, actor: Actor, *, office: bool
-) -> dict[str, Any] | None:
+def build_replies_panel(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str, Any] | None:
     """Build the replies panel of the meeting's page; None unless summoned and upcoming."""
     meeting = whole.meeting
     if meeting.state is not MeetingState.SUMMONED or meeting.held_on < clock.today():
@@ -205,19 +186,13 @@ def reply_post(token: str) -> ViewResponse:
 
 def _save_reply_by_token(session: Session, form: ReplyForm, token: str) -> None:
     reply_row = _get_reply_by_token(session, token)
-    _save_reply(
-        session, form, queries.get_meeting(session, reply_row.meeting_id), reply_row.person_id, None
-    )
+    _save_reply(session, form, queries.get_meeting(session, reply_row.meeting_id), reply_row.person_id, None)
 
 
-def _save_reply(
-    session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None
-) -> None:
+def _save_reply(session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None) -> None:
     """Save a person's answer, which may ask or release a substitute (rule SUB)."""
     common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
-    replying.give_answer(
-        session, **common_kwargs, **form.service_kwargs, build_link=replying.build_reply_url
-    )
+    replying.give_answer(session, **common_kwargs, **form.service_kwargs, build_link=replying.build_reply_url)
 
 
 def _get_reply_by_token(session: Session, token: str) -> Reply:
@@ -232,9 +207,7 @@ def _render_reply_page(token: str, form: ReplyForm) -> ViewResponse:
     except DomainError as error:
         return _render_invalid_link(error)
     meeting = queries.get_meeting(session, reply_row.meeting_id)
-    page = render_template(
-        "meetings/agenda/reply.html", form=form, **_build_reply_context(meeting, reply_row)
-    )
+    page = render_template("meetings/agenda/reply.html", form=form, **_build_reply_context(meeting, reply_row))
     return _make_noindex_response(page, _REFUSED if form.summary_errors else 200)
 
 
@@ -277,9 +250,7 @@ def reply_own(day: date) -> ViewResponse:
     meeting = routes.get_authorized_meeting(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
-        own_reply = get_reply(
-            db.session(), meeting_id=meeting.id, person_id=require_actor().person_id
-        )
+        own_reply = get_reply(db.session(), meeting_id=meeting.id, person_id=require_actor().person_id)
         return form.render("meetings/agenda/reply.html", **_build_reply_context(meeting, own_reply))
     with db.transaction() as session:
         _save_reply(session, form, meeting, require_actor().person_id, require_actor())
@@ -315,10 +286,6 @@ def reply_for(day: date, person_id: int) -> ViewResponse:
     if not context["open"]:
         raise NotFound
     form = ReplyForm(data={"answer": reply_row.answer, "comment": reply_row.comment})
-    if form.validate_on_submit() and form.run_service(
-        _save_reply, form, meeting, person_id, require_actor()
-    ):
-        return flash_and_redirect(
-            f"Svaret från {reply_row.person.name} är registrerat.", "meetings.replies", day=day
-        )
+    if form.validate_on_submit() and form.run_service(_save_reply, form, meeting, person_id, require_actor()):
+        return flash_and_redirect(f"Svaret från {reply_row.person.name} är registrerat.", "meetings.replies", day=day)
     return form.render("meetings/agenda/reply_for.html", **context)

@@ -90,9 +90,7 @@ def render_sheet(
         refused=refused or item_form,
         heading_versions=forms.HeadingForm.list_versions(items),
         new_form=new_form or forms.NewHeadingsForm(formdata=None),
-        new_position=find_new_position(
-            session, [item.heading for item in items], subordinate=under
-        ),
+        new_position=find_new_position(session, [item.heading for item in items], subordinate=under),
         under=under,
         pasted=[item.id for item in items if item.id in added_ids],
         times=parts.list_item_start_times(items, meeting.starts_at),
@@ -151,9 +149,7 @@ def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLa
     """Yield findings on the mail server, the public URL and who can open the papers."""
     convenees = whole.convened.everybody
     person_ids = [person.person_id for person in convenees if person.email]
-    check = check_before_send(
-        session, person_ids, with_own_link=list_link_reader_ids(session, whole.meeting)
-    )
+    check = check_before_send(session, person_ids, with_own_link=list_link_reader_ids(session, whole.meeting))
     review_url = url_for("meetings.summons", day=whole.meeting.day, _anchor="skicka")
     if not check.has_mail_server:
         yield PanelLack("Ingen e-postserver är inställd", review_url, "warning")

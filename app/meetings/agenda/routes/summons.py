@@ -39,9 +39,7 @@ _VERSION = f"{_SUMMONS}/<int:version>"
 
 def record_opened(summons_id: int) -> None:
     """Record that the current user has opened this summons."""
-    summoning.record_opening_separately(
-        db.session(), summons_id=summons_id, person_id=require_actor().person_id
-    )
+    summoning.record_opening_separately(db.session(), summons_id=summons_id, person_id=require_actor().person_id)
 
 
 StatusCell = tuple[str, str, str]
@@ -58,9 +56,7 @@ def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[d
             "letter": _describe_delivery(row),
             "refused": row.message_id if row.letter.state in statuses.UNDELIVERED_STATES else None,
             "opened": _describe_opening(row),
-            "answer": (*replying.describe_answer(answers[row.person_id]), "")
-            if row.person_id in answers
-            else None,
+            "answer": (*replying.describe_answer(answers[row.person_id]), "") if row.person_id in answers else None,
         }
         for row in sending.list_deliveries(session, sent_summons_row.id)
     ]
@@ -87,11 +83,7 @@ def _describe_opening(row: RecipientRow) -> StatusCell:
 def build_reminder_context(meeting: Meeting) -> dict[str, Any]:
     """Return whether a reminder is wanted, and on which day it is sent."""
     days = organisation_queries.get_charter(db.session()).summons_reminder_days
-    return {
-        "wanted": meeting.remind_unopened,
-        "day": meeting.day - timedelta(days=days),
-        "days": days,
-    }
+    return {"wanted": meeting.remind_unopened, "day": meeting.day - timedelta(days=days), "days": days}
 
 
 @pages.post(f"{_SUMMONS}/paminnelse")
@@ -113,9 +105,7 @@ def resend_summons(day: date) -> ViewResponse:
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     link = absolute_url(url_for("meetings.workspace", day=day))
     with db.transaction() as session:
-        people = resending.resend_summons(
-            session, actor=require_actor(), meeting=meeting, link=link
-        )
+        people = resending.resend_summons(session, actor=require_actor(), meeting=meeting, link=link)
     addresses = ", ".join(person.email for person in people)
     message = f"Kallelsen skickas till {addresses}." if people else "Inget nytt behövde skickas."
     return flash_and_redirect(message, "meetings.summons", day=day)
@@ -145,9 +135,7 @@ def summons(day: date) -> ViewResponse:
             "meetings/agenda/unsent.html",
             meeting=meeting,
             held=meeting.state not in {*domain.AGENDA_OPEN, domain.MeetingState.CANCELLED},
-            sendings=[
-                *map(parts.build_summons_view, sending.list_summonses(db.session(), meeting.id))
-            ],
+            sendings=[*map(parts.build_summons_view, sending.list_summonses(db.session(), meeting.id))],
         )
     return _render_sent_summons(meeting, last_sent)
 
@@ -185,17 +173,11 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     opened_count = sum(row["opened"][0] == "done" for row in rows)
     summons_findings = screening.list_unapproved_findings(session, journey.scan_summons(context))
     annex_findings = screening.list_unapproved_findings(
-        session,
-        screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes)),
+        session, screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes))
     )
-    ids_with_login, link_reader_ids = (
-        list_person_ids_with_login(session),
-        list_link_reader_ids(session, meeting),
-    )
+    ids_with_login, link_reader_ids = (list_person_ids_with_login(session), list_link_reader_ids(session, meeting))
     no_login = [
-        convenee
-        for convenee in audience.to_email
-        if convenee.email and convenee.person_id not in ids_with_login
+        convenee for convenee in audience.to_email if convenee.email and convenee.person_id not in ids_with_login
     ]
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
     packet_obstacle = by_link.find_packet_obstacle(session, meeting, context)
@@ -210,26 +192,16 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
         last_day=domain.last_summons_day(meeting.day, summons_days),
         days=summons_days,
-        button_label=(
-            f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
-        ),
+        button_label=(f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"),
         recipients=audience.to_email,
         removed=audience.removed,
         missing=[
-            *parts.add_fix_links(
-                meeting, journey.check_before_sending(parts.build_agenda_facts(whole, summons_days))
-            ),
-            *(
-                lack
-                for panel in services.workspace_panels(session, meeting, require_actor())
-                for lack in panel.lacks
-            ),
+            *parts.add_fix_links(meeting, journey.check_before_sending(parts.build_agenda_facts(whole, summons_days))),
+            *(lack for panel in services.workspace_panels(session, meeting, require_actor()) for lack in panel.lacks),
         ],
         # Those without an address are already in the list of what is missing.
         send_check=check_before_send(
-            session,
-            (person.person_id for person in audience.to_email if person.email),
-            with_own_link=link_reader_ids,
+            session, (person.person_id for person in audience.to_email if person.email), with_own_link=link_reader_ids
         ),
         inside=summons_findings,
         in_annexes=annex_findings,
@@ -252,17 +224,12 @@ def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     form, link = _build_send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
-    if form.run_on_submit(
-        summoning.send_summons, meeting=meeting, link=link, reply_link=build_reply_url
-    ):
+    if form.run_on_submit(summoning.send_summons, meeting=meeting, link=link, reply_link=build_reply_url):
         message = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             message = "Kallelsen är registrerad i diariet."
         if form.with_packet.data:
-            message = (
-                "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är "
-                "klart."
-            )
+            message = "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är klart."
         return flash_and_redirect(message, "meetings.workspace", day=day)
     return _render_preview(meeting, form)
 
@@ -292,9 +259,7 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
     newest_version = newest.version if newest else summons_row.version
     sent_contents = find_sent_papers(db.session(), meeting, summons_row.version)
     # For the office and in the minutes, an annex number may refer to another annex.
-    numbers_may_differ = (
-        require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
-    )
+    numbers_may_differ = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
     person_id = require_actor().person_id
     last_read, read_at = sending.find_previously_opened_summons(
         db.session(), current_summons=summons_row, person_id=person_id
@@ -305,16 +270,12 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
         meeting=meeting,
         packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
         summons=summons_row,
-        context=changes.mark_changes_since_read(last_read.data, summons_row.data)
-        if last_read
-        else summons_row.data,
+        context=changes.mark_changes_since_read(last_read.data, summons_row.data) if last_read else summons_row.data,
         news=changes.describe_changes(last_read.data, summons_row.data) if last_read else (),
         read_at=read_at,
         newest=newest_version,
         annexes=sent_contents.annexes if sent_contents else (),
-        sending=summons_row.version
-        if numbers_may_differ or summons_row.version != newest_version
-        else None,
+        sending=summons_row.version if numbers_may_differ or summons_row.version != newest_version else None,
         sendings=[*map(parts.build_summons_view, sending.list_summonses(db.session(), meeting.id))],
     )
 

@@ -18,11 +18,7 @@ from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, 
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meetings import list_meetings_to_summon
-from app.meetings.agenda.queries.replies import (
-    AheadRow,
-    build_summoned_from_seats,
-    list_upcoming_replies,
-)
+from app.meetings.agenda.queries.replies import AheadRow, build_summoned_from_seats, list_upcoming_replies
 from app.meetings.agenda.services.resending import list_unreached
 
 SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
@@ -46,10 +42,7 @@ def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task
             continue
         if row.state is MeetingState.SUMMONED and row.held_on < today:
             continue  # it goes on for several days
-        text, due = (
-            f"Skicka kallelsen till sammanträdet {day}",
-            last_summons_day(row.held_on, summons_days),
-        )
+        text, due = (f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, summons_days))
         rule = f"{summons_days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:
             meeting = queries.get_meeting(session, row.id)
@@ -80,11 +73,7 @@ def list_reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     rows = list_upcoming_replies(session, today)
     may_plan = actor.may(PLAN_MEETINGS)
     quorum_tasks = _iter_quorum_tasks(session, rows, today) if may_plan else ()
-    return [
-        *_iter_unanswered_tasks(rows, actor),
-        *_iter_offline_reading_tasks(rows, actor, today),
-        *quorum_tasks,
-    ]
+    return [*_iter_unanswered_tasks(rows, actor), *_iter_offline_reading_tasks(rows, actor, today), *quorum_tasks]
 
 
 def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
@@ -119,9 +108,7 @@ def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> I
         seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)
         is_board = meeting_replies[0].body_kind is BodyKind.BOARD
         charter_seats = organisation_queries.get_charter(session).board_seats if is_board else 0
-        quorum = replying.forecast_quorum(
-            build_summoned_from_seats(seats, meeting_replies), charter_seats
-        )
+        quorum = replying.forecast_quorum(build_summoned_from_seats(seats, meeting_replies), charter_seats)
         if replying.is_quorum_at_risk(quorum, held_on, today):
             body = format_mid_sentence(meeting_replies[0].body_name)
             yield Task(

@@ -39,9 +39,7 @@ _SUMMON_ACTION = f"meeting.{domain.MeetingEvent.SUMMON}"
 _PAPERS_ENDPOINT = "reading.papers"  # of a package above
 
 
-def _render_for_unseated_recipient(
-    session: Session, meeting: Meeting, actor: Actor
-) -> ViewResponse:
+def _render_for_unseated_recipient(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
     """Render the page for a summoned user who has no seat today: only their own links."""
     panels = services.workspace_panels(session, meeting, actor)
     own_links = [link for panel in panels for link in panel.remaining_tasks]
@@ -63,26 +61,17 @@ def workspace(day: date) -> ViewResponse:
     """
     session, actor = db.session(), require_actor()
     meeting = queries.get_meeting_on(session, day)
-    if not actor.may(READ_MEETINGS, meeting) and sending.was_summoned(
-        session, meeting.id, actor.person_id
-    ):
+    if not actor.may(READ_MEETINGS, meeting) and sending.was_summoned(session, meeting.id, actor.person_id):
         return _render_for_unseated_recipient(session, meeting, actor)
     authorize(READ_MEETINGS, meeting)
     may_plan = actor.may(PLAN_MEETINGS, meeting)
     may_read_agenda = actor.may(READ_AGENDA, meeting)
     whole = sending.load_meeting_whole(session, meeting, as_draft=may_plan)
-    summons_days = (
-        organisation_queries.get_charter(session).summons_days
-        if meeting.state in domain.UNSENT
-        else None
-    )
+    summons_days = organisation_queries.get_charter(session).summons_days if meeting.state in domain.UNSENT else None
     if may_read_agenda and not may_plan and whole.summonses:
         record_opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
-    replies_panel, convener = (
-        replying.build_replies_panel(whole, actor, office=may_plan),
-        meeting.convener,
-    )
+    replies_panel, convener = (replying.build_replies_panel(whole, actor, office=may_plan), meeting.convener)
     answers_by_person = replies_panel["by_person"] if replies_panel else {}
     # Answers are shown for the people that the forecast counts; a summons has only names.
     convened = whole.sent.convened if whole.sent and not answers_by_person else whole.convened
@@ -102,17 +91,14 @@ def workspace(day: date) -> ViewResponse:
         missing=_list_missing(whole, panels, summons_days, office=may_plan)
         + (replies_panel["lacks"] if replies_panel else []),
         answers=replies_panel,
-        panels=[panel for panel in panels if panel.links]
-        if meeting.state in domain.NOT_OVER
-        else (),
+        panels=[panel for panel in panels if panel.links] if meeting.state in domain.NOT_OVER else (),
         papers=may_read_agenda
         and not (next_ and next_["endpoint"] == _PAPERS_ENDPOINT)
         and may_open(_PAPERS_ENDPOINT, meeting),
         may_wish=meeting.state in domain.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
         kinds=KIND_WORDS,
         times=parts.list_item_start_times(whole.items, meeting.starts_at),
-        marks=(may_plan and parts.get_changes_since_summons(whole).marks)
-        or _map_added_late_marks(whole.items),
+        marks=(may_plan and parts.get_changes_since_summons(whole).marks) or _map_added_late_marks(whole.items),
         register=actor.may(READ_REGISTER),
         columns=replying.build_convened_columns(convened, answers_by_person),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
@@ -140,9 +126,7 @@ def _build_stepper(whole: MeetingWhole, summons_days: int | None) -> tuple[Step,
 def _map_added_late_marks(items: Sequence[ItemRow]) -> dict[int, str]:
     """Return a mark for each item that no summons has, once one has been sent."""
     has_summons = any(item.sent_as for item in items)
-    return {
-        item.id: "Tillagt efter kallelsen" for item in items if has_summons and not item.sent_as
-    }
+    return {item.id: "Tillagt efter kallelsen" for item in items if has_summons and not item.sent_as}
 
 
 @pages.get("/<day:day>/efter")
@@ -167,9 +151,7 @@ def after(day: date) -> ViewResponse:
 def events(day: date) -> ViewResponse:
     """Show the meeting's history, newest first."""
     meeting, actor = get_authorized_meeting(day, READ_MEETINGS), require_actor()
-    whole = sending.load_meeting_whole(
-        db.session(), meeting, as_draft=actor.may(PLAN_MEETINGS, meeting)
-    )
+    whole = sending.load_meeting_whole(db.session(), meeting, as_draft=actor.may(PLAN_MEETINGS, meeting))
     may_read_agenda = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
     event_rows = [
         {"when": ui.date_and_time(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
@@ -184,20 +166,14 @@ def _list_visible_events(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     events = whole.story.events  # the newest first
     if whole.sent is None:
         return events
-    summons_index = next(
-        (n for n, event in enumerate(events) if event.action == _SUMMON_ACTION), len(events)
-    )
+    summons_index = next((n for n, event in enumerate(events) if event.action == _SUMMON_ACTION), len(events))
     events_since = tuple(
-        event
-        for event in events[:summons_index]
-        if not event.action.startswith(parts.AGENDA_CHANGE_ACTIONS)
+        event for event in events[:summons_index] if not event.action.startswith(parts.AGENDA_CHANGE_ACTIONS)
     )
     return events_since + events[summons_index:]
 
 
-def _build_next_step(
-    meeting: Meeting, panels: Sequence[Panel], *, office: bool
-) -> dict[str, Any] | None:
+def _build_next_step(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[str, Any] | None:
     """Build the next-step button for this user; None if there is none they may open."""
     called_off = meeting.calendar_sequence > 0
     step = journey.next_step(meeting.state, is_office=office, cancellation_sent=called_off)
@@ -214,13 +190,7 @@ def _build_next_step(
     href = url_for(step.endpoint, day=meeting.day) if takes_day else url_for(step.endpoint)
     # An action for the day of the meeting is not a primary button before that day.
     early = meeting.state is MeetingState.SUMMONED and clock.today() < meeting.held_on
-    return {
-        "label": label,
-        "href": href,
-        "text": text,
-        "early": early and office,
-        "endpoint": step.endpoint,
-    }
+    return {"label": label, "href": href, "text": text, "early": early and office, "endpoint": step.endpoint}
 
 
 def _list_missing(
@@ -241,9 +211,7 @@ def _list_undelivered_warnings(whole: MeetingWhole) -> list[PanelLack]:
     if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
         return []
     names = [
-        recipient.name
-        for recipient in whole.summonses[0].recipients
-        if recipient.letter.state in UNDELIVERED_STATES
+        recipient.name for recipient in whole.summonses[0].recipients if recipient.letter.state in UNDELIVERED_STATES
     ]
     if not names:
         return []

@@ -19,11 +19,7 @@ from app.meetings.agenda.services.agenda import (
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
-from app.meetings.agenda.services.summoning import (
-    build_draft_context,
-    render_draft_summons,
-    summons_sent,
-)
+from app.meetings.agenda.services.summoning import build_draft_context, render_draft_summons, summons_sent
 from app.meetings.agenda.services.waiting import (
     drop_matter,
     enqueue_matter,

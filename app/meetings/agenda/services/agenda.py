@@ -28,19 +28,13 @@ from app.meetings.agenda.queries.meetings import list_meetings_of_body
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
 
-_MINUTES_OPEN_STATES = frozenset(
-    {domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING}
-)
+_MINUTES_OPEN_STATES = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})
 
 
 @contextmanager
-def syncing_previous_minutes(
-    session: Session, *, actor: Actor | None, body_id: int
-) -> Iterator[None]:
+def syncing_previous_minutes(session: Session, *, actor: Actor | None, body_id: int) -> Iterator[None]:
     """Wrap changes to a body's meetings, then update their items on the previous minutes."""
-    old_names = {
-        meeting.id: name for meeting, name in map_previous_meeting_names(session, body_id).items()
-    }
+    old_names = {meeting.id: name for meeting, name in map_previous_meeting_names(session, body_id).items()}
     yield
     session.flush()
     new_names = map_previous_meeting_names(session, body_id)
@@ -64,23 +58,16 @@ def syncing_previous_minutes(
 def map_previous_meeting_names(session: Session, body_id: int) -> dict[models.Meeting, str]:
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
     meetings = list_meetings_of_body(session, body_id)
-    names = agenda.format_meeting_dates(
-        [(meeting.held_on, meeting.starts_at) for meeting in meetings]
-    )
+    names = agenda.format_meeting_dates([(meeting.held_on, meeting.starts_at) for meeting in meetings])
     return dict(zip(meetings, ("", *names), strict=False))
 
 
 def _update_previous_minutes_items(
-    session: Session,
-    actor: Actor | None,
-    meeting: models.Meeting,
-    update_clause: Callable[[str], str],
+    session: Session, actor: Actor | None, meeting: models.Meeting, update_clause: Callable[[str], str]
 ) -> None:
     """Update outdated att-satser in the item on the previous minutes, and log it."""
     for item in item_queries.list_item_entities(session, meeting.id):
-        outdated_clauses = [
-            clause for clause in item.clauses if update_clause(clause.text) != clause.text
-        ]
+        outdated_clauses = [clause for clause in item.clauses if update_clause(clause.text) != clause.text]
         if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not outdated_clauses:
             continue
         for clause in outdated_clauses:
@@ -106,14 +93,10 @@ def _add_previous_minutes_item(
         ),
         None,
     )
-    if standing_index is None or any(
-        item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items
-    ):
+    if standing_index is None or any(item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items):
         return
     earlier_headings = {standing_item.heading for standing_item in standing_items[:standing_index]}
-    insert_after = max(
-        (n for n, item in enumerate(items, start=1) if item.heading in earlier_headings), default=0
-    )
+    insert_after = max((n for n, item in enumerate(items, start=1) if item.heading in earlier_headings), default=0)
     for position, item in enumerate(items, start=1):
         item.position = position if position <= insert_after else position + 1
     new_item = build_standing_item_entity(meeting, insert_after + 1, standing_items[standing_index])
@@ -147,27 +130,21 @@ def renumber_annexes(session: Session, meeting: models.Meeting) -> None:
     for sign in (-1, 1):  # go through negative numbers, since the numbers are unique
         for annex in misnumbered:
             session.execute(
-                update(models.Annex)
-                .where(models.Annex.id == annex.id)
-                .values(number=sign * numbers_by_id[annex.id])
+                update(models.Annex).where(models.Annex.id == annex.id).values(number=sign * numbers_by_id[annex.id])
             )
 
 
 def next_annex_number(session: Session, meeting: models.Meeting) -> int:
     """Lock the meeting and return its next annex number, never one that was sent."""
     queries.lock_meeting(session, meeting.id)
-    current_numbers = [
-        annex.number for annex in item_queries.list_annex_entities(session, meeting.id)
-    ]
+    current_numbers = [annex.number for annex in item_queries.list_annex_entities(session, meeting.id)]
     last_summons = queries.find_last_summons_with_document(session, meeting.id)
     items = last_summons.data.get("arenden", ()) if last_summons else ()
     sent_numbers = [int(annex["nr"]) for item in items for annex in item["bilagor"]]
     return max([0, *current_numbers, *sent_numbers]) + 1
 
 
-def notify_case_of_agenda_change(
-    session: Session, *, actor: Actor | None, case_id: int | None
-) -> None:
+def notify_case_of_agenda_change(session: Session, *, actor: Actor | None, case_id: int | None) -> None:
     """Update a case's matter after the case has been added to or removed from an agenda."""
     session.flush()
     if case_id is not None:
@@ -252,25 +229,19 @@ def add_item(
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
             ``meeting.agenda_closed`` once the meeting has begun, unless ``added_late``.
     """
-    columns = _validate_item_values(
-        {"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values}
-    )
+    columns = _validate_item_values({"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values})
     if added_late:
         begin_agenda(session, actor=actor, meeting=meeting)
     else:
         ensure_agenda_open(session, actor, meeting)
-    item = models.AgendaItem(
-        meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **columns
-    )
+    item = models.AgendaItem(meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **columns)
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
     item.ruling = ruling_to_json(ruling)
     item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
     _insert_item(session, meeting, item, last=columns.get("subordinate", False))
     origin = {"item": item.id, "form": once} if once else {}
-    _record_audit(
-        session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin
-    )
+    _record_audit(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
     return item
 
 
@@ -280,10 +251,7 @@ def _validate_item_values(values: Mapping[str, Any]) -> dict[str, Any]:
     if not columns["heading"].strip():
         raise DomainError("agenda.no_heading", field="heading")
     details = columns.pop("details", domain.ItemDetails())
-    if (
-        details.planned_minutes is not None
-        and not 0 < details.planned_minutes <= MAX_PLANNED_MINUTES
-    ):
+    if details.planned_minutes is not None and not 0 < details.planned_minutes <= MAX_PLANNED_MINUTES:
         raise DomainError("agenda.minutes", field="planned_minutes")
     if details.election_count is not None and details.election_count < 1:
         raise DomainError("agenda.election_count", field="election_count")
@@ -301,10 +269,7 @@ def get_item_details(item: models.AgendaItem) -> domain.ItemDetails:
 
 
 def _build_clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
-    return [
-        models.ProposalClause(position=position, text=text)
-        for position, text in enumerate(texts, start=1)
-    ]
+    return [models.ProposalClause(position=position, text=text) for position, text in enumerate(texts, start=1)]
 
 
 def find_new_position(session: Session, headings: Sequence[str], *, subordinate: bool) -> int:
@@ -314,14 +279,10 @@ def find_new_position(session: Session, headings: Sequence[str], *, subordinate:
     return len(headings) if subordinate else agenda.index_for_new_item(headings, closing)
 
 
-def _insert_item(
-    session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
-) -> None:
+def _insert_item(session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool) -> None:
     """Insert an item last or before the closing items, and renumber items and annexes."""
     existing_items = list(item_queries.list_item_entities(session, meeting.id))
-    index = find_new_position(
-        session, [other.heading for other in existing_items], subordinate=last
-    )
+    index = find_new_position(session, [other.heading for other in existing_items], subordinate=last)
     session.add(item)
     session.flush()
     order = [other.id for other in existing_items]
@@ -402,9 +363,7 @@ def edit_item(
     if old_clauses != proposal:
         _write_clauses(session, item, proposal)
     audit_details = {
-        "before": {
-            name: None if value is None else str(value) for name, value in old_values.items()
-        },
+        "before": {name: None if value is None else str(value) for name, value in old_values.items()},
         "clauses": list(old_clauses),
         "replaced": saved["replaced"],
     }
@@ -421,21 +380,15 @@ def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence
     item.clauses = _build_clauses(proposal)
 
 
-def move_item(
-    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
-) -> None:
+def move_item(session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int) -> None:
     """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
     order = [item.id for item in item_queries.list_item_entities(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
-    order_items(
-        session, actor=actor, meeting=meeting, order=agenda.move_in_order(order, item_id, step)
-    )
+    order_items(session, actor=actor, meeting=meeting, order=agenda.move_in_order(order, item_id, step))
 
 
-def order_items(
-    session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]
-) -> None:
+def order_items(session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]) -> None:
     """Put the items in this order.
 
     Raises:
@@ -448,14 +401,7 @@ def order_items(
     if list(order) == current_order:
         return
     _write_order(session, meeting, order)
-    _record_audit(
-        session,
-        actor,
-        meeting,
-        "reordered",
-        "ändrade ordningen på dagordningen",
-        order=current_order,
-    )
+    _record_audit(session, actor, meeting, "reordered", "ändrade ordningen på dagordningen", order=current_order)
 
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
@@ -472,9 +418,7 @@ def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]
     renumber_annexes(session, meeting)
 
 
-def remove_item(
-    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
-) -> None:
+def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int) -> None:
     """Remove an item with its annexes and co-authors, and requeue its waiting matters.
 
     Its text and proposal are kept in the audit log, and its case is told of the change.
@@ -493,9 +437,7 @@ def remove_item(
         background_blocks=item.background_blocks,
         more=asdict(get_item_details(item)),
         item_id=item.id,
-        order=[
-            other_item.id for other_item in item_queries.list_item_entities(session, meeting.id)
-        ],
+        order=[other_item.id for other_item in item_queries.list_item_entities(session, meeting.id)],
         clauses=[clause.text for clause in item.clauses],
         ruling=item.ruling,
         annexes=[annex.title for annex in annexes],

@@ -11,11 +11,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services.agenda import (
-    ensure_agenda_open,
-    next_annex_number,
-    renumber_annexes,
-)
+from app.meetings.agenda.services.agenda import ensure_agenda_open, next_annex_number, renumber_annexes
 
 _record_audit = audit_log.Recorder("agenda")
 
@@ -55,9 +51,7 @@ def add_annex(
     return _insert_annex(session, actor, meeting, item_id, annex)
 
 
-def _insert_annex(
-    session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex
-) -> Annex:
+def _insert_annex(session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex) -> Annex:
     """Add an annex with the next number, renumber the annexes, and log it."""
     annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
     annex.number = next_annex_number(session, meeting)
@@ -68,12 +62,7 @@ def _insert_annex(
 
 
 def attach_stored_files(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    item_id: int,
-    papers: Iterable[tuple[str, int, str]],
+    session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, papers: Iterable[tuple[str, int, str]]
 ) -> None:
     """Attach stored files to an item as annexes; a newer version replaces an older one.
 
@@ -84,9 +73,7 @@ def attach_stored_files(
     """
     for title, version_id, secrecy in papers:
         ensure_agenda_open(session, actor, meeting)
-        existing_annex = queries.find_annex_of_document(
-            session, item_id=item_id, file_version_id=version_id
-        )
+        existing_annex = queries.find_annex_of_document(session, item_id=item_id, file_version_id=version_id)
         if existing_annex is None:
             annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
             _insert_annex(session, actor, meeting, item_id, annex)
@@ -96,13 +83,7 @@ def attach_stored_files(
 
 
 def edit_annex(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    number: int,
-    title: str,
-    secrecy: str = "",
+    session: Session, *, actor: Actor | None, meeting: Meeting, number: int, title: str, secrecy: str = ""
 ) -> None:
     """Set an annex's title and the secrecy provision that may apply to it.
 
@@ -129,9 +110,7 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     files.files_detached(session, actor, [annex.file_version_id])
 
 
-def _audit_annex(
-    session: Session, actor: Actor | None, meeting: Meeting, annex: Annex, action: str, verb: str
-) -> None:
+def _audit_annex(session: Session, actor: Actor | None, meeting: Meeting, annex: Annex, action: str, verb: str) -> None:
     """Log an annex change by number, since its title may have to be erased (ADR 58)."""
     file_id = annex.file_version_id
     sentence = f"{verb} bilaga {annex.number} (fil {file_id})"

@@ -58,9 +58,7 @@ def _build_personal_link(session: Session, meeting: Meeting, person_id: int) -> 
 def find_own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
     """Return a logged-in user's personal link, which works even if links are turned off."""
     has_papers = queries.find_last_summons_with_document(session, meeting.id) is not None
-    is_entitled = has_papers and actor.person_id in by_link.list_entitled_person_ids(
-        session, meeting
-    )
+    is_entitled = has_papers and actor.person_id in by_link.list_entitled_person_ids(session, meeting)
     return _build_personal_link(session, meeting, actor.person_id) if is_entitled else None
 
 
@@ -70,9 +68,7 @@ def turn_on_links(session: Session, *, actor: Actor | None) -> None:
     change_settings(session, actor=actor, charter=charter)
 
 
-def find_link_owner_id(
-    session: Session, meeting: Meeting, token: str, actor: Actor | None
-) -> int | None:
+def find_link_owner_id(session: Session, meeting: Meeting, token: str, actor: Actor | None) -> int | None:
     """Return the id of the person that a link token belongs to, or None if it is invalid."""
     person_ids = by_link.list_link_reader_ids(session, meeting)
     if actor is not None:
@@ -80,16 +76,12 @@ def find_link_owner_id(
     key = tokens.get_key(token).encode()
     for person_id in person_ids:
         if hmac.compare_digest(build_link_key(meeting, person_id).encode(), key):
-            fits = tokens.matches_current_address(
-                session, token, meeting_id=meeting.id, person_id=person_id
-            )
+            fits = tokens.matches_current_address(session, token, meeting_id=meeting.id, person_id=person_id)
             return person_id if fits else None
     return None
 
 
-def find_packet_obstacle(
-    session: Session, meeting: Meeting, context: Mapping[str, Any]
-) -> DomainError | None:
+def find_packet_obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> DomainError | None:
     """Return why the packet cannot go with a summons that is about to be sent, or None."""
     if by_link.compute_withheld(session, meeting, context):
         return DomainError("summons.packet_secret")
@@ -105,16 +97,12 @@ def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
     if summons is None or by_link.compute_withheld(session, meeting, summons.data):
         send_without_packet(session, meeting, "något i handlingarna behöver prövas först")
     elif packet.size > MAX_PACKET_BYTES:
-        send_without_packet(
-            session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB"
-        )
+        send_without_packet(session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB")
     else:
         for email in by_link.lock_emails_waiting_for_packet(session, meeting.id):
             notifications.attach_packet(email, packet)
             email.next_try_at = clock.now()
-        _record_audit(
-            session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen"
-        )
+        _record_audit(session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen")
 
 
 def send_without_packet(session: Session, meeting: Meeting, reason: str) -> None:

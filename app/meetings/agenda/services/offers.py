@@ -36,11 +36,7 @@ def accept_offer(session: Session, *, actor: Actor | None, meeting: Meeting, key
     """
     queries.lock_meeting(session, meeting.id)
     items = agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
-    offers = {
-        offer.key: offer
-        for package_offers in annex_offers(session, meeting, items)
-        for offer in package_offers
-    }
+    offers = {offer.key: offer for package_offers in annex_offers(session, meeting, items) for offer in package_offers}
     if key not in offers:
         raise DomainError("agenda.offer_gone")
     offer = offers[key]

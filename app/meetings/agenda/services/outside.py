@@ -28,12 +28,7 @@ if TYPE_CHECKING:
 
 
 def record_outside_summons(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    outside: OutsideSending,
-    after_version: int,
+    session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending, after_version: int
 ) -> Summons:
     """Record a summons sent outside Klubba, freeze it, and mark the meeting summoned.
 
@@ -79,9 +74,7 @@ def record_outside_summons(
     return summons
 
 
-def record_past_summons(
-    session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending
-) -> None:
+def record_past_summons(session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending) -> None:
     """Record the summons to a past meeting; Klubba cannot know its text, so it has no file."""
     newest = sending.find_last_summons(session, meeting.id)
     _validate_sent_on(meeting, outside, newest)
@@ -127,10 +120,7 @@ def _store_outside_summons(
     if newest:
         meeting.calendar_sequence += 1
     session.flush()
-    content = (
-        f"{domain.SUMMONS_WORDS[summons.kind]}, sammanträde {meeting.day.text}, "
-        f"skickad {outside.text}"
-    )
+    content = f"{domain.SUMMONS_WORDS[summons.kind]}, sammanträde {meeting.day.text}, skickad {outside.text}"
     file_ids: list[int] = []
     if file:
         content += ". Filerna visar dagordningen i Klubba vid registreringen"

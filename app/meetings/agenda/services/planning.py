@@ -46,9 +46,7 @@ class MeetingValues(TypedDict, total=False):
     convener_id: int | None
 
 
-def create_meeting(
-    session: Session, *, actor: Actor | None, body_id: int, **values: Unpack[MeetingValues]
-) -> Meeting:
+def create_meeting(session: Session, *, actor: Actor | None, body_id: int, **values: Unpack[MeetingValues]) -> Meeting:
     """Create a meeting with its case in the register, standing items and office invitees.
 
     Raises:
@@ -104,9 +102,7 @@ def _validate_meeting_values(
     }
 
 
-def require_no_overlap(
-    session: Session, *, body_id: int, hours: Hours, own_id: int | None = None
-) -> None:
+def require_no_overlap(session: Session, *, body_id: int, hours: Hours, own_id: int | None = None) -> None:
     """Raise DomainError on ``held_on`` if the body has another meeting at these hours."""
     for other in queries.list_meetings_on_day(session, body_id=body_id, day=hours.held_on):
         is_ignored = other.state is MeetingState.CANCELLED or other.id == own_id
@@ -138,12 +134,7 @@ _LABELS = {name: label for name, (label, _) in _FIELD_NAMES.items() if label}
 
 
 def edit_meeting(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    version: int,
-    **values: Unpack[MeetingValues],
+    session: Session, *, actor: Actor | None, meeting: Meeting, version: int, **values: Unpack[MeetingValues]
 ) -> Meeting:
     """Change a meeting's time and place; a new date also changes its URL and case name.
 
@@ -159,23 +150,15 @@ def edit_meeting(
     if ends_on is not None and ends_on == meeting.ends_on:
         values["ends_on"] = ends_on + moved_by  # a moved meeting keeps its length
     columns = _validate_meeting_values(session, meeting.body_id, values, meeting.id)
-    changed = {
-        name: new_value
-        for name, new_value in columns.items()
-        if new_value != getattr(meeting, name)
-    }
+    changed = {name: new_value for name, new_value in columns.items() if new_value != getattr(meeting, name)}
     if not changed:
         return meeting
-    audit_details: dict[str, object] = {
-        "after": {name: editing.format_value(changed[name]) for name in changed}
-    }
+    audit_details: dict[str, object] = {"after": {name: editing.format_value(changed[name]) for name in changed}}
     if moved_by:
         is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
         audit_details |= {"address": meeting.day.slug, "told": is_shared}
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
-        audit_details |= (
-            editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
-        )
+        audit_details |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
         if moved_by:
             day = queries.allocate_meeting_date(session, meeting.body, meeting.held_on, meeting.id)
             _rename_case(session, actor, meeting, day)
@@ -186,9 +169,7 @@ def edit_meeting(
     if moved_by:
         for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
             notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
-    changed_fields = join_words(
-        [word for name, (_, word) in _FIELD_NAMES.items() if name in changed]
-    )
+    changed_fields = join_words([word for name, (_, word) in _FIELD_NAMES.items() if name in changed])
     _record_audit(session, actor, meeting, "edited", f"ändrade {changed_fields}", **audit_details)
     return meeting
 
@@ -210,11 +191,7 @@ def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: M
 
 
 def set_invitees(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    invited: Iterable[tuple[int, InviteePart]],
+    session: Session, *, actor: Actor | None, meeting: Meeting, invited: Iterable[tuple[int, InviteePart]]
 ) -> None:
     """Replace the list of invitees from outside the body, each with a column in the summons."""
     if meeting.state not in domain.AGENDA_OPEN:
@@ -252,9 +229,7 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
     }
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         sentence = "ångrade att sammanträdet var inställt"
-        transition_meeting(
-            session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence
-        )
+        transition_meeting(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
     meeting.cancelled_because = ""
     for reply in list_reply_entities(session, meeting.id):
         reply.answer = reply.answered_at = reply.serves_for_id = None
@@ -262,14 +237,10 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
     return _reclaim_items(session, actor, meeting, moved_item_ids)
 
 
-def _reclaim_items(
-    session: Session, actor: Actor | None, meeting: Meeting, moved_item_ids: set[int]
-) -> list[str]:
+def _reclaim_items(session: Session, actor: Actor | None, meeting: Meeting, moved_item_ids: set[int]) -> list[str]:
     """Reclaim a reinstated meeting's matters; remove items taken up elsewhere meanwhile."""
     lost_item_ids = moved_item_ids | _reattach_waiting_matters(session, meeting)
-    lost_items = [
-        item for item in agenda.list_item_entities(session, meeting.id) if item.id in lost_item_ids
-    ]
+    lost_items = [item for item in agenda.list_item_entities(session, meeting.id) if item.id in lost_item_ids]
     headings = [item.heading for item in lost_items]
     for item in lost_items:
         remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
@@ -281,9 +252,7 @@ def _reclaim_items(
 def _reattach_waiting_matters(session: Session, meeting: Meeting) -> set[int]:
     """Relink matters that still wait to their items; return the ids of items left without."""
     cancel_action = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
-    cancel_entry = next(
-        entry for entry in audit_log.list_entries(session, meeting) if entry.action == cancel_action
-    )
+    cancel_entry = next(entry for entry in audit_log.list_entries(session, meeting) if entry.action == cancel_action)
     reattached_item_ids, lost_item_ids = set(), set()
     for matter_id, item_id in cancel_entry.details.get("matters", ()):
         matter = session.get_one(WaitingMatter, matter_id, with_for_update=True)

@@ -87,9 +87,7 @@ def _list_people_to_remind(session: Session, meeting: Meeting, summons: Summons)
     return [
         person
         for person in (*convened.regulars, *convened.substitutes, *convened.others)
-        if person.person_id in unopened_ids
-        and person.email
-        and person.email.lower() not in reminded_addresses
+        if person.person_id in unopened_ids and person.email and person.email.lower() not in reminded_addresses
     ]
 
 
@@ -101,8 +99,5 @@ def _build_reminder(
     return ReminderEmail(
         [(person.name, person.email) for person in people],
         notifications.render_reminder(meeting, summons),
-        personal={
-            person.email.lower(): personal_links.get(person.person_id, common_link)
-            for person in people
-        },
+        personal={person.email.lower(): personal_links.get(person.person_id, common_link) for person in people},
     )

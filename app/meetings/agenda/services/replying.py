@@ -57,11 +57,7 @@ def build_reply_url(token: str) -> str:
 
 
 def request_replies(
-    session: Session,
-    *,
-    meeting: Meeting,
-    convened: Convened,
-    build_link: ReplyUrlBuilder | None = None,
+    session: Session, *, meeting: Meeting, convened: Convened, build_link: ReplyUrlBuilder | None = None
 ) -> dict[int, str]:
     """Sync reply rows with the convened, update substitutes, and return the reply links.
 
@@ -80,15 +76,10 @@ def request_replies(
     _update_substitutes(session, meeting, build_link=build_link)
     if build_link is None:
         return {}
-    return {
-        person.person_id: build_link(seal_token(meeting, person.person_id, person.email))
-        for person in people
-    }
+    return {person.person_id: build_link(seal_token(meeting, person.person_id, person.email)) for person in people}
 
 
-def _create_or_reset_reply(
-    session: Session, meeting: Meeting, person_id: int, reply: Reply | None
-) -> None:
+def _create_or_reset_reply(session: Session, meeting: Meeting, person_id: int, reply: Reply | None) -> None:
     """Create a reply row, or clear its answer if the meeting has moved; set its token."""
     token = build_reply_key(meeting.id, person_id, meeting.held_on)
     if reply is None:
@@ -97,11 +88,7 @@ def _create_or_reset_reply(
     elif reply.asked_for == meeting.held_on:
         reply.token_hash = hash_token(token)  # changes if the installation's secret has changed
         return
-    reply.token_hash, reply.asked_for, reply.asked_at = (
-        hash_token(token),
-        meeting.held_on,
-        clock.now(),
-    )
+    reply.token_hash, reply.asked_for, reply.asked_at = (hash_token(token), meeting.held_on, clock.now())
     reply.answer = reply.answered_at = reply.serves_for_id = None
     reply.comment = reply.answered_by = ""
 
@@ -165,17 +152,11 @@ def update_substitutes_after_lost_seats(session: Session) -> None:
 
 
 def _update_substitutes(
-    session: Session,
-    meeting: Meeting,
-    *,
-    build_link: ReplyUrlBuilder | None,
-    changed_reply: Reply | None = None,
+    session: Session, meeting: Meeting, *, build_link: ReplyUrlBuilder | None, changed_reply: Reply | None = None
 ) -> None:
     """Ask and release substitutes according to the replies, and notify them (rule SUB)."""
     rows = list_reply_entities(session, meeting.id)
-    seats = organisation_queries.list_seats_on(
-        session, body_id=meeting.body_id, day=meeting.held_on
-    )
+    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     summoned = build_summoned_from_seats(seats, rows)
     changes = replying.compute_substitute_changes(summoned)
     regular_ids = {person.person_id for person in summoned if person.regular}
@@ -186,9 +167,7 @@ def _update_substitutes(
         row = replies_by_person[substitute]
         if substitute in substitute_ids and row.answer is not ReplyAnswer.ABSENT:
             notifier.release(
-                row,
-                accounts_queries.get_person_entity(session, regular).name,
-                comes=regular in regular_ids,
+                row, accounts_queries.get_person_entity(session, regular).name, comes=regular in regular_ids
             )
         row.serves_for_id = None
     for substitute, regular in changes.called_in:
@@ -212,9 +191,7 @@ class _SubstituteNotifier:
 
     def release(self, row: Reply, regular_name: str, *, comes: bool) -> None:
         """Notify a substitute that the regular attends after all, or has lost the seat."""
-        email = notifications.render_substitute_released(
-            self.meeting, regular=regular_name, regular_attends=comes
-        )
+        email = notifications.render_substitute_released(self.meeting, regular=regular_name, regular_attends=comes)
         self._send(row, email)
         self._log(f"löste {row.person.name} från att tjänstgöra för {regular_name}")
 
@@ -223,10 +200,7 @@ class _SubstituteNotifier:
         row.serves_for_id = regular.person_id
         regular_name = regular.person.name
         email = notifications.render_substitute_request(
-            self.meeting,
-            regular=regular_name,
-            has_answered=row.answer is not None,
-            link=self._build_link(row),
+            self.meeting, regular=regular_name, has_answered=row.answer is not None, link=self._build_link(row)
         )
         self._send(row, email)
         self.queue_to_regular(regular, row.person.name)
@@ -268,10 +242,7 @@ def get_reply_by_token(session: Session, *, token: str, address: str) -> Reply:
             address (20 in a quarter of an hour).
     """
     since = clock.now() - FAILURE_WINDOW
-    if (
-        len(accounts_queries.list_failure_times(session, _throttle_key(address), since=since))
-        >= FAILURES_PER_ADDRESS
-    ):
+    if len(accounts_queries.list_failure_times(session, _throttle_key(address), since=since)) >= FAILURES_PER_ADDRESS:
         raise DomainError("reply.too_many")
     key = tokens.get_key(token)
     reply = find_reply(session, token_hash=hash_token(key)) or _find_reply_by_old_key(session, key)

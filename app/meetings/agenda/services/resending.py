@@ -56,9 +56,7 @@ def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: A
     return all(tokens.seal(key, addressee.present) in body for key in keys if key in body)
 
 
-def resend_summons(
-    session: Session, *, actor: Actor | None, meeting: Meeting, link: str
-) -> list[Convenee]:
+def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, link: str) -> list[Convenee]:
     """Resend the newest summons to the people it has not reached, and return them."""
     queries.lock_meeting(session, meeting.id)
     people = list_unreached(session, meeting)
@@ -84,9 +82,7 @@ def resend_summons(
         message = notifications.queue_summons(
             session,
             meeting=meeting,
-            mailing=replace(
-                summons_email, link=own_links.get(person_id, link), own_link=person_id in own_links
-            ),
+            mailing=replace(summons_email, link=own_links.get(person_id, link), own_link=person_id in own_links),
             person=person,
             summons=summons,
             reply_link=replying.build_reply_url(token) if is_asked else "",

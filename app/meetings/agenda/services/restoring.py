@@ -53,9 +53,7 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         heading=item_queries.get_removed_heading(entry),
         kind=ItemKind(details.get("kind", ItemKind.DECISION)),
         background=AgendaItem.background.read(
-            details.get("background"),
-            details.get("background_blocks"),
-            marked=bool(details.get("marked_up")),
+            details.get("background"), details.get("background_blocks"), marked=bool(details.get("marked_up"))
         ),
         presenter=details.get("presenter", ""),
         clauses=details.get("clauses", ())[len(ruling.clauses) if ruling else 0 :],
@@ -71,9 +69,7 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         if matter is not None and matter.waits:
             matter.agenda_item_id = item.id
     papers = details.get("papers", ())
-    annexes.attach_stored_files(
-        session, actor=actor, meeting=meeting, item_id=item.id, papers=papers
-    )
+    annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     if "order" in details:
         order = [
             other_item.id
@@ -86,9 +82,7 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         _restore_sent_numbers(session, meeting, item, details["item_id"])
 
 
-def _restore_sent_numbers(
-    session: Session, meeting: Meeting, item: AgendaItem, former_id: int
-) -> None:
+def _restore_sent_numbers(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
     """Give an item and its annexes the numbers that the last summons has for them (rule SUM)."""
     summons = queries.find_last_summons_with_document(session, meeting.id)
     for sent_item in summons.data.get("arenden", ()) if summons else ():

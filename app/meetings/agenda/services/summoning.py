@@ -33,13 +33,7 @@ from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
-from app.meetings.agenda.models import (
-    AgendaItem,
-    Meeting,
-    Summons,
-    SummonsOpening,
-    SummonsRecipient,
-)
+from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.meetings import Convenee
@@ -84,9 +78,7 @@ def compute_audience(
     if newest is None or newest.file_version is None or newest.outside:
         return SummonsAudience(tuple(convenees), new=new_ids)
     removed = tuple(
-        recipients_to_convenees(
-            row for row in previous_recipients.values() if row.person_id not in current_ids
-        )
+        recipients_to_convenees(row for row in previous_recipients.values() if row.person_id not in current_ids)
     )
     added = tuple(person for person in convenees if person.person_id in new_ids)
     only_people_changed = changes.only_convened_changed(newest.data, context)
@@ -94,11 +86,7 @@ def compute_audience(
         return SummonsAudience(tuple(convenees), (), removed, new_ids)
     return SummonsAudience(
         added,
-        tuple(
-            previous_recipients[person_id]
-            for person_id in previous_recipients
-            if person_id in current_ids
-        ),
+        tuple(previous_recipients[person_id] for person_id in previous_recipients if person_id in current_ids),
         removed,
         new_ids,
     )
@@ -107,14 +95,10 @@ def compute_audience(
 def recipients_to_convenees(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
     """Convert a summons's recipients to convenees with their current names and addresses."""
     people = (row.person for row in rows)
-    return [
-        Convenee(person.id, person.name, "", "", person.email, required=True) for person in people
-    ]
+    return [Convenee(person.id, person.name, "", "", person.email, required=True) for person in people]
 
 
-def _build_recipient(
-    summons: Summons, person: Convenee | SummonsRecipient, message_id: int | None
-) -> SummonsRecipient:
+def _build_recipient(summons: Summons, person: Convenee | SummonsRecipient, message_id: int | None) -> SummonsRecipient:
     return SummonsRecipient(
         summons_id=summons.id,
         person_id=person.person_id,
@@ -124,9 +108,7 @@ def _build_recipient(
     )
 
 
-def _carry_over_recipients(
-    session: Session, summons: Summons, recipients: Iterable[SummonsRecipient]
-) -> None:
+def _carry_over_recipients(session: Session, summons: Summons, recipients: Iterable[SummonsRecipient]) -> None:
     """Copy unaffected recipients to the new summons, with their e-mail and opening time."""
     for row in recipients:
         session.add(_build_recipient(summons, row, row.outbox_message_id))
@@ -187,42 +169,28 @@ def send_summons(
     )
     freeze_item_numbers(session, context)
     kind = SummonsKind.REVISED if previous_summons else SummonsKind.FIRST
-    summons = _create_summons(
-        session, actor, meeting, kind, version, audience.letters, file=file, late=late
-    )
+    summons = _create_summons(session, actor, meeting, kind, version, audience.letters, file=file, late=late)
     needs_login = _screen_summons(session, actor, meeting, context, release_reason)
     summons_email = build_summons_email(session, meeting, kind, link, previous_summons)
-    summons_email = replace(
-        summons_email, context=context, closed=needs_login, file=None if needs_login else file
-    )
-    reply_links = request_replies(
-        session, meeting=meeting, convened=convened, build_link=reply_link
-    )
-    _send_to_recipients(
-        session, meeting, summons, summons_email, audience.to_email, reply_links, audience.new
-    )
+    summons_email = replace(summons_email, context=context, closed=needs_login, file=None if needs_login else file)
+    reply_links = request_replies(session, meeting=meeting, convened=convened, build_link=reply_link)
+    _send_to_recipients(session, meeting, summons, summons_email, audience.to_email, reply_links, audience.new)
     if with_packet:
         _delay_emails_for_packet(session, actor, meeting, summons)
     _carry_over_recipients(session, summons, audience.already_summoned)
     cancellation = replace(summons_email, kind=SummonsKind.CANCELLATION, file=None)
     for person in audience.removed:  # so that the meeting leaves their calendars
         if person.email:
-            notifications.queue_summons(
-                session, meeting=meeting, mailing=cancellation, person=person, summons=summons
-            )
+            notifications.queue_summons(session, meeting=meeting, mailing=cancellation, person=person, summons=summons)
     summons_sent(session, actor, meeting)
     return summons
 
 
-def _delay_emails_for_packet(
-    session: Session, actor: Actor | None, meeting: Meeting, summons: Summons
-) -> None:
+def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Meeting, summons: Summons) -> None:
     """Hold the summons e-mails and order the packet; raise if it cannot go with them."""
     if obstacle := by_link.find_packet_obstacle(session, meeting, summons.data):
         raise obstacle
-    for message in messages_about(
-        session, subject_type=Summons.__tablename__, subject_id=summons.id
-    ):
+    for message in messages_about(session, subject_type=Summons.__tablename__, subject_id=summons.id):
         message.next_try_at = clock.now() + PACKET_WAIT
     by_link.packet_wanted(session, actor, meeting)
 
@@ -238,9 +206,7 @@ def _screen_summons(
     annex_findings = screening_queries.list_file_findings(
         session, map_annex_names_by_sha256(agenda.list_annexes(session, meeting.id))
     )
-    screening.approve_findings(
-        session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason
-    )
+    screening.approve_findings(session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason)
     return bool(screening_queries.list_unapproved_findings(session, summons_findings))
 
 
@@ -250,9 +216,7 @@ def _confirm_lateness(session: Session, meeting: Meeting, *, accepted: bool) -> 
     late = domain.is_summons_late(meeting.held_on, clock.today(), summons_days)
     if late and not accepted:
         last_day = domain.last_summons_day(meeting.held_on, summons_days).isoformat()
-        raise DomainError(
-            "summons.late", field="late_accepted", last_day=last_day, days=summons_days
-        )
+        raise DomainError("summons.late", field="late_accepted", last_day=last_day, days=summons_days)
     return late
 
 
@@ -267,18 +231,13 @@ def _transition_to_summoned(
 ) -> None:
     begin_agenda(session, actor=actor, meeting=meeting)
     document_name = "reviderad kallelse" if context["reviderad"] else "kallelsen"
-    sentence = (
-        f"skickade {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
-    )
+    sentence = f"skickade {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
     sentence += ", senare än arbetsordningen säger" * late
     facts = MeetingFacts(
-        items=len(context["arenden"]),
-        recipients=len(audience.to_email) + len(audience.already_summoned),
+        items=len(context["arenden"]), recipients=len(audience.to_email) + len(audience.already_summoned)
     )
     event = MeetingEvent.SUMMON
-    transition_meeting(
-        session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence
-    )
+    transition_meeting(session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence)
 
 
 def freeze_item_numbers(session: Session, context: dict[str, Any]) -> None:
@@ -308,9 +267,7 @@ def _create_summons(
     in people's calendars.
     """
     if version > 1:
-        by_link.send_without_packet(
-            session, meeting, "ett nytt meddelande följde innan det var klart"
-        )
+        by_link.send_without_packet(session, meeting, "ett nytt meddelande följde innan det var klart")
         meeting.calendar_sequence += 1
     summons = Summons(
         meeting_id=meeting.id,
@@ -338,25 +295,15 @@ def _create_summons(
 
 
 def build_summons_email(
-    session: Session,
-    meeting: Meeting,
-    kind: SummonsKind,
-    link: str,
-    previous_summons: Summons | None,
+    session: Session, meeting: Meeting, kind: SummonsKind, link: str, previous_summons: Summons | None
 ) -> Mailing:
     """Build what all e-mails of one summons share, keeping the calendar's organiser."""
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
-    previous_organiser = notifications.read_organiser(
-        sending.find_last_calendar_invitation(session, meeting.id)
-    )
+    previous_organiser = notifications.read_organiser(sending.find_last_calendar_invitation(session, meeting.id))
     convener_email = meeting.convener.email if meeting.convener else ""
-    organiser = (
-        previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
-    )
-    return Mailing(
-        kind, association.name, organiser, link, previous_summons.data if previous_summons else {}
-    )
+    organiser = previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
+    return Mailing(kind, association.name, organiser, link, previous_summons.data if previous_summons else {})
 
 
 def _send_to_recipients(
@@ -377,14 +324,10 @@ def _send_to_recipients(
     for person in people:
         message = None
         personal_email = (
-            replace(summons_email, kind=SummonsKind.FIRST)
-            if person.person_id in new_ids
-            else summons_email
+            replace(summons_email, kind=SummonsKind.FIRST) if person.person_id in new_ids else summons_email
         )
         if person.person_id in own_links:
-            personal_email = replace(
-                personal_email, link=own_links[person.person_id], own_link=True
-            )
+            personal_email = replace(personal_email, link=own_links[person.person_id], own_link=True)
         if person.email:
             message = notifications.queue_summons(
                 session,
@@ -409,12 +352,8 @@ def build_draft_context(session: Session, meeting: Meeting) -> dict[str, Any]:
 def render_draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
     context = build_draft_context(session, meeting)
-    start_of_day = datetime.combine(
-        clock.today(), time(), clock.STOCKHOLM
-    )  # it is dated, but not sent
-    return files.render_document(
-        session, KALLELSE, context, KALLELSE.properties(context, start_of_day)
-    )
+    start_of_day = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
+    return files.render_document(session, KALLELSE, context, KALLELSE.properties(context, start_of_day))
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
@@ -422,16 +361,12 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     meeting = queries.get_meeting_on(session, day)
     sent = queries.find_last_summons_with_document(session, meeting.id)
     if sent is None or sent.file_version is None:
-        return RenderedFile(
-            documents.summons_filename(meeting, 1), render_draft_summons(session, meeting)
-        )
+        return RenderedFile(documents.summons_filename(meeting, 1), render_draft_summons(session, meeting))
     file = sent.file_version
     return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
-def cancel_meeting(
-    session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = ""
-) -> None:
+def cancel_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, reason: str, link: str = "") -> None:
     """Cancel a meeting, requeue its matters, and e-mail those whom Klubba has summoned.
 
     Raises:
@@ -468,11 +403,7 @@ def cancel_meeting(
     cancellation = _create_summons(session, actor, meeting, kind, newest.version + 1, len(people))
     previous_summons = queries.find_last_summons_with_document(session, meeting.id)
     _send_to_recipients(
-        session,
-        meeting,
-        cancellation,
-        build_summons_email(session, meeting, kind, link, previous_summons),
-        people,
+        session, meeting, cancellation, build_summons_email(session, meeting, kind, link, previous_summons), people
     )
     summons_sent(session, actor, meeting)
 

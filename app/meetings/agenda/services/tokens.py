@@ -34,9 +34,7 @@ def get_key(token: str) -> str:
     return token.partition(_SEPARATOR)[0]
 
 
-def matches_current_address(
-    session: Session, token: str, *, meeting_id: int, person_id: int
-) -> bool:
+def matches_current_address(session: Session, token: str, *, meeting_id: int, person_id: int) -> bool:
     """Return whether a token with this person's key is valid for their current address."""
     expected = seal(get_key(token), accounts.get_person_entity(session, person_id).email)
     if hmac.compare_digest(expected.encode(), token.encode()):

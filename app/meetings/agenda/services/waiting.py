@@ -26,9 +26,7 @@ from app.meetings.agenda.services import agenda, annexes
 from app.meetings.legacy_minutes import queries as legacy_queries
 
 
-def put_case_on_agenda(
-    session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter
-) -> None:
+def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter) -> None:
     """Put a case on a meeting's agenda, or update the item that it already has there.
 
     Papers are stored files: one that is an annex already is not added again, and a newer version
@@ -53,13 +51,9 @@ def put_case_on_agenda(
     else:
         keeps_free_text = item.ruling and not matter.clauses
         common_kwargs["clauses"] = None if keeps_free_text else matter.clauses
-        agenda.edit_item(
-            session, **common_kwargs, item_id=item.id, version=item.version_id, **item_values
-        )
+        agenda.edit_item(session, **common_kwargs, item_id=item.id, version=item.version_id, **item_values)
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
-    annexes.attach_stored_files(
-        session, actor=actor, meeting=meeting, item_id=item.id, papers=papers
-    )
+    annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
 
 
 def take_case_off_agenda(
@@ -94,12 +88,7 @@ def replace_ruling(session: Session, actor: Actor, item: AgendaItem, ruling: Mat
 
 
 def set_authors(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    item_id: int,
-    person_ids: Iterable[int],
+    session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, person_ids: Iterable[int]
 ) -> None:
     """Set an item's co-authors, who may edit its text, proposal and annexes.
 
@@ -126,12 +115,7 @@ def set_authors(
 
 
 def copy_item(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    item_id: int,
-    with_annexes: bool = False,
+    session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, with_annexes: bool = False
 ) -> AgendaItem:
     """Copy an item of another meeting of the same body to a meeting's agenda.
 
@@ -145,9 +129,7 @@ def copy_item(
     source = item_queries.get_item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
-    return _add_item_from(
-        session, actor, meeting, source, clauses, agenda.get_item_details(source), papers
-    )
+    return _add_item_from(session, actor, meeting, source, clauses, agenda.get_item_details(source), papers)
 
 
 def _add_item_from(
@@ -173,9 +155,7 @@ def _add_item_from(
         details=details,
     )
     stored_files = [(annex.title, annex.file_version_id, annex.secrecy) for annex in source_annexes]
-    annexes.attach_stored_files(
-        session, actor=actor, meeting=meeting, item_id=item.id, papers=stored_files
-    )
+    annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=stored_files)
     return item
 
 
@@ -237,9 +217,7 @@ def enqueue_matter(
     return matter
 
 
-def take_up_matter(
-    session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int
-) -> AgendaItem:
+def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
 
     Decisions to notify are gathered in one item (rules F17/K16).
@@ -297,9 +275,7 @@ def _add_to_notification_item(
     )
 
 
-def drop_matter(
-    session: Session, *, actor: Actor | None, waiting_id: int, reason: str
-) -> WaitingMatter:
+def drop_matter(session: Session, *, actor: Actor | None, waiting_id: int, reason: str) -> WaitingMatter:
     """Drop a waiting matter, so that no meeting takes it up; the reason is stored.
 
     Raises:
@@ -347,13 +323,9 @@ def list_items_to_copy(session: Session, meeting: Meeting, source: Meeting) -> l
     ]
 
 
-def list_imported_headings_to_copy(
-    session: Session, meeting: Meeting
-) -> tuple[date | None, dict[int, str]]:
+def list_imported_headings_to_copy(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the latest imported minutes' date, and by § the headings that the agenda lacks."""
-    current_headings = {
-        item.heading.casefold() for item in item_queries.list_item_entities(session, meeting.id)
-    }
+    current_headings = {item.heading.casefold() for item in item_queries.list_item_entities(session, meeting.id)}
     last_minutes = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
     held_on, headings = last_minutes or (None, {})
     return held_on, {
@@ -394,9 +366,7 @@ def copy_agenda(
         if existing_id := _find_item_id_by_heading(row, current_items):
             index = order.index(existing_id) + 1
         elif row.id in items:
-            order.insert(
-                index, _add_item_from_row(session, actor, meeting, row, with_texts=with_texts).id
-            )
+            order.insert(index, _add_item_from_row(session, actor, meeting, row, with_texts=with_texts).id)
             index += 1
     agenda.order_items(session, actor=actor, meeting=meeting, order=order)
 

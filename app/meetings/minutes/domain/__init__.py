@@ -7,17 +7,12 @@ SENTENCES = {
     "decision.set_by_motion": (
         "Beslutet följer av ett yrkande som vann. Ändra yrkandet, propositionen eller omröstningen."
     ),
-    "decision.awaits_signatures": (
-        "Ett nytt beslut i ärendet väntar på justering. Försök igen när det är justerat."
-    ),
+    "decision.awaits_signatures": ("Ett nytt beslut i ärendet väntar på justering. Försök igen när det är justerat."),
     "decision.no_matter": (
-        "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av "
-        "ett annat organ."
+        "Paragrafen kan inte avgöra ärendet. Det bereds fortfarande, är avslutat eller avgörs av ett annat organ."
     ),
     "minutes.shortcut_outdated": "{label} har ändrats sedan sidan visades. Läs den igen.",
-    "decision.not_as_proposed": (
-        "Dina ändringar är sparade, men beslutet avviker nu från förslaget. Läs igenom det."
-    ),
+    "decision.not_as_proposed": ("Dina ändringar är sparade, men beslutet avviker nu från förslaget. Läs igenom det."),
     "decision.no_verdict": "Välj vad som beslutas.",
     "decision.changed": "Beslutet har ändrats sedan du öppnade sidan. Läs det och bekräfta igen.",
     "question.unknown": "Välj vilken fråga det gäller. Yrkandena kan ha ändrats under tiden.",
@@ -25,8 +20,7 @@ SENTENCES = {
     "motion.parts_gone": "Att-satserna har ändrats. Kryssa för dem som yrkandet gäller.",
     "motion.target_gone": "Det yrkandet finns inte längre. Välj ett annat, eller förslaget.",
     "motion.ruling_missing": (
-        "Yrkandet gäller beslutet om ärendet. Välj Ändring och fyll i vad som ska beslutas i "
-        "stället."
+        "Yrkandet gäller beslutet om ärendet. Välj Ändring och fyll i vad som ska beslutas i stället."
     ),
     "motion.in_question": (
         "Yrkandet ingår i en proposition, en omröstning eller ett annat yrkande. Ta bort det först."
@@ -36,19 +30,14 @@ SENTENCES = {
         "protokollet låses för justering."
     ),
     "minutes.closed_before_opened": (
-        "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Ange ett senare "
-        "klockslag."
+        "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Ange ett senare klockslag."
     ),
     "minutes.closed_ahead": (
         "Klockslaget ligger i framtiden. Nu är det {now}. Skriv när sammanträdet verkligen "
         "avslutades, eller vänta tills det är slut."
     ),
-    "minutes.chair_attests": (
-        "{name} leder sammanträdet och undertecknar redan protokollet. Välj en annan justerare."
-    ),
-    "minutes.secretary_attests": (
-        "{name} för protokollet och undertecknar det redan. Välj en annan justerare."
-    ),
+    "minutes.chair_attests": ("{name} leder sammanträdet och undertecknar redan protokollet. Välj en annan justerare."),
+    "minutes.secretary_attests": ("{name} för protokollet och undertecknar det redan. Välj en annan justerare."),
     "minutes.only_board_attests": "Bara ledamöter och ersättare kan leda eller justera.",
     "minutes.attester_absent": (
         "{name} är inte närvarande vid sammanträdet. Ändra närvaron eller välj en annan justerare."
@@ -56,8 +45,7 @@ SENTENCES = {
     "minutes.attested_before": "Dagen ligger före sammanträdet. Ange samma dag eller en senare.",
     "minutes.heading_missing": "Skriv en rubrik för paragrafen.",
     "minutes.numbered": (
-        "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer "
-        "läggs efter de numrerade."
+        "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer läggs efter de numrerade."
     ),
     "minutes.used_in_attendance": (
         "Någon kommer, går eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
@@ -71,8 +59,7 @@ SENTENCES = {
     "attendance.already_there": "{name} finns redan i närvaron.",
     "attendance.name_missing": "Välj en person eller skriv ett efternamn.",
     "attendance.only_outsiders": (
-        "Ledamöter och ersättare hämtas från uppdragen under Förbundet och kan inte läggas till "
-        "här."
+        "Ledamöter och ersättare hämtas från uppdragen under Förbundet och kan inte läggas till här."
     ),
     "attendance.cannot_remove": (
         "Bara gäster, föredragande, adjungerade och tjänstepersoner utan uppdrag kan tas bort. "
@@ -84,9 +71,7 @@ SENTENCES = {
         "{name} leder, justerar, tjänstgör för någon eller har en ersättare vid sammanträdet. "
         "Ändra det först, och uppdatera sedan närvarolistan."
     ),
-    "attendance.seat_taken": (
-        "{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."
-    ),
+    "attendance.seat_taken": ("{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."),
     "attendance.span_backwards": "Den sista paragrafen ligger före den första. Byt plats på dem.",
     "attendance.question_missing": (
         "Skriv vilken fråga det gäller. Den som inte deltar i beslutet i hela paragrafen anges vid "
@@ -97,19 +82,14 @@ SENTENCES = {
         "som kom eller gick mitt i paragrafen anges som inte med i de frågor som det gäller."
     ),
     "attendance.duty_while_away": (
-        "{name} är inte med vid {span} och kan inte vara den som {does} paragrafen. Välj någon "
-        "annan."
+        "{name} är inte med vid {span} och kan inte vara den som {does} paragrafen. Välj någon annan."
     ),
-    "attendance.duty_taken": (
-        "{other} {does} redan {span}. Ta bort den ändringen först, eller välj andra paragrafer."
-    ),
+    "attendance.duty_taken": ("{other} {does} redan {span}. Ta bort den ändringen först, eller välj andra paragrafer."),
     "attendance.already_recused": (
-        "Frågan om jäv för {name} är redan antecknad vid {span}. Ta bort den först om den ska "
-        "ändras."
+        "Frågan om jäv för {name} är redan antecknad vid {span}. Ta bort den först om den ska ändras."
     ),
     "attendance.substitute_busy": (
-        "{name} kan inte tjänstgöra vid {span}. Välj en ersättare som är närvarande och inte "
-        "tjänstgör redan."
+        "{name} kan inte tjänstgöra vid {span}. Välj en ersättare som är närvarande och inte tjänstgör redan."
     ),
     "attendance.nobody_to_replace": (
         "{name} tjänstgör inte vid paragrafen, så ingen ersättare behövs. Välj Ingen ersättare."
@@ -119,8 +99,7 @@ SENTENCES = {
         "{name} har väckt en fråga om jäv som står i protokollet och kan inte tas bort ur närvaron."
     ),
     "outcome.no_quorum": (
-        "{body} är inte beslutsför i ärendet. Det kan bara bordläggas eller antecknas som "
-        "information."
+        "{body} är inte beslutsför i ärendet. Det kan bara bordläggas eller antecknas som information."
     ),
     "outcome.no_reason": "Skriv till vem eller varför ärendet återremitteras.",
     "outcome.day_passed": (
@@ -131,24 +110,17 @@ SENTENCES = {
         "Paragrafen justeras omedelbart. Ta bort den omedelbara justeringen innan ärendet utgår."
     ),
     "immediate.no_decision": "Skriv beslutet innan paragrafen förklaras omedelbart justerad.",
-    "immediate.no_quorum": (
-        "{body} är inte beslutsför i ärendet. Paragrafen kan inte justeras omedelbart."
-    ),
+    "immediate.no_quorum": ("{body} är inte beslutsför i ärendet. Paragrafen kan inte justeras omedelbart."),
     "break.backwards": "Tiden för återupptagandet ligger före ajourneringen. Rätta klockslagen.",
-    "break.before_opening": (
-        "Sammanträdet öppnades kl. {opened}. Ange samma klockslag eller ett senare."
-    ),
-    "break.after_closing": (
-        "Sammanträdet avslutades kl. {closed}. Ange samma klockslag eller ett tidigare."
-    ),
+    "break.before_opening": ("Sammanträdet öppnades kl. {opened}. Ange samma klockslag eller ett senare."),
+    "break.after_closing": ("Sammanträdet avslutades kl. {closed}. Ange samma klockslag eller ett tidigare."),
     "break.overlaps": "Sammanträdet är redan ajournerat under en del av den tiden.",
     "minutes.has_break": "Paragrafen har en ajournering. Ta bort den först.",
     "election.nobody": "Skriv namnet på den som utses.",
     "election.no_office": "Skriv vad personen utses till, till exempel vice ordförande.",
     "election.backwards": "Slutdatumet ligger före startdatumet. Rätta datumen.",
     "election.no_first": "Ange också från vilken dag.",
-    "freeze.changed": "Någon har ändrat protokollet sedan du öppnade sidan. Läs igenom det igen "
-    "och lås det sedan.",
+    "freeze.changed": "Någon har ändrat protokollet sedan du öppnade sidan. Läs igenom det igen och lås det sedan.",
     "freeze.unsaved": "{names} har skrivit text som inte är sparad. Fråga först, eller kryssa för "
     "att den inte ska med.",
     "freeze.left_out": "Er Word-mall utelämnar text som står på sidan. Rätta mallen, eller kryssa "
@@ -157,8 +129,7 @@ SENTENCES = {
     "freeze.not_drafting": "Protokollet kan låsas när sammanträdet är avslutat.",
     "unlock.no_reason": "Skriv varför protokollet låses upp. Skälet sparas i historiken.",
     "unlock.not_frozen": "Protokollet är inte låst.",
-    "unlock.attested": "Protokollet är justerat och kan inte låsas upp. Ett fel rättas genom en "
-    "rättelse.",
+    "unlock.attested": "Protokollet är justerat och kan inte låsas upp. Ett fel rättas genom en rättelse.",
     "attest.not_frozen": "Protokollet är inte låst för justering.",
     "attest.not_done": "Protokollet är inte justerat av alla ännu.",
     "attest.done": "Protokollet är redan justerat av alla.",
@@ -174,8 +145,7 @@ SENTENCES = {
     "extract.no_paragraphs": "Välj minst en paragraf.",
     "extract.unknown": "Protokollet har ingen § {number}.",
     "immediate.incomplete": "{label} går inte att låsa för justering ännu: {reasons}",
-    "immediate.changed": "Någon har ändrat paragrafen sedan du öppnade sidan. Läs igenom den igen "
-    "och lås den sedan.",
+    "immediate.changed": "Någon har ändrat paragrafen sedan du öppnade sidan. Läs igenom den igen och lås den sedan.",
     "immediate.frozen": "{label} är låst för omedelbar justering och kan inte ändras. Lås upp den "
     "först om något är fel.",
     "immediate.attested": "{label} är omedelbart justerad av alla och kan inte ändras eller låsas "
@@ -188,8 +158,7 @@ SENTENCES = {
     "justerad paragraf i taget.",
     "motion.mover_missing": "Välj vem eller vilka som yrkar.",
     "motion.mover_not_serving": (
-        "Bara den som tjänstgör vid ärendet kan yrka något. Det gör inte {name}. Ändra närvaron "
-        "om den är fel."
+        "Bara den som tjänstgör vid ärendet kan yrka något. Det gör inte {name}. Ändra närvaron om den är fel."
     ),
     "motion.text_missing": "Skriv vad som ska ändras eller läggas till.",
     "proposition.asked_missing": "Skriv vad ordföranden ställde proposition på.",
@@ -200,48 +169,33 @@ SENTENCES = {
         "Ändra närvaron om den är fel."
     ),
     "ballot.too_many": (
-        "Rösterna är fler än de som får rösta. Högst {number} kan ha röstat. Räkna igen eller "
-        "ändra närvaron."
+        "Rösterna är fler än de som får rösta. Högst {number} kan ha röstat. Räkna igen eller ändra närvaron."
     ),
-    "ballot.chair_abstains": (
-        "Ordföranden kan inte avstå när röstetalet är lika. Ange ordförandens röst."
-    ),
+    "ballot.chair_abstains": ("Ordföranden kan inte avstå när röstetalet är lika. Ange ordförandens röst."),
     "ballot.majority_not_in_charter": (
         "Kvalificerad majoritet gäller bara där förbundsordningen säger det. Ange först vilka "
         "beslut det är bland förbundets inställningar."
     ),
     "ballot.candidate_missing": "Skriv minst en kandidat.",
     "ballot.candidate_twice": "Samma kandidat står två gånger. Lägg ihop rösterna på en rad.",
-    "ballot.lot_outside": (
-        "Lotten kan bara falla på någon av dem som fick lika många röster: {names}."
-    ),
+    "ballot.lot_outside": ("Lotten kan bara falla på någon av dem som fick lika många röster: {names}."),
     "deliberating.not_serving": (
-        "{name} tjänstgör inte vid ärendet och behöver ingen markering. Ändra närvaron om den är "
-        "fel."
+        "{name} tjänstgör inte vid ärendet och behöver ingen markering. Ändra närvaron om den är fel."
     ),
-    "deliberating.has_voted": (
-        "{name} har röstat vid den här paragrafen. Ta bort rösten i omröstningen först."
-    ),
+    "deliberating.has_voted": ("{name} har röstat vid den här paragrafen. Ta bort rösten i omröstningen först."),
     "deliberating.has_dissented": (
         "{name} har reserverat sig mot beslutet. Den som inte deltar i beslutet kan inte reservera "
         "sig. Ta bort reservationen först."
     ),
-    "dissent.not_taking_part": (
-        "Bara den som har deltagit i beslutet kan reservera sig. Det har inte {name}."
-    ),
+    "dissent.not_taking_part": ("Bara den som har deltagit i beslutet kan reservera sig. Det har inte {name}."),
     "dissent.twice": "Personen har redan reserverat sig mot beslutet. Ändra den reservationen.",
-    "dissent.late": (
-        "En reservation ska anmälas medan sammanträdet pågår, {when}. Ange "
-        "klockslaget då den anmäldes."
-    ),
+    "dissent.late": ("En reservation ska anmälas medan sammanträdet pågår, {when}. Ange klockslaget då den anmäldes."),
     "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
     "statement.text_missing": "Skriv yttrandet eller anteckningen.",
     "minutes.used_in_deliberations": (
-        "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem "
-        "först."
+        "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem först."
     ),
     "attendance.named_in_paragraphs": (
-        "{name} har ett yttrande i protokollet. Ta bort det först, eller markera personen som "
-        "frånvarande."
+        "{name} har ett yttrande i protokollet. Ta bort det först, eller markera personen som frånvarande."
     ),
 }

@@ -43,10 +43,7 @@ def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -
         else:
             before_ballots.append(next(sentences))
     return {
-        "yrkanden": [
-            *_describe_changed_proposal(paragraph),
-            *motions.motion_sentences(facts, paragraph.place),
-        ],
+        "yrkanden": [*_describe_changed_proposal(paragraph), *motions.motion_sentences(facts, paragraph.place)],
         "propositionsordning": before_ballots,
         "omrostningar": ballot_contexts,
     }
@@ -74,10 +71,7 @@ def _build_ballot_context(facts: MinutesFacts, place: int, ballot: BallotFacts) 
     }
 
 
-STATEMENT_WORDS = {
-    StatementKind.PARTICULAR: "Särskilt yttrande",
-    StatementKind.NOTE: "Protokollsanteckning",
-}
+STATEMENT_WORDS = {StatementKind.PARTICULAR: "Särskilt yttrande", StatementKind.NOTE: "Protokollsanteckning"}
 _ANNEX = re.compile(r"bilaga \d+( [a-zåäö])?", re.IGNORECASE)
 
 
@@ -87,11 +81,7 @@ def list_possible_dissenters(facts: MinutesFacts, place: int) -> list[Attendee]:
     They serve at the §, are not recused, and have not opted out of the decision.
     """
     table = facts.table
-    voters = [
-        voter
-        for question in table.questions_at(place)
-        for voter in ballots.list_voters(facts, place, question)
-    ]
+    voters = [voter for question in table.questions_at(place) for voter in ballots.list_voters(facts, place, question)]
     return [person for person in facts.attendees if person in voters]
 
 
@@ -105,9 +95,7 @@ def is_dissent_in_time(facts: MinutesFacts, notified_at: time) -> bool:
     opened_at = facts.opened_at or time()
     minutes_after_opening = minutes_between(opened_at, notified_at)
     meeting_minutes = minutes_between(opened_at, facts.closed_at) if facts.closed_at else None
-    return minutes_after_opening is not None and (
-        meeting_minutes is None or minutes_after_opening <= meeting_minutes
-    )
+    return minutes_after_opening is not None and (meeting_minutes is None or minutes_after_opening <= meeting_minutes)
 
 
 def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -135,9 +123,7 @@ def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFac
 def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
     """Return whether two dissents can share a sentence: same motion, and no motivations."""
     return (
-        dissent.id != other.id
-        and dissent.motion_id == other.motion_id
-        and not (dissent.motivation or other.motivation)
+        dissent.id != other.id and dissent.motion_id == other.motion_id and not (dissent.motivation or other.motivation)
     )
 
 
@@ -152,10 +138,7 @@ def _describe_favoured_motion(
     if set(attendee_ids) <= set(motion.movers):
         possessive = "sitt eget" if len(attendee_ids) == 1 else "sitt gemensamma"
         return f" till förmån för {possessive} yrkande"
-    return (
-        " till förmån för "
-        f"{motions.to_genitive(motions.format_names(facts, motion.movers))} yrkande"
-    )
+    return f" till förmån för {motions.to_genitive(motions.format_names(facts, motion.movers))} yrkande"
 
 
 def _format_motivation(dissent: DissentFacts) -> list[str]:
@@ -174,10 +157,7 @@ def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def reservation_heading(facts: MinutesFacts, place: int) -> str:
     """Return the heading for :func:`reservation_sentences`; abstaining is no dissent (K1)."""
-    non_participation = [
-        *ballots.not_taking_part_sentences(facts, place),
-        *ballots.abstention_sentences(facts, place),
-    ]
+    non_participation = [*ballots.not_taking_part_sentences(facts, place), *ballots.abstention_sentences(facts, place)]
     if not facts.at(place).deliberation.dissents:
         return "Deltagande i beslutet" if non_participation else ""
     return "Reservationer och deltagande i beslutet" if non_participation else "Reservationer"
@@ -185,11 +165,7 @@ def reservation_heading(facts: MinutesFacts, place: int) -> str:
 
 def statement_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the lines of all statements and notes at a §."""
-    return [
-        line
-        for statement in facts.at(place).deliberation.statements
-        for line in statement_lines(facts, statement)
-    ]
+    return [line for statement in facts.at(place).deliberation.statements for line in statement_lines(facts, statement)]
 
 
 def statement_lines(facts: MinutesFacts, statement: StatementFacts) -> Iterable[str]:
@@ -236,13 +212,8 @@ def list_acts(facts: MinutesFacts, place: int) -> list[Act]:
         *deliberation.dissents,
         *deliberation.statements,
     ]
-    recorded_acts = [
-        Act(ACT_WORDS[act.part], describe_act(facts, place, act), act.part, act.id)
-        for act in entries
-    ]
-    whole_opt_outs = [
-        Act("Deltar inte", text) for text in ballots.describe_whole_opt_outs(facts, place)
-    ]
+    recorded_acts = [Act(ACT_WORDS[act.part], describe_act(facts, place, act), act.part, act.id) for act in entries]
+    whole_opt_outs = [Act("Deltar inte", text) for text in ballots.describe_whole_opt_outs(facts, place)]
     question_opt_outs = [
         Act("Deltar inte", ballots.describe_opt_out([person.name], question), id=person.id)
         for person in facts.attendees
@@ -274,9 +245,7 @@ def _describe_proposition(facts: MinutesFacts, place: int, proposition: Proposit
 
 
 def _describe_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
-    votes = ", ".join(
-        f"{row.name} {row.vote.lower()}" for row in ballots.list_vote_rows(facts, ballot)
-    )
+    votes = ", ".join(f"{row.name} {row.vote.lower()}" for row in ballots.list_vote_rows(facts, ballot))
     sentences = [
         ballots.describe_ballot_question(facts, place, ballot),
         ballots.compute_result(facts, place, ballot).sentence,
@@ -301,12 +270,8 @@ def check_deliberation(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Yield a problem for each mover who is not entitled to move at the §."""
     standing_motions = paragraph.deliberation.standing_motions
-    allowed_ids = {
-        person.id for person in motions.list_possible_movers(facts.table, paragraph.place)
-    }
-    invalid_ids = {
-        mover_id for motion in standing_motions for mover_id in motion.movers
-    } - allowed_ids
+    allowed_ids = {person.id for person in motions.list_possible_movers(facts.table, paragraph.place)}
+    invalid_ids = {mover_id for motion in standing_motions for mover_id in motion.movers} - allowed_ids
     for name in facts.names(invalid_ids):
         sentence = f"{name} har ett yrkande men tjänstgör inte vid ärendet."
         yield paragraph.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")
@@ -318,25 +283,17 @@ def _check_ballot(
     """Yield a ballot's problems: no votes, an open tie, too many votes, wrong voters."""
     outcome = ballots.compute_result(facts, paragraph.place, ballot)
     if outcome.given == 0:
-        yield paragraph.problem(
-            "ballot_empty", f"{ballot_name} saknar röster. Anteckna dem eller ta bort."
-        )
+        yield paragraph.problem("ballot_empty", f"{ballot_name} saknar röster. Anteckna dem eller ta bort.")
     elif outcome.undecided:
-        yield paragraph.problem(
-            "ballot_tied", f"{ballot_name} slutade lika. {describe_tie_action(ballot)}"
-        )
+        yield paragraph.problem("ballot_tied", f"{ballot_name} slutade lika. {describe_tie_action(ballot)}")
     if ballots.chair_abstains_at_tie(facts, paragraph.place, ballot):
         yield paragraph.problem(
             "chair_abstains",
-            (
-                f"{ballot_name} slutade lika, och då kan ordföranden inte avstå. Ange "
-                "ordförandens röst."
-            ),
+            (f"{ballot_name} slutade lika, och då kan ordföranden inte avstå. Ange ordförandens röst."),
         )
     if ballots.has_too_many_votes(facts, paragraph.place, ballot):
         yield paragraph.problem(
-            "ballot_too_many",
-            f"{ballot_name} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
+            "ballot_too_many", f"{ballot_name} har fler röster än det finns röstande. Rätta rösterna eller närvaron."
         )
     yield from _check_voters(facts, paragraph, ballot, ballot_name)
 
@@ -356,14 +313,9 @@ def _check_voters(
     if missing_names and ballot.votes:
         yield paragraph.problem(
             "vote_missing",
-            (
-                f"i {ballot_name} saknas hur {join_words(missing_names)} röstade. Ange ja, nej "
-                "eller avstår."
-            ),
+            (f"i {ballot_name} saknas hur {join_words(missing_names)} röstade. Ange ja, nej eller avstår."),
         )
-    ineligible_names = [
-        p.name for p in ballots.list_ineligible_voters(facts, paragraph.place, ballot)
-    ]
+    ineligible_names = [p.name for p in ballots.list_ineligible_voters(facts, paragraph.place, ballot)]
     if ineligible_names:
         votes = "en röst" if len(ineligible_names) == 1 else "röster"
         yield paragraph.problem(
@@ -385,21 +337,17 @@ def _check_non_participants(facts: MinutesFacts, paragraph: ParagraphFacts) -> I
         )
 
 
-def _check_dissent(
-    facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts
-) -> Iterator[Problem]:
+def _check_dissent(facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts) -> Iterator[Problem]:
     """Check that the dissenter took part, and dissented before the meeting closed (rule K2)."""
     person = facts.attendee(dissent.attendee_id)
     name = person.name if person else "–"
     if person not in list_possible_dissenters(facts, paragraph.place):
         yield paragraph.problem(
             "dissent_not_taking_part",
-            f"{name} har reserverat sig men deltog inte i beslutet. Rätta närvaron eller ta bort "
-            "reservationen.",
+            f"{name} har reserverat sig men deltog inte i beslutet. Rätta närvaron eller ta bort reservationen.",
         )
     if not is_dissent_in_time(facts, dissent.notified_at):
         yield paragraph.problem(
             "dissent_late",
-            f"{name} reserverade sig utanför sammanträdets tid. Rätta klockslaget eller ta bort "
-            "reservationen.",
+            f"{name} reserverade sig utanför sammanträdets tid. Rätta klockslaget eller ta bort reservationen.",
         )

@@ -3,22 +3,9 @@
 from collections.abc import Container, Iterator
 
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
-from app.meetings.minutes.domain.presence import (
-    Attendee,
-    Change,
-    Presence,
-    PresenceTable,
-    has_recusal,
-)
+from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, has_recusal
 from app.meetings.minutes.domain.sentences import list_remote_attendees
-from app.meetings.minutes.domain.terms import (
-    BOARD,
-    ChangeKind,
-    FixLocation,
-    Mode,
-    Problem,
-    Severity,
-)
+from app.meetings.minutes.domain.terms import BOARD, ChangeKind, FixLocation, Mode, Problem, Severity
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
@@ -44,9 +31,7 @@ def check_roster(facts: MinutesFacts) -> Iterator[Problem]:
             yield from _check_substitute_gets_seat(facts, person, change)
 
 
-def check_unseated_attendees(
-    facts: MinutesFacts, seated_person_ids: Container[int]
-) -> Iterator[Problem]:
+def check_unseated_attendees(facts: MinutesFacts, seated_person_ids: Container[int]) -> Iterator[Problem]:
     """Warn of attendees listed as members who have no seat on the meeting's day (rule F11)."""
     for attendee in facts.attendees:
         if (
@@ -69,8 +54,7 @@ def _check_remote_attendance(facts: MinutesFacts) -> Iterator[Problem]:
         yield Problem(
             "freeze.distance_basis",
             None,
-            "Någon deltar på distans men det framgår inte vilket beslut som tillåter det. Ange "
-            "beslutet.",
+            "Någon deltar på distans men det framgår inte vilket beslut som tillåter det. Ange beslutet.",
             FixLocation.DISTANCE,
         )
     for person in people:
@@ -84,9 +68,7 @@ def _check_remote_attendance(facts: MinutesFacts) -> Iterator[Problem]:
             )
 
 
-def _check_duty_while_away(
-    facts: MinutesFacts, person: Attendee, change: Change
-) -> Iterator[Problem]:
+def _check_duty_while_away(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[Problem]:
     """Yield a problem if a person is to chair, write or serve while absent or recused."""
     places = list_places_away(facts.table, person, change)
     if places:
@@ -121,27 +103,19 @@ def list_places_away(table: PresenceTable, person: Attendee, change: Change) -> 
     return [place for place in away if not has_recusal(person, place, change.question)]
 
 
-def _check_substitute_gets_seat(
-    facts: MinutesFacts, person: Attendee, change: Change
-) -> Iterator[Problem]:
+def _check_substitute_gets_seat(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[Problem]:
     """Report a substitute who is marked as serving but never gets a seat (rule SUB)."""
     if change.kind is not ChangeKind.SERVING or list_places_away(facts.table, person, change):
         return
     places = facts.table.places_covered_by(change)
     question = change.question
     serving_ids = {s.person.id for place in places for s in facts.table.serving(place, question)}
-    if person.id not in serving_ids and not all(
-        has_recusal(person, place, question) for place in places
-    ):
+    if person.id not in serving_ids and not all(has_recusal(person, place, question) for place in places):
         regular = facts.attendee(change.replaces_id)
         regular_attends = regular is not None and any(
             facts.table.presence_of(regular, place, question) for place in places
         )
-        reason = (
-            f"{regular.name} är själv med"
-            if regular and regular_attends
-            else "platsen är inte ledig"
-        )
+        reason = f"{regular.name} är själv med" if regular and regular_attends else "platsen är inte ledig"
         yield Problem(
             "freeze.serves_in_vain",
             places[0],
@@ -165,9 +139,7 @@ def check_paragraph_duties(facts: MinutesFacts, paragraph: ParagraphFacts) -> It
     if len(questions) > 1:
         sentence = f"olika personer deltar i olika frågor. {PARTIAL_MATTER_ADVICE}"
         yield paragraph.warning("part_of_matter", sentence, FixLocation.ATTENDANCE)
-    if facts.secretary is not None and not all(
-        facts.table.secretary(paragraph.place, q) for q in questions
-    ):
+    if facts.secretary is not None and not all(facts.table.secretary(paragraph.place, q) for q in questions):
         sentence = f"{facts.secretary.name} är inte med. Ange i närvaron vem som förde protokollet."
         yield paragraph.problem("nobody_wrote", sentence, FixLocation.ATTENDANCE)
 
@@ -179,18 +151,13 @@ def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict
     leave a seat empty is kept. Returns the regular's id for each substitute's id.
     """
     attending = [p for p in table.attendees if p.substitute and table.ever_present(p)]
-    replaced_ids = {p.replaces_id for p in attending} | {
-        change.replaces_id for p in attending for change in p.changes
-    }
+    replaced_ids = {p.replaces_id for p in attending} | {change.replaces_id for p in attending for change in p.changes}
     missing = [
         p
         for p in table.attendees
         if p.seated
         and p.id not in replaced_ids
-        and any(
-            table.presence_of(p, place) is Presence.AWAY and not has_recusal(p, place)
-            for place in table.every
-        )
+        and any(table.presence_of(p, place) is Presence.AWAY and not has_recusal(p, place) for place in table.every)
     ]
     pairs: dict[int, int] = {}
     for substitute in sorted(attending, key=lambda p: p.position):

@@ -100,14 +100,10 @@ def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFact
     winning_side = yes_side if passed else no_side
     winner = winning_side.means if passed is not None else ""
     sentences = [f"Resultat: {format_tally(yes, no, abstains)}."]
-    sentences += _describe_qualified_majority(
-        facts, place, ballot, required_yes, reached=bool(passed)
-    )
+    sentences += _describe_qualified_majority(facts, place, ballot, required_yes, reached=bool(passed))
     sentences += _describe_casting_vote(ballot) if tie else []
     if winner:
-        sentences.append(
-            f"{strip_abbreviation(facts.body_name)} har därmed beslutat {winning_side.decided}."
-        )
+        sentences.append(f"{strip_abbreviation(facts.body_name)} har därmed beslutat {winning_side.decided}.")
     return BallotResult(yes, no, abstains, passed, tie, winner, " ".join(sentences))
 
 
@@ -126,9 +122,7 @@ def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list
     return sides
 
 
-def _has_passed(
-    ballot: BallotFacts, yes: int, no: int, abstains: int, required_yes: int | None
-) -> bool | None:
+def _has_passed(ballot: BallotFacts, yes: int, no: int, abstains: int, required_yes: int | None) -> bool | None:
     """Return whether yes won; None without votes, or while a tie lacks a casting vote."""
     if yes + no + abstains == 0:
         return None
@@ -173,35 +167,25 @@ def _describe_qualified_majority(
 
 def _describe_casting_vote(ballot: BallotFacts) -> list[str]:
     sentences = ["Vid lika röstetal avgör ordförandens utslagsröst."]
-    return sentences + (
-        [f"Ordföranden röstar {CHOICE_WORDS[ballot.casting].lower()}."] if ballot.casting else []
-    )
+    return sentences + ([f"Ordföranden röstar {CHOICE_WORDS[ballot.casting].lower()}."] if ballot.casting else [])
 
 
 def _compute_election_result(ballot: BallotFacts) -> BallotResult:
     votes = sum(candidate.votes for candidate in ballot.candidates)
     blank = (ballot.abstain_count or 0) if ballot.secret else 0
     top_votes = max((candidate.votes for candidate in ballot.candidates), default=0)
-    leaders = tuple(
-        candidate.name
-        for candidate in ballot.candidates
-        if candidate.votes == top_votes and top_votes > 0
-    )
+    leaders = tuple(candidate.name for candidate in ballot.candidates if candidate.votes == top_votes and top_votes > 0)
     tie = len(leaders) > 1
     lot = ballot.lot_fell_on if ballot.lot_fell_on in leaders else ""
     winner = lot if tie else next(iter(leaders), "")
-    sentences = (
-        [f"Resultat: {_format_candidate_votes(ballot, blank)}."] if ballot.candidates else []
-    )
+    sentences = [f"Resultat: {_format_candidate_votes(ballot, blank)}."] if ballot.candidates else []
     if tie:
         lot_text = f", som utfaller på {lot}" if lot else ""
         sentences.append(f"Vid lika röstetal avgörs valet genom lottning{lot_text}.")
     if winner:
         sentences.append(f"{winner} är därmed vald.")
     passed = True if winner else None
-    return BallotResult(
-        votes, 0, blank, passed, tie, winner, " ".join(sentences), leaders if tie else ()
-    )
+    return BallotResult(votes, 0, blank, passed, tie, winner, " ".join(sentences), leaders if tie else ())
 
 
 def _format_candidate_votes(ballot: BallotFacts, blank: int) -> str:
@@ -214,9 +198,7 @@ def _format_candidate_votes(ballot: BallotFacts, blank: int) -> str:
 def _rank_candidates(ballot: BallotFacts) -> list[tuple[str, str]]:
     """Return (name, "4 röster") for each candidate, the most votes first."""
     ordered = sorted(ballot.candidates, key=lambda candidate: -candidate.votes)
-    return [
-        (candidate.name, pluralize(candidate.votes, "1 röst", "röster")) for candidate in ordered
-    ]
+    return [(candidate.name, pluralize(candidate.votes, "1 röst", "röster")) for candidate in ordered]
 
 
 def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
@@ -232,8 +214,7 @@ def describe_ballot_question(facts: MinutesFacts, place: int, ballot: BallotFact
         method_text = "med slutna sedlar" if ballot.secret else "genom öppen omröstning"
         return f"Valet{format_question_suffix(ballot.question)} sker {method_text}."
     method_text = (
-        f"{'Sluten votering' if ballot.secret else 'Votering'} "
-        f"begärs{format_question_suffix(ballot.question)}"
+        f"{'Sluten votering' if ballot.secret else 'Votering'} begärs{format_question_suffix(ballot.question)}"
     )
     yes, no = (side.means or "–" for side in describe_sides(facts, place, ballot))
     return f"{method_text} och verkställs. Ja-röst innebär {yes}; nej-röst innebär {no}."
@@ -252,10 +233,7 @@ def list_vote_rows(facts: MinutesFacts, ballot: BallotFacts) -> list[VoteRow]:
     """Return the table of a ballot in the order of the roster; a secret question has none."""
     if ballot.kind is BallotKind.ELECTION:
         organisations_by_name = {person.name: person.where for person in facts.attendees}
-        return [
-            VoteRow(name, organisations_by_name.get(name, ""), votes)
-            for name, votes in _rank_candidates(ballot)
-        ]
+        return [VoteRow(name, organisations_by_name.get(name, ""), votes) for name, votes in _rank_candidates(ballot)]
     choices = {} if ballot.secret else dict(ballot.votes)
     return [
         VoteRow(person.name, person.where, CHOICE_WORDS[choices[person.id]])
@@ -272,9 +250,7 @@ def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ballots = facts.at(place).deliberation.ballots
     sentences = []
     for index, ballot in enumerate(ballots):
-        names = facts.names(
-            {attendee_id for attendee_id, choice in ballot.votes if choice is Choice.ABSTAINS}
-        )
+        names = facts.names({attendee_id for attendee_id, choice in ballot.votes if choice is Choice.ABSTAINS})
         ballot_text = f" i den {_format_ordinal(index)} voteringen" if len(ballots) > 1 else ""
         if names:
             sentences.append(f"{join_words(names)} avstår från att rösta{ballot_text}.")

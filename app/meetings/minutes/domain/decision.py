@@ -13,12 +13,7 @@ from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.minutes.domain import ballots, endings, motions, questions
 from app.meetings.minutes.domain.drafts import RULING_KEY, Draft, DraftClause, Postponement
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import (
-    MinutesFacts,
-    MotionFacts,
-    ParagraphFacts,
-    cached_by_paragraph,
-)
+from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.questions import Standing
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 
@@ -102,9 +97,7 @@ class _Parts:
         self.open = list(draft.parts)
         self.leading: list[Clause] = []  # of a § without any part
 
-    def replace(
-        self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None
-    ) -> None:
+    def replace(self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None) -> None:
         """Replace those of the given parts that are open with clauses, at the first one."""
         replaced_keys = [key for key in self.open if not keys or key in keys]
         if not keys and not self.clauses and not self.leading:
@@ -112,9 +105,7 @@ class _Parts:
         for key in replaced_keys:
             self.clauses[key] = clauses if key == replaced_keys[0] else []
             self.open.remove(key)
-        if RULING_KEY in replaced_keys or (
-            not keys and self.draft.ruling is None and not self.ruling
-        ):
+        if RULING_KEY in replaced_keys or (not keys and self.draft.ruling is None and not self.ruling):
             self.ruling = ruling
 
     def list_clauses(self) -> list[Clause]:
@@ -140,9 +131,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     if source := _TAKES_NOTE.get(draft.outcome):
         parts.replace([RULING_KEY], [], None)
         added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
-    trailing_clauses = [
-        _to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts
-    ]
+    trailing_clauses = [_to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts]
     trailing_clauses.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
     immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
     clauses = (*parts.list_clauses(), *added, *trailing_clauses, *immediate)
@@ -188,9 +177,7 @@ def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponeme
         return
     source = ClauseSource.TABLING if ending.outcome is Outcome.TABLED else ClauseSource.REFERRAL
     text = endings.outcome_clause(ending, motions.list_part_texts(paragraph, keys))
-    parts.replace(
-        keys, [Clause(text, source)], ending.to_ruling(proposed.version if proposed else "")
-    )
+    parts.replace(keys, [Clause(text, source)], ending.to_ruling(proposed.version if proposed else ""))
 
 
 def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing) -> None:
@@ -211,10 +198,7 @@ def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing)
 
 
 def _find_ending(
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    standing: Standing,
-    postponements: Sequence[Postponement],
+    facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing, postponements: Sequence[Postponement]
 ) -> Ending:
     """Return the §'s outcome: withdrawn, else postponed, else as chosen or as voted."""
     chosen = paragraph.draft.outcome
@@ -283,9 +267,7 @@ def with_ruling(draft: Draft, decision: Decision, ruling: MatterRuling | None) -
         draft,
         ruling=ruling,
         outcome=draft.outcome if draft.outcome is Outcome.DECIDED else Outcome.NONE,
-        postponements=tuple(
-            each for each in draft.postponements if not motions.overlap(each.keys, [RULING_KEY])
-        ),
+        postponements=tuple(each for each in draft.postponements if not motions.overlap(each.keys, [RULING_KEY])),
         # A § that was stored as text may hold the very sentences that the ruling generates.
         clauses=tuple(clause for clause in draft.clauses if clause.text not in generated),
     )

@@ -55,8 +55,7 @@ def find_confirmation_query(
         )
     if decision.standing.answers and _has_own_text(paragraph, decision):
         return ConfirmationQuery(
-            "Att-satserna är skrivna eller ändrade för hand. Följer de propositionen och "
-            "omröstningen?",
+            "Att-satserna är skrivna eller ändrade för hand. Följer de propositionen och omröstningen?",
             "Att-satserna följer propositionen och omröstningen",
         )
     return None
@@ -68,23 +67,16 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
     proposed = set(paragraph.proposal[len(ruling.clauses) if ruling else 0 :])
     free_texts = {clause.text for clause in decision.clauses if clause.source is ClauseSource.FREE}
     draft_texts = {clause.text for clause in paragraph.draft.clauses}
-    return bool(free_texts - proposed) or (
-        not decision.replaces_all and bool(proposed - draft_texts)
-    )
+    return bool(free_texts - proposed) or (not decision.replaces_all and bool(proposed - draft_texts))
 
 
 def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
     """Return whether the stored confirmation is of this very decision and query."""
     answer = paragraph.draft.confirmation
-    return answer is not None and (answer.digest, answer.statement) == (
-        decision.digest,
-        query.statement,
-    )
+    return answer is not None and (answer.digest, answer.statement) == (decision.digest, query.statement)
 
 
-def confirmation_problems(
-    paragraph: ParagraphFacts, decision: Decision, matter: str = ""
-) -> Iterator[Problem]:
+def confirmation_problems(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Iterator[Problem]:
     """Yield a problem if the secretary has yet to confirm free text or an election."""
     query = find_confirmation_query(paragraph, decision, matter)
     if query and not is_confirmed(paragraph, decision, query):
@@ -136,16 +128,11 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         winner = questions.find_winner(facts, paragraph, act)
         if question is None:
             act_name = "en omröstning" if is_ballot else "en proposition"
-            sentence = (
-                f"{act_name} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
-            )
+            sentence = f"{act_name} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
             yield _problem_at_act(paragraph, act, "question_unknown", sentence)
         elif is_ballot and winner:
             winners_by_question[question] = winner
-        elif question != options.POINT_OF_ORDER and winner not in {
-            None,
-            winners_by_question.get(question, winner),
-        }:
+        elif question != options.POINT_OF_ORDER and winner not in {None, winners_by_question.get(question, winner)}:
             sentence = (
                 "efter omröstningen finner ordföranden något annat än omröstningens resultat. "
                 "Rätta propositionen, eller flytta den före omröstningen."
@@ -153,9 +140,7 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
             yield _problem_at_act(paragraph, act, "ballot_against", sentence)
 
 
-def _motion_problems(
-    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
-) -> Iterator[Problem]:
+def _motion_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
     """Report motions whose target is gone, and winning amendments that lack a ruling."""
     parts, standing = paragraph.draft.parts, paragraph.deliberation.standing_motions
     for motion in standing:
@@ -174,9 +159,7 @@ def _lacks_ruling(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:
     return paragraph.draft.ruling is not None and replaces_ruling and motion.ruling is None
 
 
-def _outcome_conflicts(
-    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
-) -> Iterator[Problem]:
+def _outcome_conflicts(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
     """Refuse a § that both postpones something and settles it."""
     draft, answers = paragraph.draft, decision.standing.answers
     stated = [postponement for postponement in draft.postponements if not postponement.text_only]
@@ -184,9 +167,7 @@ def _outcome_conflicts(
         draft.ruling is not None and draft.outcome in {Outcome.NOTED, Outcome.FILED}
     )
     if (sets_aside and answers) or any(
-        _contradicts(paragraph, answer, postponement)
-        for postponement in stated
-        for answer in answers
+        _contradicts(paragraph, answer, postponement) for postponement in stated for answer in answers
     ):
         sentence = (
             "utfallet är ett annat än det som propositionen eller omröstningen gav. Ändra "
@@ -194,9 +175,7 @@ def _outcome_conflicts(
         )
         yield paragraph.problem("outcome_against", sentence)
     for motion in decision.standing.postponing:
-        won_at = max(
-            index for index, answer in enumerate(answers) if answer.winner.motion_id == motion.id
-        )
+        won_at = max(index for index, answer in enumerate(answers) if answer.winner.motion_id == motion.id)
         postponement = Postponement(motions.ending_of(motion), motion.keys)
         for answer in answers[won_at + 1 :]:
             if answer.question.first != TODAY and _contradicts(paragraph, answer, postponement):
@@ -253,9 +232,7 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
         yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
 
 
-def _pending_problems(
-    facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
-) -> Iterator[Problem]:
+def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
     """Report motions never put to the meeting; an error if a ruling depends on it (rule K3)."""
     if decision.replaces_all and not decision.standing.rejected:
         return

@@ -86,11 +86,7 @@ class Draft:
         return replace(self, clauses=tuple(clause for clause in self.clauses if clause.key != key))
 
     def with_typed(
-        self,
-        typed: Sequence[tuple[int | None, str]],
-        *,
-        shown_keys: Collection[int],
-        additional: bool,
+        self, typed: Sequence[tuple[int | None, str]], *, shown_keys: Collection[int], additional: bool
     ) -> Self:
         """Replace the att-satser shown in the editor with the submitted (key, text) pairs.
 
@@ -101,9 +97,7 @@ class Draft:
         clauses: list[DraftClause] = []
         last_key = self.last_key
         for key, text in typed:
-            unclaimed = (
-                c for c in editable.values() if c.key in shown_keys and c.key not in claimed
-            )
+            unclaimed = (c for c in editable.values() if c.key in shown_keys and c.key not in claimed)
             stored = editable.get(key or 0) or next((c for c in unclaimed if c.text == text), None)
             if stored is None:
                 last_key += 1
@@ -149,11 +143,7 @@ class Draft:
                 for p in self.postponements
             ],
             "confirmation": confirmed
-            and {
-                "digest": confirmed.digest,
-                "name": confirmed.name,
-                "statement": confirmed.statement,
-            },
+            and {"digest": confirmed.digest, "name": confirmed.name, "statement": confirmed.statement},
             "last_key": self.last_key,
         }
 
@@ -161,9 +151,7 @@ class Draft:
     def from_json(cls, stored: Mapping[str, Any]) -> Self:
         return cls(
             clauses=tuple(
-                DraftClause(
-                    int(c["key"]), str(c["text"]), ClauseSource(c["source"]), c["additional"]
-                )
+                DraftClause(int(c["key"]), str(c["text"]), ClauseSource(c["source"]), c["additional"])
                 for c in stored["clauses"]
             ),
             ruling=MatterRuling.from_json(stored["ruling"]),
@@ -182,15 +170,12 @@ def draft_from_proposal(proposal: Sequence[str], ruling: MatterRuling | None = N
     """Return the draft that a § begins with; the ruling's att-satser come first in a proposal."""
     texts = proposal[len(ruling.clauses) :] if ruling else proposal
     clauses = tuple(
-        DraftClause(key, text, _STANDARD.get(text, ClauseSource.FREE))
-        for key, text in enumerate(texts, start=1)
+        DraftClause(key, text, _STANDARD.get(text, ClauseSource.FREE)) for key, text in enumerate(texts, start=1)
     )
     return Draft(clauses, ruling, last_key=len(clauses))
 
 
-def draft_from_text(
-    clauses: Sequence[str], ending: Ending, *, proposal: Sequence[str], at_once: bool
-) -> Draft:
+def draft_from_text(clauses: Sequence[str], ending: Ending, *, proposal: Sequence[str], at_once: bool) -> Draft:
     """Return the draft of a § that is stored as text alone, as releases 1 and 2 stored it.
 
     An att-sats is linked to the §'s outcome only if it is exactly the one that the outcome

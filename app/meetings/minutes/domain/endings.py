@@ -59,10 +59,7 @@ def outcome_clause(ending: Ending, parts: Sequence[str] = ()) -> str:
     if ending.outcome is Outcome.TABLED:
         return f"bordlägga ärendet till {format_until(ending)}{format_parts(parts)}"
     if ending.outcome is Outcome.REFERRED_BACK:
-        return (
-            f"återremittera ärendet {format_referral_purpose(ending.reason)}".rstrip()
-            + format_parts(parts)
-        )
+        return f"återremittera ärendet {format_referral_purpose(ending.reason)}".rstrip() + format_parts(parts)
     return {Outcome.FILED: FILED_CLAUSE, Outcome.NOTED: NOTED_CLAUSE}.get(ending.outcome, "")
 
 

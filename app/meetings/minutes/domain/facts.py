@@ -181,9 +181,7 @@ class Deliberation:
         proposition_count = len(self.propositions)
         acts: list[PropositionFacts | BallotFacts] = list(self.propositions)
         for ballot in reversed(self.ballots):
-            acts.insert(
-                proposition_count if ballot.put_before is None else ballot.put_before, ballot
-            )
+            acts.insert(proposition_count if ballot.put_before is None else ballot.put_before, ballot)
         return tuple(acts)
 
 
@@ -257,23 +255,15 @@ class ParagraphFacts:
     def draft(self) -> Draft:
         """The stored draft, or one rebuilt from the text of a § that has none."""
         ending = Ending(self.outcome, self.outcome_reason, self.tabled_until)
-        return self.stored_draft or draft_from_text(
-            self.clauses, ending, proposal=self.proposal, at_once=self.at_once
-        )
+        return self.stored_draft or draft_from_text(self.clauses, ending, proposal=self.proposal, at_once=self.at_once)
 
     def problem(
-        self,
-        code: str,
-        sentence: str,
-        place: FixLocation = FixLocation.PARAGRAPH,
-        weight: Severity = Severity.ERROR,
+        self, code: str, sentence: str, place: FixLocation = FixLocation.PARAGRAPH, weight: Severity = Severity.ERROR
     ) -> Problem:
         """Build a problem about this §; by default an error that stops the freezing."""
         return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
 
-    def warning(
-        self, code: str, sentence: str, place: FixLocation = FixLocation.PARAGRAPH
-    ) -> Problem:
+    def warning(self, code: str, sentence: str, place: FixLocation = FixLocation.PARAGRAPH) -> Problem:
         """Build a warning about this §, which does not stop the freezing."""
         return self.problem(code, sentence, place, Severity.WARNING)
 
@@ -397,9 +387,7 @@ class MinutesFacts:
 
     def beside(self, paragraph: ParagraphFacts, step: int) -> ParagraphFacts | None:
         """Return the § ``step`` places from another, or None past either end."""
-        return (
-            self.at(paragraph.place + step) if paragraph.place + step in self.table.every else None
-        )
+        return self.at(paragraph.place + step) if paragraph.place + step in self.table.every else None
 
     @property
     def pattern(self) -> str:
@@ -413,9 +401,7 @@ class MinutesFacts:
     def spans(self, places: Iterable[int]) -> str:
         """Return "§§ 57–63, 65–70" for some places."""
         numbers = {self.at(place).number for place in places}
-        return terms.format_runs_label(
-            self.pattern, terms.group_into_runs(numbers), self.held_on.year
-        )
+        return terms.format_runs_label(self.pattern, terms.group_into_runs(numbers), self.held_on.year)
 
 
 _T = TypeVar("_T")

@@ -20,14 +20,7 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, has_recusal
-from app.meetings.minutes.domain.terms import (
-    SIGNER_WORDS,
-    FixLocation,
-    Outcome,
-    Problem,
-    Severity,
-    SignerRole,
-)
+from app.meetings.minutes.domain.terms import SIGNER_WORDS, FixLocation, Outcome, Problem, Severity, SignerRole
 from app.meetings.minutes.domain.wall import is_unread, lacks_decision, needs_quorum
 
 
@@ -40,9 +33,7 @@ class SignerFacts:
     role: SignerRole
 
 
-def freezing_problems(
-    facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()
-) -> list[Problem]:
+def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()) -> list[Problem]:
     """List the errors and warnings to see to before freezing the minutes (rules K6, F13, ATT).
 
     ``left_out`` is (position, heading) of the items on the agenda that no § is about.
@@ -50,11 +41,7 @@ def freezing_problems(
     return [
         *_check_roles(facts),
         *check_roster(facts),
-        *(
-            problem
-            for paragraph in facts.paragraphs
-            for problem in paragraph_problems(facts, paragraph)
-        ),
+        *(problem for paragraph in facts.paragraphs for problem in paragraph_problems(facts, paragraph)),
         *_check_attester_presence(facts),
         *_warn_of_items_left_out(left_out),
         *_check_unwritten_paragraphs(facts),
@@ -73,8 +60,7 @@ class Unfinished:
 def check_earlier_meetings(earlier: Iterable[Unfinished]) -> list[Problem]:
     """Warn of earlier meetings that were not held or whose minutes are not frozen (rule NUM)."""
     return [
-        _not_frozen_warning(meeting.day) if meeting.was_held else _not_held_warning(meeting.day)
-        for meeting in earlier
+        _not_frozen_warning(meeting.day) if meeting.was_held else _not_held_warning(meeting.day) for meeting in earlier
     ]
 
 
@@ -115,21 +101,12 @@ def list_signers(facts: MinutesFacts) -> list[SignerFacts]:
     the minutes for a few §§ signs as attester.
     """
     table = facts.table
-    chairs = [
-        table.chair(place, question)
-        for place in table.every
-        for question in table.questions_at(place)
-    ]
-    secretaries = [
-        table.secretary(place, question)
-        for place in table.every
-        for question in table.questions_at(place)
-    ]
+    chairs = [table.chair(place, question) for place in table.every for question in table.questions_at(place)]
+    secretaries = [table.secretary(place, question) for place in table.every for question in table.questions_at(place)]
     signer_facts = [
         SignerFacts(person.person_id, person.name, role)
         for person in facts.attendees
-        if (role := _choose_signer_role(person, led=person in chairs, wrote=person in secretaries))
-        is not None
+        if (role := _choose_signer_role(person, led=person in chairs, wrote=person in secretaries)) is not None
     ]
     return sorted(signer_facts, key=lambda signer: list(SignerRole).index(signer.role))
 
@@ -201,8 +178,7 @@ def _check_attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]
         yield Problem(
             "freeze.attester_absent",
             None,
-            f"{person.name} ska justera men var inte närvarande. Ändra närvaron eller utse någon "
-            "annan.",
+            f"{person.name} ska justera men var inte närvarande. Ändra närvaron eller utse någon annan.",
             FixLocation.ATTENDANCE,
             attendee_id=person.id,
         )
@@ -214,9 +190,7 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         yield paragraph.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
     if any(not text.strip() for text in paragraph.clauses):
         yield paragraph.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
-    for question in (
-        facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) else ()
-    ):
+    for question in facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) else ():
         quorum = facts.table.quorum(paragraph.place, question)
         if not quorum.reached:
             yield paragraph.problem(
@@ -227,10 +201,7 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
             )
     yield from check_paragraph_duties(facts, paragraph)
     if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):
-        sentence = (
-            "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare "
-            "en justerare."
-        )
+        sentence = "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare en justerare."
         yield paragraph.problem("nobody_to_attest", sentence, FixLocation.DUTIES)
     yield from outcome_problems(paragraph)
     yield from break_problems(facts, paragraph.place)
@@ -249,21 +220,14 @@ def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:
     places = [
         paragraph.place
         for paragraph in facts.paragraphs
-        if (
-            eligible := [
-                p
-                for p in _list_eligible_attesters(facts, paragraph.place)
-                if facts.table.ever_present(p)
-            ]
-        )
+        if (eligible := [p for p in _list_eligible_attesters(facts, paragraph.place) if facts.table.ever_present(p)])
         and not any(person in eligible for person in facts.table.present(paragraph.place))
     ]
     if places:
         yield Problem(
             "freeze.attester_gone",
             None,
-            f"{facts.spans(places)}: den som ska justera var inte med. Utse också någon som "
-            "var det.",
+            f"{facts.spans(places)}: den som ska justera var inte med. Utse också någon som var det.",
             FixLocation.DUTIES,
             Severity.WARNING,
         )
@@ -282,29 +246,15 @@ def _warn_of_items_left_out(items: Sequence[tuple[int, str]]) -> Iterator[Proble
 
 def _check_unwritten_paragraphs(facts: MinutesFacts) -> Iterator[Problem]:
     """Warn of decisions unreviewed since the agenda, and of §§ with only a heading."""
-    untouched = [
-        paragraph.place
-        for paragraph in facts.paragraphs
-        if is_unread(facts, paragraph) and paragraph.clauses
-    ]
+    untouched = [paragraph.place for paragraph in facts.paragraphs if is_unread(facts, paragraph) and paragraph.clauses]
     empty = [paragraph.place for paragraph in facts.paragraphs if _has_only_heading(paragraph)]
     for code, places, advice in (
-        (
-            "untouched",
-            untouched,
-            "beslutet är oförändrat från förslaget. Kontrollera att det stämmer.",
-        ),
-        (
-            "empty",
-            empty,
-            "bara rubriken kommer med. Skriv vad som togs upp, eller ta bort paragrafen.",
-        ),
+        ("untouched", untouched, "beslutet är oförändrat från förslaget. Kontrollera att det stämmer."),
+        ("empty", empty, "bara rubriken kommer med. Skriv vad som togs upp, eller ta bort paragrafen."),
     ):
         if places:
             sentence = f"{facts.spans(places)}: {advice}"
-            yield Problem(
-                f"freeze.{code}", places[0], sentence, FixLocation.PARAGRAPH, Severity.WARNING
-            )
+            yield Problem(f"freeze.{code}", places[0], sentence, FixLocation.PARAGRAPH, Severity.WARNING)
 
 
 def _has_only_heading(paragraph: ParagraphFacts) -> bool:
@@ -313,12 +263,7 @@ def _has_only_heading(paragraph: ParagraphFacts) -> bool:
         paragraph.standing is StandingPart.NONE
         and paragraph.outcome is Outcome.NONE
         and paragraph.kind not in ASKS_FOR_DECISION
-        and not (
-            paragraph.background.strip()
-            or paragraph.notes.strip()
-            or paragraph.clauses
-            or paragraph.annexes
-        )
+        and not (paragraph.background.strip() or paragraph.notes.strip() or paragraph.clauses or paragraph.annexes)
         and paragraph.deliberation == NO_DELIBERATION
     )
 
@@ -420,9 +365,7 @@ _REASON_NOT_IN_MINUTES = (
 )
 
 
-def find_number_gaps(
-    listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]
-) -> list[Gap]:
+def find_number_gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) -> list[Gap]:
     """List the gaps in each body's series of § numbers, with the reason for each (NUM).
 
     ``listed`` is (body id, number) of every § in the list.
@@ -432,15 +375,13 @@ def find_number_gaps(
         listed_by_body.setdefault(body_id, set()).add(number)
     reasons_by_body: dict[int, dict[int, str]] = {}
     for unlisted_number in unlisted:
-        reasons_by_body.setdefault(unlisted_number.body_id, {})[unlisted_number.number] = (
-            _describe_unlisted(unlisted_number)
+        reasons_by_body.setdefault(unlisted_number.body_id, {})[unlisted_number.number] = _describe_unlisted(
+            unlisted_number
         )
     return [
         gap
         for body_id in sorted({*listed_by_body, *reasons_by_body})
-        for gap in _find_body_gaps(
-            body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {})
-        )
+        for gap in _find_body_gaps(body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {}))
     ]
 
 
@@ -451,15 +392,11 @@ def _describe_unlisted(unlisted: UnlistedNumber) -> str:
     if unlisted.unlocked:
         return f"{subject} är upplåst och skrivs igen. Paragraferna behåller sina nummer."
     return (
-        f"{subject} skrivs. Numren gavs när en paragraf skulle justeras omedelbart, "
-        "tillsammans med "
-        "dem som står före."
+        f"{subject} skrivs. Numren gavs när en paragraf skulle justeras omedelbart, tillsammans med dem som står före."
     )
 
 
-def _find_body_gaps(
-    body_id: int, listed_numbers: set[int], reasons_by_number: Mapping[int, str]
-) -> list[Gap]:
+def _find_body_gaps(body_id: int, listed_numbers: set[int], reasons_by_number: Mapping[int, str]) -> list[Gap]:
     known_numbers = listed_numbers | set(reasons_by_number)
     body_gaps: list[Gap] = []
     for number in range(1, max(known_numbers) + 1):

@@ -9,11 +9,7 @@ from typing import Any
 
 from app.kernel.text.swedish import format_time
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import (
-    SignerFacts,
-    build_signature_row,
-    paragraph_problems,
-)
+from app.meetings.minutes.domain.freezing import SignerFacts, build_signature_row, paragraph_problems
 from app.meetings.minutes.domain.presence import Attendee, has_recusal
 from app.meetings.minutes.domain.roster import list_recused_at
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
@@ -53,14 +49,8 @@ def list_paragraph_signers(facts: MinutesFacts, place: int) -> list[SignerFacts]
     table = facts.table
     attesting = [person for person in facts.attesters if not has_recusal(person, place)]
     candidates: list[tuple[Attendee | None, SignerRole]] = [
-        *(
-            (table.chair(place, question), SignerRole.CHAIR)
-            for question in table.questions_at(place)
-        ),
-        *(
-            (table.secretary(place, question), SignerRole.SECRETARY)
-            for question in table.questions_at(place)
-        ),
+        *((table.chair(place, question), SignerRole.CHAIR) for question in table.questions_at(place)),
+        *((table.secretary(place, question), SignerRole.SECRETARY) for question in table.questions_at(place)),
         *((person, SignerRole.ATTESTER) for person in attesting),
     ]
     signers_by_id: dict[int, SignerFacts] = {}
@@ -75,20 +65,14 @@ def immediate_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[P
     """Return what is missing before a § can be frozen by itself (rules IMM, K6, ATT)."""
     problems = []
     if not paragraph.at_once:
-        problems.append(
-            paragraph.problem("not_declared", "paragrafen är inte förklarad omedelbart justerad.")
-        )
+        problems.append(paragraph.problem("not_declared", "paragrafen är inte förklarad omedelbart justerad."))
     if not facts.attesters:
         advice = "Välj den som utsågs på sammanträdet, så att paragrafen kan justeras."
-        problems.append(
-            Problem("immediate.no_attester", None, f"Ingen justerare är vald. {advice}")
-        )
+        problems.append(Problem("immediate.no_attester", None, f"Ingen justerare är vald. {advice}"))
     return [*problems, *paragraph_problems(facts, paragraph)]
 
 
-def list_changes_since_frozen(
-    frozen: Mapping[str, Any], current: Mapping[str, Any], place: int
-) -> list[str]:
+def list_changes_since_frozen(frozen: Mapping[str, Any], current: Mapping[str, Any], place: int) -> list[str]:
     """Name in Swedish the parts of a § that have changed since it was frozen alone (rule IMM).
 
     ``frozen`` is the context of its own document, and ``current`` that of the whole minutes, where
@@ -96,9 +80,7 @@ def list_changes_since_frozen(
     """
     frozen_paragraph, current_paragraph = frozen["paragrafer"][0], current["paragrafer"][place - 1]
     changed_names = [
-        word
-        for name, word in _COMPARED_FIELDS.items()
-        if frozen_paragraph[name] != current_paragraph[name]
+        word for name, word in _COMPARED_FIELDS.items() if frozen_paragraph[name] != current_paragraph[name]
     ]
     if _extract_participation(frozen, 1) != _extract_participation(current, place):
         changed_names.append("vilka som deltog eller vad de heter i personregistret")
@@ -107,27 +89,19 @@ def list_changes_since_frozen(
 
 def with_attendee_names(facts: MinutesFacts, names: Mapping[int, str]) -> MinutesFacts:
     """Return the minutes with other names for some people, by person id."""
-    people = (
-        replace(attendee, name=names.get(attendee.person_id, attendee.name))
-        for attendee in facts.attendees
-    )
+    people = (replace(attendee, name=names.get(attendee.person_id, attendee.name)) for attendee in facts.attendees)
     return replace(facts, attendees=tuple(people))
 
 
 def _extract_participation(context: Mapping[str, Any], place: int) -> list[object]:
     """Return a §'s participants, their roles and its quorum from a context, for comparing."""
-    people, participation = (
-        context["deltagande"]["personer"],
-        context["deltagande"]["paragrafer"][place - 1],
-    )
+    people, participation = (context["deltagande"]["personer"], context["deltagande"]["paragrafer"][place - 1])
     rows = [(row["namn"], row["text"], row.get("ersatter", "")) for row in people]
     names = [[rows[index] for index in participation[name]] for name in ROSTER_KEYS]
     return [*names, participation["beslutsforhet"]]
 
 
-def check_immediate_paragraphs(
-    facts: MinutesFacts, differing: Mapping[int, Sequence[str]]
-) -> list[Problem]:
+def check_immediate_paragraphs(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) -> list[Problem]:
     """List the problems that immediately attested §§ cause for the whole minutes (rule IMM).
 
     ``differing`` has, by the id of a § that is frozen alone, the parts that have changed since.
@@ -139,15 +113,12 @@ def check_immediate_paragraphs(
     ]
 
 
-def _check_immediate_paragraph(
-    paragraph: ParagraphFacts, differing: Sequence[str]
-) -> Iterator[Problem]:
+def _check_immediate_paragraph(paragraph: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:
     """Report a § for immediate attestation that is not locked, not signed, or changed."""
     if paragraph.at_once and paragraph.immediate_version is None:
         yield paragraph.warning(
             "immediate_not_frozen",
-            "paragrafen ska justeras omedelbart men är inte låst för det. Lås den "
-            "först om den ska justeras för sig.",
+            "paragrafen ska justeras omedelbart men är inte låst för det. Lås den först om den ska justeras för sig.",
         )
     if paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is None:
         yield paragraph.problem(
@@ -165,15 +136,7 @@ def _check_immediate_paragraph(
 
 _MINUTES_FROM = "Protokoll från"
 
-_COPIED_KEYS = (
-    "forbund",
-    "organ",
-    "datum",
-    "dnr",
-    "sammantradesdatum",
-    "justerare",
-    "beslut_forst",
-)
+_COPIED_KEYS = ("forbund", "organ", "datum", "dnr", "sammantradesdatum", "justerare", "beslut_forst")
 
 
 def build_immediate_context(
@@ -186,9 +149,7 @@ def build_immediate_context(
         **{name: minutes_context[name] for name in _COPIED_KEYS},
         **{name: [people[index] for index in participation[name]] for name in ROSTER_KEYS},
         "dokumenttyp": KIND_HEADING,
-        "rubrik": minutes_context["rubrik"].replace(
-            _MINUTES_FROM, f"Omedelbart justerad {paragraph.label} från", 1
-        ),
+        "rubrik": minutes_context["rubrik"].replace(_MINUTES_FROM, f"Omedelbart justerad {paragraph.label} från", 1),
         "protokollets_rubrik": minutes_context["rubrik"],
         "inledning": f"{paragraph.label} justeras omedelbart och för sig. "
         "Protokollet från sammanträdet "
@@ -198,8 +159,7 @@ def build_immediate_context(
         "javiga": _build_recused_rows(facts, paragraph.place),
         "paragrafspann": paragraph.label,
         "underskrifter": [
-            build_signature_row(signer, wrote_too=_also_took_minutes(facts, paragraph, signer))
-            for signer in signers
+            build_signature_row(signer, wrote_too=_also_took_minutes(facts, paragraph, signer)) for signer in signers
         ],
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signers],
         "anslag": {**minutes_context["anslag"], "paragrafspann": paragraph.label},
@@ -222,10 +182,7 @@ def _extract_participants(
     paragraph_participation = participation["paragrafer"][place - 1]
     person_indexes = [index for name in ROSTER_KEYS for index in paragraph_participation[name]]
     people = [participation["personer"][index] for index in person_indexes]
-    lists = {
-        name: [person_indexes.index(index) for index in paragraph_participation[name]]
-        for name in ROSTER_KEYS
-    }
+    lists = {name: [person_indexes.index(index) for index in paragraph_participation[name]] for name in ROSTER_KEYS}
     return people, {"beslutsforhet": paragraph_participation["beslutsforhet"], **lists}
 
 

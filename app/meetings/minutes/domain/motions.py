@@ -12,11 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.minutes.domain import endings
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import (
-    MinutesFacts,
-    MotionFacts,
-    ParagraphFacts,
-)
+from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee, Presence, PresenceTable
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
 
@@ -86,8 +82,7 @@ def list_possible_movers(table: PresenceTable, place: int) -> list[Attendee]:
     return [
         person
         for person in table.attendees
-        if person in serving
-        or (person.seated and table.overall_presence(person, place) is Presence.PARTLY)
+        if person in serving or (person.seated and table.overall_presence(person, place) is Presence.PARTLY)
     ]
 
 
@@ -99,20 +94,14 @@ def motion_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def motion_sentence(facts: MinutesFacts, place: int, motion: MotionFacts) -> str:
     """Return "Karin Wallmark och Göran Lidgren yrkar avslag."."""
-    return (
-        f"{format_names(facts, motion.movers)} yrkar "
-        f"{_format_motion(facts, facts.at(place), motion)}."
-    )
+    return f"{format_names(facts, motion.movers)} yrkar {_format_motion(facts, facts.at(place), motion)}."
 
 
 def withdrawn_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
     """Return what the editor shows for a motion that was withdrawn; the minutes never do (K3)."""
     possessive = "sitt yrkande" if len(motion.movers) == 1 else "sitt gemensamma yrkande"
     subject = f"{_motion_noun(motion.kind)}: {motion.text}" if motion.text else ""
-    return (
-        f"{format_names(facts, motion.movers)} återtar {possessive} om "
-        f"{subject or _motion_noun(motion.kind)}."
-    )
+    return f"{format_names(facts, motion.movers)} återtar {possessive} om {subject or _motion_noun(motion.kind)}."
 
 
 def _motion_noun(kind: MotionKind) -> str:
@@ -142,9 +131,7 @@ def _format_postponement(motion: MotionFacts) -> str:
     return "ärendet bordläggs" + (f" till {endings.format_until(ending)}" if ending.until else "")
 
 
-def _format_side(
-    facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts, parts: Sequence[str]
-) -> str:
+def _format_side(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts, parts: Sequence[str]) -> str:
     """Word a motion to approve or reject; its custom text is only added to that."""
     approves = motion.kind is MotionKind.APPROVAL
     lead = "bifall till" if approves else "avslag på"
@@ -176,12 +163,7 @@ def format_body_name(facts: MinutesFacts) -> str:
 
 
 def election_clause(
-    people: Iterable[str],
-    *,
-    office: str,
-    first: date | None = None,
-    last: date | None = None,
-    term: str = "",
+    people: Iterable[str], *, office: str, first: date | None = None, last: date | None = None, term: str = ""
 ) -> str:
     """Return "utse Karin Wallmark till vice ordförande för tiden 1 april 2017–31 mars 2021".
 

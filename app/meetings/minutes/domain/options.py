@@ -4,13 +4,7 @@ from dataclasses import dataclass
 from itertools import combinations
 
 from app.meetings.minutes.domain import endings, motions
-from app.meetings.minutes.domain.facts import (
-    MinutesFacts,
-    MotionFacts,
-    Option,
-    ParagraphFacts,
-    PropositionFacts,
-)
+from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, Option, ParagraphFacts, PropositionFacts
 from app.meetings.minutes.domain.terms import MotionKind, OptionKind
 
 PROPOSAL = Option(OptionKind.PROPOSAL)
@@ -65,18 +59,12 @@ def list_questions(paragraph: ParagraphFacts) -> list[Question]:
             if motions.overlap(first.keys, second.keys)
         ),
         MAIN_QUESTION,
-        *(
-            Question(option_of(motion), REJECTION)
-            for motion in standing
-            if motion.kind in motions.NEEDS_TEXT
-        ),
+        *(Question(option_of(motion), REJECTION) for motion in standing if motion.kind in motions.NEEDS_TEXT),
         POINT_OF_ORDER,
     ]
 
 
-def find_question(
-    paragraph: ParagraphFacts, side: Option | None, other: Option | None
-) -> Question | None:
+def find_question(paragraph: ParagraphFacts, side: Option | None, other: Option | None) -> Question | None:
     """Return the question between two options, if it can be put."""
     return next((q for q in list_questions(paragraph) if set(q.sides) == {side, other}), None)
 
@@ -98,9 +86,7 @@ class Wording:
     decided: str  # "Styrelsen har därmed beslutat att bifalla förslaget"
 
 
-def word_option(
-    facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option
-) -> Wording:
+def word_option(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option) -> Wording:
     """Return the standard wording for one side of a question; empty for a point of order."""
     body = motions.format_body_name(facts)
     if question == POINT_OF_ORDER:
@@ -155,10 +141,7 @@ def word_proposition(
         standard = word_option(facts, paragraph, question, proposition.winner).finding
         question_text = question_text or word_question(facts, paragraph, question)
         finding = f"{finding}, det vill säga att {standard}" if finding else standard
-    return (
-        f"Ordföranden ställer {order}proposition på {question_text or '–'} och finner att "
-        f"{finding or '–'}."
-    )
+    return f"Ordföranden ställer {order}proposition på {question_text or '–'} och finner att {finding or '–'}."
 
 
 def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -166,7 +149,4 @@ def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
     paragraph = facts.at(place)
     propositions = paragraph.deliberation.propositions
     orders = [""] if len(propositions) == 1 else ["först ", *["därefter "] * len(propositions)]
-    return [
-        word_proposition(facts, paragraph, *pair)
-        for pair in zip(propositions, orders, strict=False)
-    ]
+    return [word_proposition(facts, paragraph, *pair) for pair in zip(propositions, orders, strict=False)]

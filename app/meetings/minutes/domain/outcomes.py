@@ -7,12 +7,7 @@ from datetime import timedelta
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import Hours, minutes_between
 from app.meetings.minutes.domain.decision import list_returning
-from app.meetings.minutes.domain.endings import (
-    RETURNS,
-    Ending,
-    format_referral_purpose,
-    format_until,
-)
+from app.meetings.minutes.domain.endings import RETURNS, Ending, format_referral_purpose, format_until
 from app.meetings.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome, Problem
 
@@ -54,10 +49,7 @@ def describe_ending(ending: Ending, *, partly: bool = False) -> str:
     subject = "En del av ärendet" if partly else "Ärendet"
     sentences = {
         Outcome.TABLED: f"{subject} bordläggs till {format_until(ending)}.",
-        Outcome.REFERRED_BACK: (
-            f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()
-        )
-        + ".",
+        Outcome.REFERRED_BACK: (f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()) + ".",
         Outcome.WITHDRAWN: WITHDRAWN_SENTENCE,
         Outcome.FILED: "Redovisningen läggs till handlingarna.",
         Outcome.NOTED: "Informationen antecknas till protokollet.",
@@ -89,8 +81,7 @@ def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Point out a referral without a reason, and a withdrawn matter that has a decision."""
     if paragraph.outcome is Outcome.REFERRED_BACK and not paragraph.outcome_reason:
         yield paragraph.warning(
-            "referred_no_reason",
-            "det framgår inte varför ärendet återremitteras. Ange det under Utfall.",
+            "referred_no_reason", "det framgår inte varför ärendet återremitteras. Ange det under Utfall."
         )
     if paragraph.outcome is Outcome.WITHDRAWN and paragraph.clauses:
         yield paragraph.warning("withdrawn_decides", "ärendet utgår men har ett beslut.")
@@ -109,11 +100,7 @@ def break_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a sentence for each adjournment during a §."""
     breaks = [adjournment for adjournment in facts.breaks if adjournment.place == place]
     if not facts.hours.several_days:
-        breaks.sort(
-            key=lambda adjournment: (
-                minutes_between(facts.hours.starts_at, adjournment.starts_at) or 0
-            )
-        )
+        breaks.sort(key=lambda adjournment: minutes_between(facts.hours.starts_at, adjournment.starts_at) or 0)
     return [f"Sammanträdet ajourneras {format_break(adjournment)}." for adjournment in breaks]
 
 
@@ -150,12 +137,8 @@ def _describe_out_of_order(facts: MinutesFacts, place: int) -> Iterator[str]:
     in_order = _longest_run_in_agenda_order(summoned)
     if paragraph not in summoned or paragraph in in_order:
         return
-    later = [
-        p for p in in_order if p.place > place and _agenda_position(p) < _agenda_position(paragraph)
-    ]
-    earlier = [
-        p for p in in_order if p.place < place and _agenda_position(p) > _agenda_position(paragraph)
-    ]
+    later = [p for p in in_order if p.place > place and _agenda_position(p) < _agenda_position(paragraph)]
+    earlier = [p for p in in_order if p.place < place and _agenda_position(p) > _agenda_position(paragraph)]
     prefix = f"Ärende {paragraph.agenda_number} på dagordningen behandlas"
     if later:
         yield f"{prefix} före ärende {later[0].agenda_number}."
@@ -183,9 +166,7 @@ def _longest_run_in_agenda_order(paragraphs: Sequence[ParagraphFacts]) -> list[P
     return best_runs[-1] if best_runs else []
 
 
-def check_break(
-    hours: Hours, adjournment: Break, *, ended: bool, others: Sequence[Break] = ()
-) -> str:
+def check_break(hours: Hours, adjournment: Break, *, ended: bool, others: Sequence[Break] = ()) -> str:
     """Return the error code for an invalid adjournment, or an empty string.
 
     It must end after it begins, fall within the meeting's ``hours`` (whose end counts once it has
@@ -200,9 +181,7 @@ def check_break(
         return "break.backwards"
     if ended and span[1] > hours.minutes:
         return "break.after_closing"
-    other_spans = [
-        other for other in (_break_offsets(hours, other_break) for other_break in others) if other
-    ]
+    other_spans = [other for other in (_break_offsets(hours, other_break) for other_break in others) if other]
     overlaps = any(span[0] < end and start < span[1] for start, end in other_spans)
     return "break.overlaps" if overlaps else ""
 
@@ -217,12 +196,6 @@ def _break_offsets(hours: Hours, adjournment: Break) -> tuple[int, int] | None:
 def break_problems(facts: MinutesFacts, place: int) -> Iterator[Problem]:
     """Report adjournments at a § that fall outside the meeting's hours after those changed."""
     for adjournment in facts.breaks:
-        if adjournment.place == place and check_break(
-            facts.hours, adjournment, ended=facts.closed_at is not None
-        ):
-            sentence = (
-                f"ajourneringen {format_break(adjournment)} ligger utanför sammanträdets tid."
-            )
-            yield facts.at(place).problem(
-                "break_outside", f"{sentence} Rätta ajourneringen eller tiden."
-            )
+        if adjournment.place == place and check_break(facts.hours, adjournment, ended=facts.closed_at is not None):
+            sentence = f"ajourneringen {format_break(adjournment)} ligger utanför sammanträdets tid."
+            yield facts.at(place).problem("break_outside", f"{sentence} Rätta ajourneringen eller tiden.")

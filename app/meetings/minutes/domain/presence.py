@@ -160,10 +160,7 @@ class PresenceTable:
 
     def questions_at(self, place: int) -> tuple[str, ...]:
         """Return "" for the § as a whole, then its questions with other participants."""
-        return (
-            "",
-            *(question for question_place, question in self.questions if question_place == place),
-        )
+        return ("", *(question for question_place, question in self.questions if question_place == place))
 
     def presence_of(self, person: Attendee, place: int, question: str = "") -> Presence:
         """Return a person's presence (away, partly, whole) at a § or one of its questions."""
@@ -173,9 +170,7 @@ class PresenceTable:
 
     def overall_presence(self, person: Attendee, place: int) -> Presence:
         """Return a person's presence across all questions of a §; partly if they differ."""
-        presences = {
-            self.presence_of(person, place, question) for question in self.questions_at(place)
-        }
+        presences = {self.presence_of(person, place, question) for question in self.questions_at(place)}
         return presences.pop() if len(presences) == 1 else Presence.PARTLY
 
     def serving(self, place: int, question: str = "") -> tuple[Service, ...]:
@@ -186,11 +181,7 @@ class PresenceTable:
     def servers(self, place: int, *questions: str) -> list[Attendee]:
         """Return the people who serve in some questions of a place; in any, when none is named."""
         chosen_questions = questions or self.questions_at(place)
-        serving_ids = {
-            service.person.id
-            for question in chosen_questions
-            for service in self.serving(place, question)
-        }
+        serving_ids = {service.person.id for question in chosen_questions for service in self.serving(place, question)}
         return [person for person in self.attendees if person.id in serving_ids]
 
     def quorum(self, place: int, question: str = "") -> Quorum:
@@ -203,9 +194,7 @@ class PresenceTable:
 
     def ever_present(self, person: Attendee) -> bool:
         """Return whether a person attended any part of the meeting."""
-        at_some_question = any(
-            question_presence.presence[person.id] for question_presence in self.questions.values()
-        )
+        at_some_question = any(question_presence.presence[person.id] for question_presence in self.questions.values())
         return at_some_question or any(self.presence[person.id])
 
     @property
@@ -215,9 +204,7 @@ class PresenceTable:
 
     def chair(self, place: int, question: str = "") -> Attendee | None:
         """Return who chairs a §: the person chosen for it, the chair, else the vice chair."""
-        fully_present = [
-            p for p in self.attendees if self.presence_of(p, place, question) is Presence.WHOLE
-        ]
+        fully_present = [p for p in self.attendees if self.presence_of(p, place, question) is Presence.WHOLE]
         chosen = _list_chosen_for_duty(fully_present, ChangeKind.CHAIRING, place, question)
         chairs = [person for person in fully_present if person.chairs]
         vice_chairs = [person for person in fully_present if person.capacity is Capacity.VICE_CHAIR]
@@ -230,13 +217,9 @@ class PresenceTable:
 
     def secretary(self, place: int, question: str = "") -> Attendee | None:
         """Return who takes the minutes of a place: the one chosen for it, else the secretary."""
-        present_people = [
-            person for person in self.attendees if self.presence_of(person, place, question)
-        ]
+        present_people = [person for person in self.attendees if self.presence_of(person, place, question)]
         chosen = _list_chosen_for_duty(present_people, ChangeKind.WRITING, place, question)
-        return next(
-            iter([*chosen, *(person for person in present_people if person.takes_minutes)]), None
-        )
+        return next(iter([*chosen, *(person for person in present_people if person.takes_minutes)]), None)
 
     @cached_property
     def secretaries(self) -> list[tuple[Attendee, list[Run]]]:
@@ -259,10 +242,7 @@ class PresenceTable:
             if person := find_holder(place):
                 people[person.id] = person
                 places_by_id.setdefault(person.id, []).append(place)
-        return [
-            (people[attendee_id], terms.group_into_runs(places))
-            for attendee_id, places in places_by_id.items()
-        ]
+        return [(people[attendee_id], terms.group_into_runs(places)) for attendee_id, places in places_by_id.items()]
 
     def places_served(self, person: Attendee) -> list[tuple[int, Attendee | None]]:
         """Return (place, replaced regular or None) for every place where somebody serves.
@@ -280,15 +260,11 @@ class PresenceTable:
 
     def serves_partly(self, person: Attendee, place: int) -> bool:
         """Return whether a person serves in only some of a §'s questions."""
-        serves_by_question = [
-            person in self.servers(place, question) for question in self.questions_at(place)
-        ]
+        serves_by_question = [person in self.servers(place, question) for question in self.questions_at(place)]
         return any(serves_by_question) and not all(serves_by_question)
 
 
-def build_presence_table(
-    attendees: Sequence[Attendee], places: int, seats: int | None = None
-) -> PresenceTable:
+def build_presence_table(attendees: Sequence[Attendee], places: int, seats: int | None = None) -> PresenceTable:
     """Work out presence and service for every place from 1 to ``places``.
 
     ``seats`` is the number of ordinary seats with the vacant ones; as many as are filled when None.
@@ -296,19 +272,13 @@ def build_presence_table(
     people = tuple(attendees)
     filled = sum(person.seated for person in people)
     total = max(filled, seats or 0)
-    by_place = [
-        _compute_question_presence(people, place, "", vacant=total - filled)
-        for place in range(1, places + 1)
-    ]
+    by_place = [_compute_question_presence(people, place, "", vacant=total - filled) for place in range(1, places + 1)]
     presence = {
-        person.id: tuple(place_presence.presence[person.id] for place_presence in by_place)
-        for person in people
+        person.id: tuple(place_presence.presence[person.id] for place_presence in by_place) for person in people
     }
     services = tuple(place_presence.services for place_presence in by_place)
     questions = {
-        (place, question): _compute_question_presence(
-            people, place, question, vacant=total - filled
-        )
+        (place, question): _compute_question_presence(people, place, question, vacant=total - filled)
         for place, question in _list_separate_questions(people)
         if place <= places
     }
@@ -325,9 +295,7 @@ def _compute_question_presence(
     people: Iterable[Attendee], place: int, question: str, *, vacant: int
 ) -> QuestionPresence:
     presence = {person.id: _compute_presence(person, place, question) for person in people}
-    return QuestionPresence(
-        presence, tuple(_assign_seats(people, presence, place, question, vacant=vacant))
-    )
+    return QuestionPresence(presence, tuple(_assign_seats(people, presence, place, question, vacant=vacant)))
 
 
 def _list_chosen_for_duty(
@@ -343,10 +311,7 @@ def _list_chosen_for_duty(
         for change in person.changes
         if change.kind is kind and change.covers(place, question)
     ]
-    return [
-        person
-        for *_, person in sorted(candidates, key=lambda candidate: candidate[:2], reverse=True)
-    ]
+    return [person for *_, person in sorted(candidates, key=lambda candidate: candidate[:2], reverse=True)]
 
 
 def _compute_presence(person: Attendee, place: int, question: str = "") -> Presence:
@@ -397,12 +362,7 @@ def _presence_after_arrivals(person: Attendee, place: int, question: str) -> Pre
 
 
 def _assign_seats(
-    people: Iterable[Attendee],
-    presence: Mapping[int, Presence],
-    place: int,
-    question: str,
-    *,
-    vacant: int,
+    people: Iterable[Attendee], presence: Mapping[int, Presence], place: int, question: str, *, vacant: int
 ) -> Iterable[Service]:
     """Give every ordinary seat to its holder, else to the first substitute set to serve in it.
 
@@ -415,10 +375,7 @@ def _assign_seats(
         if person.seated:
             yield Service(person)
     for person in fully_present:
-        if (
-            not person.substitute
-            or (claim := find_claimed_seat(person, place, question)) is NO_CLAIM
-        ):
+        if not person.substitute or (claim := find_claimed_seat(person, place, question)) is NO_CLAIM:
             continue
         if claim is None and vacant:
             vacant -= 1
@@ -461,11 +418,7 @@ def list_available_substitutes(
     ]
     organisation_id = absent.member_organisation_id
     return sorted(
-        available,
-        key=lambda p: (
-            p.member_organisation_id != organisation_id or organisation_id is None,
-            p.position,
-        ),
+        available, key=lambda p: (p.member_organisation_id != organisation_id or organisation_id is None, p.position)
     )
 
 
@@ -483,8 +436,7 @@ def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bo
     """Return whether a person served and then left before a §, other than recused (SUB)."""
     served = [earlier_place for earlier_place, _ in table.places_served(person)]
     return any(
-        table.presence_of(person, earlier_place) is Presence.AWAY
-        and not has_recusal(person, earlier_place)
+        table.presence_of(person, earlier_place) is Presence.AWAY and not has_recusal(person, earlier_place)
         for earlier_place in range(min(served, default=place), place)
     )
 
@@ -502,6 +454,5 @@ def is_recused_in_any_part(person: Attendee, place: int) -> bool:
 def was_ruled_not_recused(person: Attendee, place: int) -> bool:
     """Return whether the body has ruled that a person is not recused at a § (rule K12)."""
     return any(
-        c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not has_recusal(person, place)
-        for c in person.changes
+        c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not has_recusal(person, place) for c in person.changes
     )

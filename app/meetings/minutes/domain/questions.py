@@ -125,9 +125,7 @@ def _are_competing(motion: MotionFacts, other: MotionFacts) -> bool:
     """Return whether two motions exclude each other."""
     both_replace = motions.replaces_parts(motion) and motions.replaces_parts(other)
     both_postpone = {motion.kind, other.kind} <= motions.POSTPONING.keys()
-    return motion == other or (
-        (both_replace or both_postpone) and motions.overlap(motion.keys, other.keys)
-    )
+    return motion == other or ((both_replace or both_postpone) and motions.overlap(motion.keys, other.keys))
 
 
 def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Question]:
@@ -144,9 +142,7 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
     postponed = {key for motion in standing.postponing for key in motion.keys}
     postponed |= {key for stated in paragraph.draft.postponements for key in stated.keys}
     untried = [
-        motion
-        for motion in moved
-        if motion.id not in tried and not (motion.keys and set(motion.keys) <= postponed)
+        motion for motion in moved if motion.id not in tried and not (motion.keys and set(motion.keys) <= postponed)
     ]
     main = [] if MAIN_QUESTION in answered else [MAIN_QUESTION]
     contested = options.is_rejection_moved(paragraph)
@@ -165,9 +161,7 @@ def is_plain_approval(paragraph: ParagraphFacts, question: Question) -> bool:
     return question == MAIN_QUESTION and not options.is_rejection_moved(paragraph)
 
 
-def _pending_postponements(
-    moved: tuple[MotionFacts, ...], tried: set[int | None]
-) -> Iterator[Question]:
+def _pending_postponements(moved: tuple[MotionFacts, ...], tried: set[int | None]) -> Iterator[Question]:
     """Yield the postponement questions left; motions of one kind on the same parts are one."""
     for kind in motions.POSTPONING:
         groups_by_keys: dict[tuple[int, ...], list[MotionFacts]] = {}
@@ -184,20 +178,15 @@ def _pending_amendments(
 ) -> Iterator[Question]:
     """Yield the amendment questions left, each against what currently holds for its parts."""
     for motion in filter(motions.replaces_parts, untried):
-        holder = next(
-            (other for other in standing.amendments if _are_competing(other, motion)), None
-        )
+        holder = next((other for other in standing.amendments if _are_competing(other, motion)), None)
         against = options.option_of(holder) if holder else PROPOSAL
-        yield from filter(
-            None, [options.find_question(paragraph, against, options.option_of(motion))]
-        )
+        yield from filter(None, [options.find_question(paragraph, against, options.option_of(motion))])
     is_approval_moved = any(
         motion.kind is MotionKind.APPROVAL and motion.target_id is None
         for motion in paragraph.deliberation.standing_motions
     )
     has_proposal_won = any(
-        answer.winner == PROPOSAL and answer.question != MAIN_QUESTION
-        for answer in standing.answers
+        answer.winner == PROPOSAL and answer.question != MAIN_QUESTION for answer in standing.answers
     )
     if is_approval_moved or has_proposal_won:
         for motion in standing.amendments:

@@ -7,23 +7,10 @@ from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain import sentences, terms
 from app.meetings.minutes.domain.facts import MinutesFacts, format_question_suffix
-from app.meetings.minutes.domain.presence import (
-    Attendee,
-    Change,
-    Presence,
-    PresenceTable,
-    Quorum,
-    Service,
-)
+from app.meetings.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 
-_RANK = {
-    Capacity.CHAIR: 0,
-    Capacity.VICE_CHAIR: 1,
-    Capacity.REGULAR: 2,
-    Capacity.SUBSTITUTE: 3,
-    Capacity.OFFICIAL: 4,
-}
+_RANK = {Capacity.CHAIR: 0, Capacity.VICE_CHAIR: 1, Capacity.REGULAR: 2, Capacity.SUBSTITUTE: 3, Capacity.OFFICIAL: 4}
 _GUEST_RANK = 5
 
 
@@ -59,31 +46,19 @@ class Roster:
 
 def build_roster(facts: MinutesFacts) -> Roster:
     """Build the front page's attendance lists, the chair first, substitutes in call order."""
-    present = sorted(
-        (person for person in facts.attendees if facts.table.ever_present(person)),
-        key=_roster_sort_key,
-    )
-    absent = sorted(
-        (p for p in facts.attendees if p.seated and p not in present), key=_roster_sort_key
-    )
+    present = sorted((person for person in facts.attendees if facts.table.ever_present(person)), key=_roster_sort_key)
+    absent = sorted((p for p in facts.attendees if p.seated and p not in present), key=_roster_sort_key)
     deciding = [p for p in present if facts.table.places_served(p)]
     not_serving = [p for p in present if p.substitute and p not in deciding]
     others = [p for p in present if p not in deciding and p not in not_serving]
     return Roster(
         tuple(_build_deciding_line(facts, person) for person in deciding),
         tuple(
-            RosterLine(
-                p,
-                _format_role_with_duties(facts, p, _format_role(p)),
-                format_presence_spans(facts, p),
-            )
+            RosterLine(p, _format_role_with_duties(facts, p, _format_role(p)), format_presence_spans(facts, p))
             for p in not_serving
         ),
         tuple(
-            RosterLine(
-                p, _format_role_with_duties(facts, p, p.role), format_presence_spans(facts, p)
-            )
-            for p in others
+            RosterLine(p, _format_role_with_duties(facts, p, p.role), format_presence_spans(facts, p)) for p in others
         ),
         tuple(RosterLine(p, _format_role(p)) for p in absent),
     )
@@ -100,9 +75,7 @@ def build_roster_at(facts: MinutesFacts, place: int) -> Roster:
         for service in facts.table.serving(place, question):
             services_by_person.setdefault(service.person.id, []).append(service)
     serving = [services[0].person for services in services_by_person.values()]
-    not_deciding = [
-        person for person in facts.table.present(place) if person.id not in services_by_person
-    ]
+    not_deciding = [person for person in facts.table.present(place) if person.id not in services_by_person]
     partial_span = f"del av {facts.spans([place])}"
     return Roster(
         tuple(
@@ -110,25 +83,15 @@ def build_roster_at(facts: MinutesFacts, place: int) -> Roster:
                 p,
                 _format_role_with_duties(facts, p, _format_role(p, serving=True), place),
                 partial_span if facts.table.serves_partly(p, place) else "",
-                tuple(
-                    dict.fromkeys(
-                        (s.replaces.name, "") for s in services_by_person[p.id] if s.replaces
-                    )
-                ),
+                tuple(dict.fromkeys((s.replaces.name, "") for s in services_by_person[p.id] if s.replaces)),
             )
             for p in sorted(serving, key=lambda p: (_RANK[p.capacity], p.position))
         ),
         tuple(
-            RosterLine(p, _format_role(p), _format_partial_span(facts, p, place))
-            for p in not_deciding
-            if p.substitute
+            RosterLine(p, _format_role(p), _format_partial_span(facts, p, place)) for p in not_deciding if p.substitute
         ),
         tuple(
-            RosterLine(
-                p,
-                _format_role_with_duties(facts, p, p.role, place),
-                _format_partial_span(facts, p, place),
-            )
+            RosterLine(p, _format_role_with_duties(facts, p, p.role, place), _format_partial_span(facts, p, place))
             for p in not_deciding
             if not p.substitute
         ),
@@ -148,8 +111,7 @@ def list_quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Servi
         else:
             place_runs.append(([place], serving))
     return [
-        (facts.span_of(places[0], places[-1]), facts.table.quorum(places[0]), serving)
-        for places, serving in place_runs
+        (facts.span_of(places[0], places[-1]), facts.table.quorum(places[0]), serving) for places, serving in place_runs
     ] + [
         (
             f"{facts.span_of(place, place)}{format_question_suffix(question)}",
@@ -163,35 +125,24 @@ def list_quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Servi
 def describe_quorum(table: PresenceTable, place: int) -> str:
     """Return "8 av 8, beslutsför", then the quorum of each question where others take part."""
     questions = table.questions_at(place)
-    parts = [
-        f"{table.quorum(place, question).text}{format_question_suffix(question)}"
-        for question in questions
-    ]
+    parts = [f"{table.quorum(place, question).text}{format_question_suffix(question)}" for question in questions]
     return "; ".join(parts)
 
 
 def format_presence_spans(facts: MinutesFacts, person: Attendee) -> str:
     """Return the §§ a person attended: "§§ 61–70", "del av § 63"; empty if all of them."""
     presences = [facts.table.overall_presence(person, place) for place in facts.table.every]
-    whole_places = [
-        place for place, presence in enumerate(presences, 1) if presence is Presence.WHOLE
-    ]
-    partial_places = [
-        place for place, presence in enumerate(presences, 1) if presence is Presence.PARTLY
-    ]
+    whole_places = [place for place, presence in enumerate(presences, 1) if presence is Presence.WHOLE]
+    partial_places = [place for place, presence in enumerate(presences, 1) if presence is Presence.PARTLY]
     return _format_spans(facts, whole_places, partial_places)
 
 
-def _format_spans(
-    facts: MinutesFacts, whole_places: Sequence[int], partial_places: Sequence[int]
-) -> str:
+def _format_spans(facts: MinutesFacts, whole_places: Sequence[int], partial_places: Sequence[int]) -> str:
     """Return the §§ as "§§ 61–62, del av § 63"; empty if all §§ are covered in whole."""
     if len(whole_places) == len(facts.paragraphs):
         return ""
     parts = [facts.spans(whole_places)] if whole_places else []
-    return ", ".join(
-        parts + [f"del av {facts.span_of(*run)}" for run in terms.group_into_runs(partial_places)]
-    )
+    return ", ".join(parts + [f"del av {facts.span_of(*run)}" for run in terms.group_into_runs(partial_places)])
 
 
 def _format_partial_span(facts: MinutesFacts, person: Attendee, place: int) -> str:
@@ -212,13 +163,8 @@ def _build_deciding_line(facts: MinutesFacts, person: Attendee) -> RosterLine:
     return RosterLine(
         person,
         _format_role_with_duties(facts, person, _format_role(person, serving=True)),
-        _format_spans(
-            facts, [place for place in places if place not in partial_places], partial_places
-        ),
-        tuple(
-            (name, facts.spans(places) if replaced_several else "")
-            for name, places in places_by_regular.items()
-        ),
+        _format_spans(facts, [place for place in places if place not in partial_places], partial_places),
+        tuple((name, facts.spans(places) if replaced_several else "") for name, places in places_by_regular.items()),
     )
 
 
@@ -228,9 +174,7 @@ def _format_role(person: Attendee, *, serving: bool = False) -> str:
     return terms.CAPACITY_WORDS[person.capacity]
 
 
-def _format_role_with_duties(
-    facts: MinutesFacts, person: Attendee, role: str, place: int | None = None
-) -> str:
+def _format_role_with_duties(facts: MinutesFacts, person: Attendee, role: str, place: int | None = None) -> str:
     """Return the role with the person's duties: "ledamot, ordförande §§ 61–63" (rule ATT).
 
     ``place`` limits it to one §.
@@ -248,14 +192,12 @@ def _format_role_with_duties(
             parts += [full_time_name] if role.startswith("vice") or duty_name not in role else []
         elif duty_runs and duty_name != role:
             parts.append(
-                f"{duty_name} "
-                f"{facts.spans(duty_place for a, b in duty_runs for duty_place in range(a, b + 1))}"
+                f"{duty_name} {facts.spans(duty_place for a, b in duty_runs for duty_place in range(a, b + 1))}"
             )
         question_places = [
             duty_place
             for duty_place, question in facts.table.questions
-            if place in {None, duty_place}
-            and find_holder(duty_place, question) == person != find_holder(duty_place)
+            if place in {None, duty_place} and find_holder(duty_place, question) == person != find_holder(duty_place)
         ]
         if question_places:
             parts.append(f"{duty_name} del av {facts.spans(question_places)}")
@@ -294,13 +236,7 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
     for person, change in list_recusals_at(facts, place):
         if change.first != place:
             continue
-        group_key = (
-            format_recusal_ground(change),
-            change.raised_by_id,
-            change.ruling,
-            change.last,
-            change.question,
-        )
+        group_key = (format_recusal_ground(change), change.raised_by_id, change.ruling, change.last, change.question)
         groups.setdefault(group_key, []).append((person, change))
     lines = [_describe_recusal_group(facts, group) for group in groups.values()]
     if sentences.is_duty_holder_recused(facts, place):
@@ -330,10 +266,7 @@ def _describe_recusal_group(facts: MinutesFacts, group: Sequence[Recusal]) -> st
         leaves = "lämnar sammanträdet medan frågan handläggs."
     self_reported = facts.attendee(change.raised_by_id) is None
     if change.ruling is Ruling.RECUSED:
-        text = (
-            f"{raised}. {strip_abbreviation(facts.body_name)} finner att jäv föreligger. "
-            f"{names} {leaves}"
-        )
+        text = f"{raised}. {strip_abbreviation(facts.body_name)} finner att jäv föreligger. {names} {leaves}"
     elif self_reported:
         text = f"{raised} och {leaves}"
     else:
@@ -360,18 +293,12 @@ def _format_recusal_span(facts: MinutesFacts, change: Change) -> str:
     return f" av {facts.span_of(change.first, last)}" if last > change.first else ""
 
 
-def _describe_stand_ins(
-    table: PresenceTable, people: Sequence[Attendee], change: Change
-) -> list[str]:
+def _describe_stand_ins(table: PresenceTable, people: Sequence[Attendee], change: Change) -> list[str]:
     """Return sentences naming the substitutes who serve for the recused people."""
     services = table.serving(change.first, change.question)
     substitute_names = {s.replaces.id: s.person.name for s in services if s.replaces}
     matter = "frågan" if change.question else "ärendet"
-    name_pairs = [
-        (substitute_names[person.id], person.name)
-        for person in people
-        if person.id in substitute_names
-    ]
+    name_pairs = [(substitute_names[person.id], person.name) for person in people if person.id in substitute_names]
     if len(people) == 1:
         return [f"{name} tjänstgör i {matter}." for name, _ in name_pairs]
     pairs = [f"{name} för {regular}" for name, regular in name_pairs]
@@ -382,11 +309,7 @@ def list_recused_at(facts: MinutesFacts, place: int) -> list[tuple[Attendee, str
     """Return who is recused at a place, each with " i frågan om …" when it is only in a part."""
     recused_people = []
     for person in facts.attendees:
-        questions = [
-            c.question for c in person.changes if c.takes_out and c.covers(place, c.question)
-        ]
+        questions = [c.question for c in person.changes if c.takes_out and c.covers(place, c.question)]
         if questions:
-            recused_people.append(
-                (person, "" if "" in questions else format_question_suffix(join_words(questions)))
-            )
+            recused_people.append((person, "" if "" in questions else format_question_suffix(join_words(questions))))
     return recused_people

@@ -7,19 +7,11 @@ from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import presence
-from app.meetings.minutes.domain.facts import (
-    ASKS_FOR_DECISION,
-    MinutesFacts,
-    ParagraphFacts,
-    format_question_suffix,
-)
+from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, format_question_suffix
 from app.meetings.minutes.domain.presence import Attendee, Change, PresenceTable, Service
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Run
 
-_MODES = {
-    Mode.VIDEO: "deltar på distans med ljud och bild",
-    Mode.AUDIO: "deltar på distans med enbart ljud",
-}
+_MODES = {Mode.VIDEO: "deltar på distans med ljud och bild", Mode.AUDIO: "deltar på distans med enbart ljud"}
 OPENING = "Ordföranden hälsar välkommen och förklarar sammanträdet öppnat."
 APPROVE_AGENDA = "godkänna dagordningen"
 
@@ -54,12 +46,8 @@ def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences on who steps in as chair or secretary at a § (rule ATT)."""
     table, lines = facts.table, []
     if stand_in := _find_stand_in_run(table.chairs, facts.chair, place):
-        lines.append(
-            f"{stand_in[0].name} inträder som ordförande under {facts.span_of(*stand_in[1])}."
-        )
-    if facts.secretary and (
-        stand_in := _find_stand_in_run(table.secretaries, facts.secretary, place)
-    ):
+        lines.append(f"{stand_in[0].name} inträder som ordförande under {facts.span_of(*stand_in[1])}.")
+    if facts.secretary and (stand_in := _find_stand_in_run(table.secretaries, facts.secretary, place)):
         lines.append(f"{stand_in[0].name} för protokollet vid {facts.span_of(*stand_in[1])}.")
     for question in table.questions_at(place)[1:]:
         chair, secretary = table.chair(place, question), table.secretary(place, question)
@@ -107,9 +95,7 @@ def _describe_movements(facts: MinutesFacts, place: int, *, after: bool = False)
     """Yield a §'s arrivals and absences; with ``after``, only departures after the §."""
     for person in facts.attendees:
         for change in person.changes:
-            if change.first != place or after != (
-                change.kind is ChangeKind.LEFT and not change.partly
-            ):
+            if change.first != place or after != (change.kind is ChangeKind.LEFT and not change.partly):
                 continue
             if text := _describe_movement(facts, person, change):
                 yield text
@@ -120,18 +106,12 @@ def _describe_movement(facts: MinutesFacts, person: Attendee, change: Change) ->
     time_text = format_time_suffix(change.clock)
     if change.kind is ChangeKind.ARRIVED:
         where = f"under {label}" if change.partly else f"före {label}"
-        return (
-            f"{person.name} anländer{time_text}, {where}."
-            if time_text
-            else f"{person.name} anländer {where}."
-        )
+        return f"{person.name} anländer{time_text}, {where}." if time_text else f"{person.name} anländer {where}."
     if change.kind is ChangeKind.LEFT:
         where = f"under {label}" if change.partly else f"efter {label}"
         leaves = f"{person.name} lämnar sammanträdet{time_text}"
         return f"{leaves}, {where}." if time_text else f"{leaves} {where}."
-    where = (
-        format_question_suffix(change.question) or f" under {_format_change_span(facts, change)}"
-    )
+    where = format_question_suffix(change.question) or f" under {_format_change_span(facts, change)}"
     if change.kind is ChangeKind.ABSENT:
         return f"{person.name} är inte närvarande{where}."
     if change.kind is ChangeKind.PRESENT and (person.seated or person.substitute):
@@ -162,9 +142,7 @@ def _describe_substitutions(facts: MinutesFacts, place: int) -> Iterator[str]:
     for question in facts.table.questions_at(place)[1:]:
         for service in facts.table.serving(place, question):
             serves_whole_paragraph = service in facts.table.serving(place)
-            for_recused = service.replaces and presence.has_recusal(
-                service.replaces, place, question
-            )
+            for_recused = service.replaces and presence.has_recusal(service.replaces, place, question)
             if service.person.substitute and not serves_whole_paragraph and not for_recused:
                 yield _describe_service(service, format_question_suffix(question))
 
@@ -175,10 +153,7 @@ def _describe_service(service: Service, span: str) -> str:
 
 def _describe_remote_attendance(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Yield who attends remotely, once each, and the decision that allows it (rule F16)."""
-    first_places = {
-        person.id: _first_place(facts.table, person)
-        for person in list_remote_attendees(facts.table)
-    }
+    first_places = {person.id: _first_place(facts.table, person) for person in list_remote_attendees(facts.table)}
     groups: dict[str, list[str]] = {}
     for person in list_remote_attendees(facts.table):
         if first_places[person.id] == place:
@@ -261,9 +236,7 @@ def attestation_sentence(place: str, day: date | None, at: time | None) -> str:
     if day is None:
         return ""
     clock = format_time_suffix(at)
-    separator = (
-        "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
-    )
+    separator = "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
     return f"Justeringen äger rum den {format_day(day)}{clock}{separator}{place}."
 
 
@@ -273,22 +246,15 @@ def closing_sentence(at: time, day: date | None = None) -> str:
     ``day`` is the last one, of a meeting that is held for several.
     """
     when = f"den {format_day(day)} " if day else ""
-    return (
-        "Ordföranden tackar för visat intresse och avslutar sammanträdet "
-        f"{when}kl. {format_time(at)}."
-    )
+    return f"Ordföranden tackar för visat intresse och avslutar sammanträdet {when}kl. {format_time(at)}."
 
 
 def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[ParagraphFacts]) -> str:
     """Return the decision on the agenda, naming what was added at the meeting."""
     if not added:
         return APPROVE_AGENDA
-    other_questions_place = next(
-        (p.place for p in paragraphs if p.standing is StandingPart.OTHER_QUESTIONS), None
-    )
-    separate_items = [
-        p for p in added if other_questions_place is None or p.place < other_questions_place
-    ]
+    other_questions_place = next((p.place for p in paragraphs if p.standing is StandingPart.OTHER_QUESTIONS), None)
+    separate_items = [p for p in added if other_questions_place is None or p.place < other_questions_place]
     other_questions = [p for p in added if p not in separate_items]
     parts = []
     if separate_items:

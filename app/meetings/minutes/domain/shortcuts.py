@@ -3,12 +3,7 @@
 from enum import StrEnum
 
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.facts import (
-    ASKS_FOR_DECISION,
-    NO_DELIBERATION,
-    MinutesFacts,
-    ParagraphFacts,
-)
+from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, NO_DELIBERATION, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import compute_progress_mark
 
@@ -33,11 +28,7 @@ def is_untouched(paragraph: ParagraphFacts) -> bool:
 
 
 def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
-    return (
-        paragraph.outcome is Outcome.DECIDED
-        and bool(paragraph.proposal)
-        and paragraph.clauses == paragraph.proposal
-    )
+    return paragraph.outcome is Outcome.DECIDED and bool(paragraph.proposal) and paragraph.clauses == paragraph.proposal
 
 
 def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:

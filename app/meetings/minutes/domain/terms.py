@@ -168,11 +168,7 @@ class SignerRole(StrEnum):
     ATTESTER = "attester"
 
 
-SIGNER_WORDS = {
-    SignerRole.CHAIR: "ordförande",
-    SignerRole.SECRETARY: "sekreterare",
-    SignerRole.ATTESTER: "justerare",
-}
+SIGNER_WORDS = {SignerRole.CHAIR: "ordförande", SignerRole.SECRETARY: "sekreterare", SignerRole.ATTESTER: "justerare"}
 
 
 class AttestationMethod(StrEnum):
@@ -339,12 +335,7 @@ def list_signed_spans(frozen: Mapping[str, Any]) -> list[str]:
 
 
 def build_extract_signatures(
-    frozen: Mapping[str, Any],
-    numbers: Collection[int],
-    *,
-    attested: Sequence[date],
-    pattern: str,
-    year: int,
+    frozen: Mapping[str, Any], numbers: Collection[int], *, attested: Sequence[date], pattern: str, year: int
 ) -> dict[str, Rows]:
     """Build the signature lines of the people who signed any of these §§.
 
@@ -360,12 +351,8 @@ def build_extract_signatures(
         signed_numbers = chosen & parse_runs_label(pattern, spans, year) if spans else chosen
         if signed_numbers:
             spans_label = (
-                ""
-                if signed_numbers == chosen
-                else format_runs_label(pattern, group_into_runs(signed_numbers), year)
+                "" if signed_numbers == chosen else format_runs_label(pattern, group_into_runs(signed_numbers), year)
             )
-            rows.append(
-                {**row, "paragrafer": spans_label, "justerat": f"Justerat {day.isoformat()}"}
-            )
+            rows.append({**row, "paragrafer": spans_label, "justerat": f"Justerat {day.isoformat()}"})
             footer.append(initials)
     return {"underskrifter": rows, "signatarer": footer}

@@ -12,12 +12,7 @@ from app.meetings.minutes.domain.acts import check_deliberation
 from app.meetings.minutes.domain.ballots import compute_result, describe_ballot_question
 from app.meetings.minutes.domain.decision import compute_decision, is_settled
 from app.meetings.minutes.domain.decision_checks import confirmation_problems, decision_problems
-from app.meetings.minutes.domain.facts import (
-    ASKS_FOR_DECISION,
-    MinutesFacts,
-    ParagraphFacts,
-    cached_by_paragraph,
-)
+from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, is_recused_in_any_part
 from app.meetings.minutes.domain.roster import list_recused_at
@@ -82,16 +77,7 @@ class Wall:
         """Whether there is so much text that the screen needs smaller type."""
         ballot_texts = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
         return len(self.motions) > _MAX_MOTIONS_IN_LARGE_TYPE or (
-            sum(
-                map(
-                    len,
-                    [
-                        *(self.decision if self.ended else self.proposal),
-                        *self.motions,
-                        *ballot_texts,
-                    ],
-                )
-            )
+            sum(map(len, [*(self.decision if self.ended else self.proposal), *self.motions, *ballot_texts]))
             > _MAX_CHARS_IN_LARGE_TYPE
         )
 
@@ -104,9 +90,7 @@ def build_wall(facts: MinutesFacts, place: int, reader_id: int | None = None) ->
     """
     paragraph = facts.at(place)
     closed_doors = paragraph.behind_closed_doors
-    reader_is_recused = any(
-        p.person_id == reader_id and is_recused_in_any_part(p, place) for p in facts.attendees
-    )
+    reader_is_recused = any(p.person_id == reader_id and is_recused_in_any_part(p, place) for p in facts.attendees)
     chair = facts.table.chair(place)
     hidden = closed_doors or reader_is_recused or not is_settled(facts, paragraph)
     ended = "" if hidden else _OUTCOME_LABELS.get(paragraph.outcome, "")
@@ -117,9 +101,7 @@ def build_wall(facts: MinutesFacts, place: int, reader_id: int | None = None) ->
         quorum=facts.table.quorum(place),
         closed_doors=closed_doors,
         chair=chair.name if chair else "",
-        lead=facts.charter.proposal_words
-        if paragraph.summoned_proposal is None
-        else _CHANGED_PROPOSAL_LEAD,
+        lead=facts.charter.proposal_words if paragraph.summoned_proposal is None else _CHANGED_PROPOSAL_LEAD,
         proposal=() if closed_doors else paragraph.proposal,
         motions=() if closed_doors or reader_is_recused else tuple(motion_sentences(facts, place)),
         recused=list_recused_names(facts, place),
@@ -127,8 +109,7 @@ def build_wall(facts: MinutesFacts, place: int, reader_id: int | None = None) ->
         ended=ended,
         decision=paragraph.clauses if ended else (),  # until then it is a draft
         agenda=tuple(
-            WallLine(other.label, _public_heading(other), other.place, other is paragraph)
-            for other in facts.paragraphs
+            WallLine(other.label, _public_heading(other), other.place, other is paragraph) for other in facts.paragraphs
         ),
     )
 
@@ -184,9 +165,7 @@ def _iter_missing_marks(facts: MinutesFacts, paragraph: ParagraphFacts) -> Itera
         yield ProgressMark("missing", "beslutet behöver rättas")
     decision = compute_decision(facts, paragraph)
     needs_confirmation = paragraph.draft.ruling and decision.has_free_text
-    if not paragraph.draft.confirmation and (
-        needs_confirmation or any(confirmation_problems(paragraph, decision))
-    ):
+    if not paragraph.draft.confirmation and (needs_confirmation or any(confirmation_problems(paragraph, decision))):
         yield ProgressMark("missing", "fråga att besvara")
     if is_unread(facts, paragraph):
         yield ProgressMark("draft", "från dagordningen")
@@ -203,9 +182,7 @@ def is_unread(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 def _build_done_mark(facts: MinutesFacts, paragraph: ParagraphFacts) -> ProgressMark:
     if any(is_recused_in_any_part(person, paragraph.place) for person in facts.attendees):
         return ProgressMark("done", "klar, med jäv")
-    return ProgressMark(
-        "done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar"
-    )
+    return ProgressMark("done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar")
 
 
 def _has_decision_error(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
@@ -228,10 +205,6 @@ def list_undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
     return [
         paragraph
         for paragraph in facts.paragraphs
-        if (
-            is_unread(facts, paragraph)
-            and paragraph.outcome is Outcome.NONE
-            and paragraph.kind in ASKS_FOR_DECISION
-        )
+        if (is_unread(facts, paragraph) and paragraph.outcome is Outcome.NONE and paragraph.kind in ASKS_FOR_DECISION)
         or _has_decision_error(facts, paragraph)
     ]

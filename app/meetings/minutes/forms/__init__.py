@@ -64,9 +64,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         facts.held_on,
         initial=decision.ruling,
         proposed=paragraph.proposed_ruling,
-        base=paragraph.draft.ruling
-        or matter.find_worded_ruling(paragraph.clauses)
-        or matter.find_latest_ruling(),
+        base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
         no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
     )
@@ -83,9 +81,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     background = forms.RichTextField("Bakgrund")
     clauses = FieldList(_ClauseField("Att-sats", limit=4000), "Beslut", min_entries=1)
     notes = forms.RichTextField("Anteckningar efter beslutet")
-    dispatch_to = forms.LongTextField(
-        "Expedieras till", limit=2000, description="En mottagare på varje rad."
-    )
+    dispatch_to = forms.LongTextField("Expedieras till", limit=2000, description="En mottagare på varje rad.")
     kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.")
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
@@ -134,13 +130,7 @@ class NewParagraphForm(forms.Form):
 
     prevent_double_submit = True
     heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.", id="ny-rubrik")
-    kind = forms.EnumRadioField(
-        "Ärendetyp",
-        KIND_WORDS,
-        "Välj ärendetyp.",
-        default=ItemKind.DECISION,
-        id="ny-typ",
-    )
+    kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.", default=ItemKind.DECISION, id="ny-typ")
     after = SelectField("Placering", [Optional()], coerce=int)
 
     @classmethod
@@ -180,6 +170,4 @@ class UnlockParagraphForm(forms.Form):
 class ExtractForm(forms.Form):
     """Which §§ an extract holds."""
 
-    numbers = forms.MultiCheckboxField(
-        "Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int
-    )
+    numbers = forms.MultiCheckboxField("Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int)

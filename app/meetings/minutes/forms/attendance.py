@@ -84,8 +84,7 @@ class RosterForm(_RowsForm):
     def of(cls, facts: MinutesFacts) -> RosterForm:
         """Return the form filled from the roster."""
         rows = [
-            {"attendance_id": p.id, "present": p.present, "replaces": p.replaces_id or NOBODY}
-            for p in facts.attendees
+            {"attendance_id": p.id, "present": p.present, "replaces": p.replaces_id or NOBODY} for p in facts.attendees
         ]
         form = cls(data={"people": rows})
         for entry in form.people:
@@ -107,9 +106,7 @@ class RosterForm(_RowsForm):
 class SpanForm(Form):
     """From which § to which; the same § unless another one is chosen."""
 
-    from_paragraph = SelectField(
-        "Paragraf", [InputRequired("Välj en paragraf.")], coerce=coerce_choice_id
-    )
+    from_paragraph = SelectField("Paragraf", [InputRequired("Välj en paragraf.")], coerce=coerce_choice_id)
     to_paragraph = SelectField("Till och med", [Optional()], coerce=coerce_choice_id)
 
     asked: Sequence[str] = ()  # questions of the meeting that have been written in
@@ -156,17 +153,11 @@ class GuestForm(SpanForm):
     capacity = RadioField(
         "Deltar som",
         [InputRequired("Välj i vilken egenskap personen deltar.")],
-        choices={
-            str(c): terms.CAPACITY_WORDS[c].capitalize()
-            for c in Capacity
-            if c in NON_MEMBER_CAPACITIES
-        },
+        choices={str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in NON_MEMBER_CAPACITIES},
         coerce=Capacity,
         default=Capacity.PRESENTER,
     )
-    title = TextField(
-        "Titel", limit=100, description="Lämna tom för att använda den i personregistret."
-    )
+    title = TextField("Titel", limit=100, description="Lämna tom för att använda den i personregistret.")
     organisation = TextField("Organisation", limit=200)
     partly = BooleanField("Bara en del av paragrafen")
 
@@ -175,9 +166,7 @@ class GuestForm(SpanForm):
         """Return the form with everybody in the register who is not on the roster yet."""
         form = cls()
         attendee_person_ids = {person.person_id for person in facts.attendees}
-        person_choices = {
-            str(row.id): row.label for row in people if row.id not in attendee_person_ids
-        }
+        person_choices = {str(row.id): row.label for row in people if row.id not in attendee_person_ids}
         form.person.choices = {str(NOBODY): "Ny person, skriv namnet nedan"} | person_choices
         form.choose_span(facts, whole_meeting_label="Hela sammanträdet")
         form.from_paragraph.validators = [Optional()]
@@ -220,9 +209,7 @@ class ExceptionForm(SpanForm):
     replaces = SelectField("Tjänstgjorde för", [Optional()], coerce=coerce_choice_id)
 
     @classmethod
-    def of(
-        cls, facts: MinutesFacts, person: Attendee, *, offered: Sequence[Attendee], vacant: bool
-    ) -> ExceptionForm:
+    def of(cls, facts: MinutesFacts, person: Attendee, *, offered: Sequence[Attendee], vacant: bool) -> ExceptionForm:
         """Return the form with the exceptions that suit a person's capacity.
 
         ``offered`` are the regulars that the person may serve for (SUB).
@@ -248,9 +235,7 @@ class DetailsForm(InlineConflictForm):
 
     capacity = RadioField("Deltar som", coerce=Capacity)
     mode = EnumRadioField("Deltar", MODE_WORDS)
-    mode_reason = TextField(
-        "Skäl för enbart ljud", limit=200, description="Skrivs ut i protokollet."
-    )
+    mode_reason = TextField("Skäl för enbart ljud", limit=200, description="Skrivs ut i protokollet.")
     title = TextField("Titel", limit=100)
     organisation = TextField("Organisation", limit=200)
 
@@ -258,12 +243,8 @@ class DetailsForm(InlineConflictForm):
     def of(cls, person: Attendee) -> DetailsForm:
         """Return the form filled from the roster."""
         form = cls(obj=person)
-        allowed = (
-            NON_MEMBER_CAPACITIES if person.capacity in NON_MEMBER_CAPACITIES else {person.capacity}
-        )
-        form.capacity.choices = {
-            str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed
-        }
+        allowed = NON_MEMBER_CAPACITIES if person.capacity in NON_MEMBER_CAPACITIES else {person.capacity}
+        form.capacity.choices = {str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed}
         return form
 
 
@@ -287,13 +268,7 @@ class DutiesForm(InlineConflictForm):
     def of(cls, facts: MinutesFacts) -> DutiesForm:
         """Return the form filled from the minutes."""
         chair, secretary = facts.chair, facts.secretary
-        copied_fields = (
-            "attestation_place",
-            "attestation_on",
-            "attestation_time",
-            "opened_at",
-            "place",
-        )
+        copied_fields = ("attestation_place", "attestation_on", "attestation_time", "opened_at", "place")
         form = cls(
             data={name: getattr(facts, name) for name in (*copied_fields, "closed_at")},
             chair=chair.id if chair else NOBODY,
@@ -304,9 +279,7 @@ class DutiesForm(InlineConflictForm):
         board = [p for p in facts.attendees if p.seated or p.substitute]
         form.chair.choices = build_person_choices(board, "Ingen vald")
         form.secretary.choices = build_person_choices(facts.attendees, "Ingen vald")
-        form.attesters.choices = build_person_choices(
-            p for p in board if p.present or p.attests or p.changes
-        )
+        form.attesters.choices = build_person_choices(p for p in board if p.present or p.attests or p.changes)
         return form
 
     def duties(self) -> dict[str, Any]:
@@ -334,9 +307,7 @@ class ModeRow(PlainForm):
     """How one person takes part."""
 
     attendance_id = WholeNumberField("Person", widget=HiddenInput())
-    mode = SelectField(
-        "Deltar", choices={str(mode): words for mode, words in MODE_WORDS.items()}, coerce=Mode
-    )
+    mode = SelectField("Deltar", choices={str(mode): words for mode, words in MODE_WORDS.items()}, coerce=Mode)
     reason = TextField("Skäl för enbart ljud", limit=200)
 
 
@@ -354,19 +325,13 @@ class DistanceForm(_RowsForm):
     @classmethod
     def of(cls, facts: MinutesFacts, suggestion: str) -> DistanceForm:
         """Return the form filled from the roster; ``suggestion`` is the earlier meeting's basis."""
-        rows = [
-            {"attendance_id": p.id, "mode": p.mode, "reason": p.mode_reason}
-            for p in facts.attendees
-        ]
+        rows = [{"attendance_id": p.id, "mode": p.mode, "reason": p.mode_reason} for p in facts.attendees]
         return cls(data={"basis": facts.distance_basis or suggestion, "people": rows})
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The basis and the modes as keyword arguments for the service."""
-        marks = [
-            ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "")
-            for row in self.people.data
-        ]
+        marks = [ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "") for row in self.people.data]
         return {"basis": self.basis.data or "", "marks": marks}
 
 
@@ -388,8 +353,7 @@ class RecusalForm(SpanForm):
         "Grund i 6 kap. 28 § kommunallagen",
         [Optional()],
         coerce=_coerce_ground,
-        choices={_NO_GROUND: "Anges inte"}
-        | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
+        choices={_NO_GROUND: "Anges inte"} | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
         default=_NO_GROUND,
     )
     ground = TextField(
@@ -399,17 +363,12 @@ class RecusalForm(SpanForm):
     )
     raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=coerce_choice_id)
     ruling = EnumRadioField(
-        "Ställningstagande",
-        roster.RULING_WORDS,
-        "Välj om frågan prövades.",
-        default=Ruling.UNDISPUTED,
+        "Ställningstagande", roster.RULING_WORDS, "Välj om frågan prövades.", default=Ruling.UNDISPUTED
     )
     substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=coerce_choice_id)
 
     @classmethod
-    def of(
-        cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **prefill: Any
-    ) -> RecusalForm:
+    def of(cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **prefill: Any) -> RecusalForm:
         """Return the form with the roster as choices; ``offered`` are substitutes (SUB).
 
         Keyword arguments prefill it from a link: person, from_paragraph, ground.
@@ -444,9 +403,7 @@ class MovementForm(Form):
 
     prevent_double_submit = True
     paragraph = WholeNumberField("Paragraf", widget=HiddenInput())
-    person = SelectField(
-        "Vem?", [InputRequired("Välj vem som kom eller gick.")], coerce=coerce_choice_id
-    )
+    person = SelectField("Vem?", [InputRequired("Välj vem som kom eller gick.")], coerce=coerce_choice_id)
     movement = RadioField("Vad hände?", [InputRequired("Välj om personen kom eller gick.")])
     at = TimeField("Klockslag")
 

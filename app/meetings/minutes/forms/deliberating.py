@@ -43,12 +43,7 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.motions import (
-    MOTION_WORDS,
-    TAKES_SIDES,
-    list_possible_movers,
-    motion_sentence,
-)
+from app.meetings.minutes.domain.motions import MOTION_WORDS, TAKES_SIDES, list_possible_movers, motion_sentence
 from app.meetings.minutes.domain.questions import list_pending
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
@@ -78,12 +73,7 @@ class ActForm(AtParagraphForm, forms.EditForm):
 
     @classmethod
     def filled(
-        cls,
-        paragraph: ParagraphFacts,
-        stored: ActFacts | None,
-        ruling: RulingFields | None = None,
-        /,
-        **values: Any,
+        cls, paragraph: ParagraphFacts, stored: ActFacts | None, ruling: RulingFields | None = None, /, **values: Any
     ) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
         field_names: Iterable[str] = stored.__match_args__ if stored else ()
@@ -134,9 +124,7 @@ class MotionForm(ActForm):
             reason=motion.ending.reason if motion and motion.ending else "",
             until=motion.ending.until if motion and motion.ending else None,
         )
-        current_movers = [
-            person for person in facts.attendees if motion and person.id in motion.movers
-        ]
+        current_movers = [person for person in facts.attendees if motion and person.id in motion.movers]
         form.movers.choices = build_person_choices(
             [*list_possible_movers(facts.table, paragraph.place), *current_movers]
         )
@@ -182,9 +170,7 @@ def _build_ruling_fields(
         return None
     moved_ruling = motion.ruling if motion else None
     no_ruling = "Ändras inte" if len(paragraph.draft.parts) > 1 else ""
-    return RulingFields(
-        matter, facts.held_on, moved_ruling, proposed, verdicts=SETTLING, no_ruling=no_ruling
-    )
+    return RulingFields(matter, facts.held_on, moved_ruling, proposed, verdicts=SETTLING, no_ruling=no_ruling)
 
 
 def _map_sides_by_token(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:
@@ -214,20 +200,12 @@ class PropositionForm(ActForm):
         limit=1000,
         description="Till exempel: förslaget mot yrkandet om en mindre lokal",
     )
-    found = TextField(
-        "Ordföranden finner att",
-        limit=1000,
-        description="Står före det som du har valt här ovanför.",
-    )
+    found = TextField("Ordföranden finner att", limit=1000, description="Står före det som du har valt här ovanför.")
 
     @classmethod
-    def of(
-        cls, facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts | None
-    ) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts | None) -> Self:
         form = cls.filled(
-            paragraph,
-            proposition,
-            finding=proposition and _build_sides_token(proposition.winner, proposition.loser),
+            paragraph, proposition, finding=proposition and _build_sides_token(proposition.winner, proposition.loser)
         )
         form.pairs = _map_sides_by_token(facts, paragraph)
         form.finding.choices = {
@@ -242,33 +220,23 @@ class PropositionForm(ActForm):
     def to_fact(self, proposition_id: int) -> PropositionFacts:
         question, winner = self.pairs[self.finding.data]
         question_text, finding_text = self.asked.data or "", self.found.data or ""
-        return PropositionFacts(
-            proposition_id, question_text, finding_text, winner, question.opposite(winner)
-        )
+        return PropositionFacts(proposition_id, question_text, finding_text, winner, question.opposite(winner))
 
 
 class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
-    person = RadioField(
-        "Reservanter",
-        [InputRequired("Välj vem som reserverar sig.")],
-        coerce=forms.coerce_id,
-    )
+    person = RadioField("Reservanter", [InputRequired("Välj vem som reserverar sig.")], coerce=forms.coerce_id)
     motion = SelectField("Till förmån för", [Optional()], coerce=forms.coerce_id)
     notified_at = TimeField(
         "Anmäldes kl.",
         "Skriv när reservationen anmäldes.",
         description="Reservationen anmäls innan sammanträdet avslutas.",
     )
-    motivation = LongTextField(
-        "Skriftlig motivering", description="Får lämnas fram till justeringen."
-    )
+    motivation = LongTextField("Skriftlig motivering", description="Får lämnas fram till justeringen.")
 
     @classmethod
-    def of(
-        cls, facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts | None
-    ) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts | None) -> Self:
         """Return the form for a dissent; during the meeting a new one defaults to now."""
         if dissent is None:
             now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
@@ -276,9 +244,7 @@ class DissentForm(ActForm):
         else:
             motion_id = dissent.motion_id or NOBODY
             form = cls.filled(paragraph, dissent, person=dissent.attendee_id, motion=motion_id)
-        form.person.choices = build_person_choices(
-            acts.list_possible_dissenters(facts, paragraph.place)
-        )
+        form.person.choices = build_person_choices(acts.list_possible_dissenters(facts, paragraph.place))
         form.motion.choices = {str(NOBODY): "Inget yrkande"} | {
             str(standing_motion.id): motion_sentence(facts, paragraph.place, standing_motion)
             for standing_motion in paragraph.deliberation.standing_motions
@@ -300,20 +266,13 @@ class StatementForm(ActForm):
     """A särskilt yttrande or a note for the minutes."""
 
     kind = EnumRadioField(
-        "Typ av anteckning",
-        acts.STATEMENT_WORDS,
-        "Välj typ av anteckning.",
-        default=terms.StatementKind.PARTICULAR,
+        "Typ av anteckning", acts.STATEMENT_WORDS, "Välj typ av anteckning.", default=terms.StatementKind.PARTICULAR
     )
     person = SelectField("Av", [Optional()], coerce=forms.coerce_id)
-    text = LongTextField(
-        "Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd."
-    )
+    text = LongTextField("Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd.")
 
     @classmethod
-    def of(
-        cls, facts: MinutesFacts, paragraph: ParagraphFacts, stored: StatementFacts | None
-    ) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, stored: StatementFacts | None) -> Self:
         """Return the form of a statement, or an empty one."""
         form = cls.filled(paragraph, stored, person=stored and (stored.attendee_id or NOBODY))
         nobody = "Ingen särskild, antecknas till protokollet"
@@ -337,9 +296,7 @@ class NotTakingPartForm(AtParagraphForm, forms.InlineConflictForm):
         marked_ids = paragraph.deliberation.not_taking_part
         form = cls(data={"paragraph": paragraph.id, "people": list(marked_ids)})
         serving = [service.person for service in facts.table.serving(paragraph.place)]
-        form.people.choices = build_person_choices(
-            [*serving, *(p for p in facts.attendees if p.id in marked_ids)]
-        )
+        form.people.choices = build_person_choices([*serving, *(p for p in facts.attendees if p.id in marked_ids)])
         return form
 
 
@@ -395,9 +352,7 @@ class VoteForm(PlainForm):
 
     person = WholeNumberField("Person", widget=HiddenInput())
     choice = VoteField(
-        "Röst",
-        [Optional()],
-        choices={sent: ballots.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()},
+        "Röst", [Optional()], choices={sent: ballots.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()}
     )
 
 
@@ -426,9 +381,7 @@ class BallotForm(ActForm):
     no_means = TextField("Nej-röst innebär", limit=500)
     majority = SelectField(
         "Majoritet",
-        choices={
-            str(majority_kind): words for majority_kind, words in ballots.MAJORITY_WORDS.items()
-        },
+        choices={str(majority_kind): words for majority_kind, words in ballots.MAJORITY_WORDS.items()},
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
@@ -447,11 +400,7 @@ class BallotForm(ActForm):
 
     @classmethod
     def of(
-        cls,
-        facts: MinutesFacts,
-        paragraph: ParagraphFacts,
-        ballot: BallotFacts,
-        stored: BallotFacts | None,
+        cls, facts: MinutesFacts, paragraph: ParagraphFacts, ballot: BallotFacts, stored: BallotFacts | None
     ) -> Self:
         """Return the form for a ballot, with a row per voter and spare candidate rows."""
         votes_by_id = {attendee_id: _FORM_VALUES[choice] for attendee_id, choice in ballot.votes}
@@ -466,9 +415,7 @@ class BallotForm(ActForm):
         form = cls.filled(paragraph, stored, **values)
         form.way, form.question = get_ballot_method(ballot), ballot.question
         form.pairs = _map_sides_by_token(facts, paragraph)
-        form.sides.choices = {
-            token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()
-        }
+        form.sides.choices = {token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()}
         return form
 
     def set_all_yes(self) -> None:
@@ -506,20 +453,15 @@ class BallotForm(ActForm):
             ),
             casting=_CHOICES.get(self.casting.data or ""),
             lot_fell_on=self.lot_fell_on.data or "",
-            candidates=tuple(
-                CandidateFacts(row["name"] or "", row["votes"] or 0) for row in self.candidates.data
-            ),
+            candidates=tuple(CandidateFacts(row["name"] or "", row["votes"] or 0) for row in self.candidates.data),
         )
 
 
-def _describe_sides(
-    facts: MinutesFacts, paragraph: ParagraphFacts, question: options.Question, yes: Option
-) -> str:
+def _describe_sides(facts: MinutesFacts, paragraph: ParagraphFacts, question: options.Question, yes: Option) -> str:
     if question == options.POINT_OF_ORDER:
         return _POINT_OF_ORDER
     first, second = (
-        options.word_option(facts, paragraph, question, side).decided
-        for side in (yes, question.opposite(yes))
+        options.word_option(facts, paragraph, question, side).decided for side in (yes, question.opposite(yes))
     )
     return f"Ja: {first}. Nej: {second}."
 
@@ -529,9 +471,7 @@ def new_ballot(method: str, template: BallotFacts) -> BallotFacts:
     kind, secret = _BALLOT_METHODS.get(method, _BALLOT_METHODS[OPEN])
     if kind is terms.BallotKind.ELECTION:
         return BallotFacts(0, kind, secret)
-    return BallotFacts(
-        0, kind, secret, template.yes_means, template.no_means, yes=template.yes, no=template.no
-    )
+    return BallotFacts(0, kind, secret, template.yes_means, template.no_means, yes=template.yes, no=template.no)
 
 
 _NEXT_MEETING = ""
@@ -567,13 +507,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
 
     @classmethod
     def of(
-        cls,
-        facts: MinutesFacts,
-        paragraph: ParagraphFacts,
-        days: Iterable[date],
-        *,
-        quorum: bool,
-        chosen: str = "",
+        cls, facts: MinutesFacts, paragraph: ParagraphFacts, days: Iterable[date], *, quorum: bool, chosen: str = ""
     ) -> OutcomeForm:
         """Return the form with the allowed outcomes (rule F13) and the coming meeting days."""
         meeting_days = list(days)
@@ -593,9 +527,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
             form.outcome.data = chosen
         offered = {*outcomes.list_allowed_outcomes(has_quorum=quorum), paragraph.outcome}
         form.outcome.choices = {
-            str(outcome): word
-            for outcome, word in outcomes.OUTCOME_WORDS.items()
-            if outcome in offered
+            str(outcome): word for outcome, word in outcomes.OUTCOME_WORDS.items() if outcome in offered
         }
         form.part.choices = {str(key): f"att {text}" for key, text in paragraph.draft.parts.items()}
         form.meeting.choices = {_NEXT_MEETING: "Nästa sammanträde"} | {
@@ -626,14 +558,9 @@ class ElectionForm(AtParagraphForm):
     """Who is elected, to what, for which term."""
 
     people = LongTextField(
-        "Utsedd person",
-        "Skriv namnet på den som utses.",
-        limit=2000,
-        description="Ett namn per rad.",
+        "Utsedd person", "Skriv namnet på den som utses.", limit=2000, description="Ett namn per rad."
     )
     office = TextField("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
     first = DateField("Från och med")
     last = DateField("Till och med")
-    term = TextField(
-        "Eller tiden med egna ord", description="Till exempel: för mandatperioden 2019–2022."
-    )
+    term = TextField("Eller tiden med egna ord", description="Till exempel: för mandatperioden 2019–2022.")

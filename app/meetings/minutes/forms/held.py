@@ -11,12 +11,5 @@ class HeldForm(forms.Form):
 
     opened_at = forms.TimeField("Öppnades", "Fyll i när sammanträdet öppnades.")
     closed_at = forms.TimeField("Avslutades", "Fyll i när sammanträdet avslutades.")
-    sent_on = forms.DateField(
-        "Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse."
-    )
-    method = RadioField(
-        "Leveranssätt",
-        choices=METHOD_CHOICES,
-        coerce=OutsideMethod,
-        default=OutsideMethod.EMAIL,
-    )
+    sent_on = forms.DateField("Datum för utskicket", description="Lämnas det tomt registreras ingen kallelse.")
+    method = RadioField("Leveranssätt", choices=METHOD_CHOICES, coerce=OutsideMethod, default=OutsideMethod.EMAIL)

@@ -12,13 +12,7 @@ from flask import request
 from wtforms import RadioField
 from wtforms.validators import Optional
 
-from app.association.register.domain.rulings import (
-    MatterRuling,
-    RuledMatter,
-    TermField,
-    TermType,
-    Verdict,
-)
+from app.association.register.domain.rulings import MatterRuling, RuledMatter, TermField, TermType, Verdict
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
@@ -41,11 +35,7 @@ _POSTPONING_TERMS = (
         "Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
     ),
     TermField(
-        "until",
-        "Bordläggs till sammanträdet",
-        TermType.DATE,
-        (Verdict.TABLE,),
-        "Lämna tomt för nästa sammanträde.",
+        "until", "Bordläggs till sammanträdet", TermType.DATE, (Verdict.TABLE,), "Lämna tomt för nästa sammanträde."
     ),
 )
 _TEXT_LIMIT = 4000
@@ -86,13 +76,9 @@ class RulingFields:
         choices = {NO_RULING: self.no_ruling} if self.no_ruling else {}
         choices |= {str(verdict): labels[verdict] for verdict in self.verdicts}
         return {
-            VERDICT_FIELD: RadioField(
-                f"Beslut om {self.matter.title}", [_unless_unchosen], choices=choices
-            ),
+            VERDICT_FIELD: RadioField(f"Beslut om {self.matter.title}", [_unless_unchosen], choices=choices),
             **{f"{FIELD_PREFIX}{term.name}": self._build_field(term) for term in self.terms},
-            NUMBER_FIELD: forms.TextField(
-                "Är numret något annat än ett personnummer? Skriv vad det är", limit=200
-            ),
+            NUMBER_FIELD: forms.TextField("Är numret något annat än ett personnummer? Skriv vad det är", limit=200),
             "ruling": self,
         }
 
@@ -103,9 +89,7 @@ class RulingFields:
             return forms.DateField(term.label, description=term.help)
         proposed = self.proposed.terms.get(term.name) if self.proposed else None
         note = f"\nFöreslaget {format_kronor(proposed)}" if isinstance(proposed, int) else ""
-        return forms.MoneyField(
-            term.label, validators=[_unless_unchosen], description=term.help + note
-        )
+        return forms.MoneyField(term.label, validators=[_unless_unchosen], description=term.help + note)
 
     @property
     def data(self) -> dict[str, Any]:
@@ -113,15 +97,11 @@ class RulingFields:
         rulings = filter(None, (self.proposed, self.base, self.initial))
         stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
         unchosen = NO_RULING if self.no_ruling else None
-        data: dict[str, Any] = {
-            VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen
-        }
+        data: dict[str, Any] = {VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen}
         for term in self.terms:
             value = stored.get(term.name, term.default)
             is_date = term.type is TermType.DATE and value
-            data[f"{FIELD_PREFIX}{term.name}"] = (
-                date.fromisoformat(str(value)) if is_date else value
-            )
+            data[f"{FIELD_PREFIX}{term.name}"] = date.fromisoformat(str(value)) if is_date else value
         return data
 
     @property
@@ -134,19 +114,12 @@ class RulingFields:
         if form[VERDICT_FIELD].data in {None, "", NO_RULING}:
             return None
         verdict = Verdict(form[VERDICT_FIELD].data)
-        values = {
-            term.name: form[f"{FIELD_PREFIX}{term.name}"].data
-            for term in self.terms
-            if verdict in term.verdicts
-        }
+        values = {term.name: form[f"{FIELD_PREFIX}{term.name}"].data for term in self.terms if verdict in term.verdicts}
         if verdict.postpones:
             outcome = Outcome.TABLED if verdict is Verdict.TABLE else Outcome.REFERRED_BACK
             ending = Ending(outcome, values.get("reason") or "", values.get("until"))
             return ending.to_ruling(self.matter.version)
-        terms = {
-            name: value.isoformat() if isinstance(value, date) else value
-            for name, value in values.items()
-        }
+        terms = {name: value.isoformat() if isinstance(value, date) else value for name, value in values.items()}
         return self.matter.build_ruling(verdict, terms)
 
     def check(self, form: forms.Form, ruling: MatterRuling, actor: Actor | None = None) -> None:

@@ -21,9 +21,4 @@ from app.meetings.minutes.queries.whole import (
     load_single_paragraph,
     with_saved_paragraph,
 )
-from app.meetings.minutes.queries.writing import (
-    get_paragraph,
-    list_paragraphs,
-    list_unsaved_texts,
-    list_used_numbers,
-)
+from app.meetings.minutes.queries.writing import get_paragraph, list_paragraphs, list_unsaved_texts, list_used_numbers

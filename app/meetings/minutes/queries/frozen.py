@@ -23,15 +23,7 @@ from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.minutes.domain.facts import ImmediateFacts
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.meetings.minutes.domain.terms import ATTESTED
-from app.meetings.minutes.models import (
-    Attestation,
-    DecisionClause,
-    Extract,
-    Minutes,
-    MinutesVersion,
-    Paragraph,
-    Signer,
-)
+from app.meetings.minutes.models import Attestation, DecisionClause, Extract, Minutes, MinutesVersion, Paragraph, Signer
 
 
 class DecisionRow(NamedTuple):
@@ -81,9 +73,7 @@ def list_signing_status(session: Session, meeting_id: int) -> list[SigningRow]:
     """List the signers of a meeting's frozen minutes and whether each has signed."""
     has_signed = Attestation.id.is_not(None).label("signed")
     statement = (
-        select_current_signers(Signer.name, has_signed)
-        .where(is_version_of(meeting_id, None))
-        .order_by(Signer.id)
+        select_current_signers(Signer.name, has_signed).where(is_version_of(meeting_id, None)).order_by(Signer.id)
     )
     return db.fetch_all(session, SigningRow, statement)
 
@@ -109,18 +99,13 @@ def meeting_end_date() -> ColumnElement[date]:
 
 def get_attestation_dates(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
-    statement = select(meeting_end_date()).outerjoin_from(
-        Meeting, Minutes, Minutes.meeting_id == Meeting.id
-    )
+    statement = select(meeting_end_date()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
     day = session.scalars(statement.where(Meeting.id == meeting_id)).one()
     return attestation_dates(day, organisation.get_charter(session))
 
 
 def _attestation_matches_signer() -> ColumnElement[bool]:
-    return and_(
-        Attestation.minutes_version_id == Signer.minutes_version_id,
-        Attestation.person_id == Signer.person_id,
-    )
+    return and_(Attestation.minutes_version_id == Signer.minutes_version_id, Attestation.person_id == Signer.person_id)
 
 
 def list_waiting_signatures(session: Session) -> list[WaitingRow]:
@@ -132,9 +117,7 @@ def list_waiting_signatures(session: Session) -> list[WaitingRow]:
 def _select_waiting_signatures() -> Statement:
     is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
     return (
-        select_current_signers(
-            Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number
-        )
+        select_current_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(is_frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)
@@ -154,17 +137,13 @@ def select_versions_with_signatures() -> Select[MinutesVersion]:
     )
 
 
-def find_current_version(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> MinutesVersion | None:
+def find_current_version(session: Session, meeting_id: int, paragraph_id: int | None = None) -> MinutesVersion | None:
     """Return the unvoided frozen version with signers and signatures; None while drafting.
 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
     not_voided = MinutesVersion.voided_at.is_(None)
-    return session.scalar(
-        select_versions_with_signatures().where(is_version_of(meeting_id, paragraph_id), not_voided)
-    )
+    return session.scalar(select_versions_with_signatures().where(is_version_of(meeting_id, paragraph_id), not_voided))
 
 
 def is_version_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
@@ -209,15 +188,11 @@ def list_versions_of_records(session: Session, record_ids: Collection[int]) -> l
 
 def get_version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
-    minutes_version = session.scalar(
-        select_versions_with_signatures().where(MinutesVersion.id == version_id)
-    )
+    minutes_version = session.scalar(select_versions_with_signatures().where(MinutesVersion.id == version_id))
     return db.or_404(minutes_version)
 
 
-def list_versions(
-    session: Session, meeting_id: int, paragraph_id: int | None = None
-) -> Sequence[MinutesVersion]:
+def list_versions(session: Session, meeting_id: int, paragraph_id: int | None = None) -> Sequence[MinutesVersion]:
     """Return all frozen versions of the minutes, or of one §, the oldest first."""
     return session.scalars(
         select(MinutesVersion)
@@ -281,17 +256,13 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
 
 def map_decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
     """Map each year with §§, newest first, to whether some are from before Klubba."""
-    rows = db.fetch_rows(
-        session, _select_decision_years(states=listed_states(attested_only=attested_only))
-    )
+    rows = db.fetch_rows(session, _select_decision_years(states=listed_states(attested_only=attested_only)))
     year_sources = {(int(row.year), bool(row.earlier)) for row in rows}
     return {year: (year, True) in year_sources for year, _ in sorted(year_sources, reverse=True)}
 
 
 def _select_decision_years(*, states: Sequence[MeetingState]) -> Statement:
-    numbered = select(Paragraph.id).where(
-        Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
-    )
+    numbered = select(Paragraph.id).where(Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None))
     klubba_years = select(extract("year", Meeting.held_on).label("year"), false().label("earlier"))
     imported_years = select(extract("year", EarlierMinutes.held_on), true())
     return klubba_years.where(Meeting.state.in_(states), numbered.exists()).union(imported_years)
@@ -302,13 +273,9 @@ def list_decisions(session: Session, *, year: int, attested_only: bool) -> list[
     states = listed_states(attested_only=attested_only)
     first, last = date(year, 1, 1), date(year, 12, 31)
     clauses: dict[int, tuple[str, ...]] = {}
-    for row in db.fetch_rows(
-        session, _select_decision_clauses(states=states, first=first, last=last)
-    ):
+    for row in db.fetch_rows(session, _select_decision_clauses(states=states, first=first, last=last)):
         clauses[row.paragraph_id] = (*clauses.get(row.paragraph_id, ()), row.text)
-    rows = db.fetch_rows(
-        session, _select_decision_paragraphs(states=states, first=first, last=last)
-    ).mappings()
+    rows = db.fetch_rows(session, _select_decision_paragraphs(states=states, first=first, last=last)).mappings()
     return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
 
 
@@ -328,9 +295,7 @@ def is_attested_immediately() -> ColumnElement[bool]:
     )
 
 
-def _is_listed_paragraph(
-    states: Sequence[MeetingState], first: date, last: date
-) -> ColumnElement[bool]:
+def _is_listed_paragraph(states: Sequence[MeetingState], first: date, last: date) -> ColumnElement[bool]:
     """Build the SQL condition that a § is in the period's list of decisions.
 
     It has a number, and either its meeting is in one of the states or it is attested by itself.
@@ -342,9 +307,7 @@ def _is_listed_paragraph(
     )
 
 
-def _select_decision_clauses(
-    *, states: Sequence[MeetingState], first: date, last: date
-) -> Statement:
+def _select_decision_clauses(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
     # By a join, SQLite would go through the clauses of every year.
     paragraphs = (
         select(Paragraph.id)
@@ -359,9 +322,7 @@ def _select_decision_clauses(
 
 
 @prepared
-def _select_decision_paragraphs(
-    *, states: Sequence[MeetingState], first: date, last: date
-) -> Statement:
+def _select_decision_paragraphs(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
     return (
         select(
             Paragraph.id.label("paragraph_id"),
@@ -385,9 +346,7 @@ def _select_decision_paragraphs(
 
 def is_signer_for_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
     """Return whether the user is a signer of frozen minutes or a § that has this annex."""
-    covers_annex = or_(
-        MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id
-    )
+    covers_annex = or_(MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id)
     signer_id = session.scalar(
         select(Signer.id)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
@@ -434,10 +393,7 @@ def map_immediate_facts(session: Session, meeting_id: int) -> dict[int, Immediat
         )
         .group_by(MinutesVersion.paragraph_id, MinutesVersion.id)
     )
-    return {
-        row.paragraph_id: ImmediateFacts(row.id, row.attested_on if row.signed else None)
-        for row in rows
-    }
+    return {row.paragraph_id: ImmediateFacts(row.id, row.attested_on if row.signed else None) for row in rows}
 
 
 def list_all_versions(session: Session) -> Sequence[MinutesVersion]:

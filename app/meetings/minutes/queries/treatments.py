@@ -55,9 +55,7 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
         if ruling or row.Paragraph.kind is ItemKind.DECISION:
             proposed = MatterRuling.from_json(row.proposed)
             treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
-    return sorted(
-        treatments, key=lambda treatment: (treatment.meeting.held_on, treatment.meeting.starts_at)
-    )
+    return sorted(treatments, key=lambda treatment: (treatment.meeting.held_on, treatment.meeting.starts_at))
 
 
 def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> bool:
@@ -72,9 +70,7 @@ def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> boo
         .where(Meeting.state.not_in(sorted(ATTESTED)))  # imported §§ have no record
         .where(Paragraph.case_id.in_(case_ids), Paragraph.ruling.is_not(None))
         .where(Paragraph.record_id.is_(None), MinutesVersion.voided_at.is_(None))
-        .where(
-            or_(MinutesVersion.paragraph_id.is_(None), MinutesVersion.paragraph_id == Paragraph.id)
-        )
+        .where(or_(MinutesVersion.paragraph_id.is_(None), MinutesVersion.paragraph_id == Paragraph.id))
     )
     return session.scalar(select(locked.exists())) is True
 
@@ -88,10 +84,7 @@ def list_signed_treatments(session: Session, case_id: int) -> list[Treatment]:
         .where(Meeting.state.in_(sorted(ATTESTED)) | Paragraph.record_id.is_not(None))
         .order_by(Meeting.held_on, Meeting.starts_at, Paragraph.number)
     )
-    return [
-        Treatment(meeting, MatterRuling.from_json(paragraph.ruling), paragraph)
-        for paragraph, meeting in rows
-    ]
+    return [Treatment(meeting, MatterRuling.from_json(paragraph.ruling), paragraph) for paragraph, meeting in rows]
 
 
 def list_confirmations(session: Session, meeting_id: int) -> dict[int, str]:

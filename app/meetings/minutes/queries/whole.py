@@ -47,10 +47,7 @@ _EAGER_LOADS: dict[str, list[Any]] = {
 def _select_kinds(*, meeting_id: int) -> db.Statement:
     """Select the names of the kinds of act (motions, ballots, ...) that a meeting has."""
     paragraph_ids = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
-    selects = [
-        select(literal(kind)).where(table.paragraph_id.in_(paragraph_ids))
-        for kind, table in _TABLES.items()
-    ]
+    selects = [select(literal(kind)).where(table.paragraph_id.in_(paragraph_ids)) for kind, table in _TABLES.items()]
     return union(*selects)
 
 
@@ -64,10 +61,7 @@ def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Del
     for kind in kinds:
         for paragraph_id, acts in _load_acts_of_kind(session, meeting_id, kind).items():
             acts_by_paragraph.setdefault(paragraph_id, {})[kind] = tuple(acts)
-    return {
-        paragraph_id: facts.Deliberation(**parts)
-        for paragraph_id, parts in acts_by_paragraph.items()
-    }
+    return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in acts_by_paragraph.items()}
 
 
 @db.prepared
@@ -95,9 +89,7 @@ def _load_acts_of_kind(session: Session, meeting_id: int, kind: str) -> dict[int
 
 def _to_ballot_facts(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
-    candidates = tuple(
-        facts.CandidateFacts(candidate.name, candidate.votes) for candidate in row.candidates
-    )
+    candidates = tuple(facts.CandidateFacts(candidate.name, candidate.votes) for candidate in row.candidates)
     yes, no = _to_option(row.yes_kind, row.yes_motion_id), _to_option(row.no_kind, row.no_motion_id)
     return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates, yes=yes, no=no)
 
@@ -135,10 +127,7 @@ _CONVERTERS: dict[str, Callable[[Any], Any]] = {
 
 def has_any_act(session: Session, paragraph_id: int) -> bool:
     """Return whether a § has any motion, proposition, ballot, opt-out, dissent or statement."""
-    selects = [
-        select(table.paragraph_id).where(table.paragraph_id == paragraph_id)
-        for table in _TABLES.values()
-    ]
+    selects = [select(table.paragraph_id).where(table.paragraph_id == paragraph_id) for table in _TABLES.values()]
     return session.scalar(select(union_all(*selects).exists())) is True
 
 
@@ -171,12 +160,8 @@ def find_minutes(session: Session, meeting_id: int) -> models.Minutes | None:
 
 @db.prepared
 def _select_minutes(*, meeting_id: int) -> db.Statement:
-    load_meeting = joinedload(models.Minutes.meeting).options(
-        joinedload(Meeting.body), joinedload(Meeting.case)
-    )
-    return (
-        select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(load_meeting)
-    )
+    load_meeting = joinedload(models.Minutes.meeting).options(joinedload(Meeting.body), joinedload(Meeting.case))
+    return select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(load_meeting)
 
 
 def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
@@ -191,8 +176,7 @@ def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     paragraphs = _load_paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
     breaks = tuple(
-        db.from_row(facts.Break, row, place=places[row.paragraph_id])
-        for row in list_adjournments(session, meeting_id)
+        db.from_row(facts.Break, row, place=places[row.paragraph_id]) for row in list_adjournments(session, meeting_id)
     )
     attendees = _load_attendees(session, meeting_id, places)
     return _build_minutes(minutes, charter, paragraphs, attendees, breaks)
@@ -236,11 +220,7 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
         place=1,
         number=0,
         clauses=row.texts,
-        proposal=tuple(
-            joined_row.proposed_clause
-            for joined_row in rows
-            if joined_row.proposed_clause is not None
-        ),
+        proposal=tuple(joined_row.proposed_clause for joined_row in rows if joined_row.proposed_clause is not None),
         proposed_ruling=MatterRuling.from_json(rows[0].proposed_ruling),
         **_convert_written(row),
     )
@@ -251,9 +231,7 @@ def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.Minu
 def _load_charter(session: Session, meeting: Meeting) -> Charter:
     """Return the charter, adapted to the meeting's body unless that is the board."""
     charter = organisation_queries.get_charter(session)
-    return (
-        charter if meeting.body.kind is BodyKind.BOARD else charter.adapt_to_body(meeting.body.name)
-    )
+    return charter if meeting.body.kind is BodyKind.BOARD else charter.adapt_to_body(meeting.body.name)
 
 
 def _build_minutes(
@@ -294,22 +272,16 @@ def _build_minutes(
 def _select_attendees(*, meeting_id: int) -> db.Statement:
     return (
         select(
-            models.Attendance,
-            Person.name.label("person_name"),
-            MemberOrganisation.name.label("member_organisation"),
+            models.Attendance, Person.name.label("person_name"), MemberOrganisation.name.label("member_organisation")
         )
         .join(Person, Person.id == models.Attendance.person_id)
-        .outerjoin(
-            MemberOrganisation, MemberOrganisation.id == models.Attendance.member_organisation_id
-        )
+        .outerjoin(MemberOrganisation, MemberOrganisation.id == models.Attendance.member_organisation_id)
         .where(models.Attendance.meeting_id == meeting_id)
         .order_by(models.Attendance.position, models.Attendance.id)
     )
 
 
-def _load_attendees(
-    session: Session, meeting_id: int, places: dict[int, int]
-) -> tuple[Attendee, ...]:
+def _load_attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
     changes = _load_changes(session, meeting_id, places)
     rows = db.execute(session, _select_attendees(meeting_id=meeting_id))
     return tuple(
@@ -324,9 +296,7 @@ def _load_attendees(
     )
 
 
-def _load_changes(
-    session: Session, meeting_id: int, places: dict[int, int]
-) -> dict[int, list[Change]]:
+def _load_changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
     changes_by_attendee: dict[int, list[Change]] = {}
     for row in list_attendance_changes(session, meeting_id):
         first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
@@ -362,9 +332,7 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _load_paragraphs(
-    session: Session, meeting: Meeting, charter: Charter
-) -> tuple[facts.ParagraphFacts, ...]:
+def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tuple[facts.ParagraphFacts, ...]:
     series = series_of(meeting.body_id, meeting.held_on.year)
     rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
@@ -372,9 +340,7 @@ def _load_paragraphs(
     proposals = _load_proposal_texts(session, meeting.id)
     annexes = _load_annexes(session, meeting.id)
     deliberations_by_id = load_deliberations(session, meeting.id)
-    immediate_by_id = (
-        map_immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
-    )
+    immediate_by_id = map_immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
     numbers = _fill_preliminary_numbers(session, series, [row.number for row in paragraphs])
     agenda_labels = _map_agenda_labels(session, meeting.id, [row.agenda_position for row in rows])
     pattern = charter.get_paragraph_pattern(meeting.body_id, meeting.held_on.year)
@@ -388,8 +354,7 @@ def _load_paragraphs(
             label=format_label(pattern, number, meeting.held_on.year),
             agenda_position=joined.agenda_position,
             agenda_number=agenda_labels.get(row.agenda_item_id, ""),
-            added=not joined.recorded_afterwards
-            and (row.agenda_item_id is None or bool(joined.added_late)),
+            added=not joined.recorded_afterwards and (row.agenda_item_id is None or bool(joined.added_late)),
             case_number=joined.case_number or "",
             clauses=tuple(decisions.get(row.id, ())),
             proposal=tuple(proposals.get(row.agenda_item_id, ())),
@@ -400,9 +365,7 @@ def _load_paragraphs(
             deliberation=deliberations_by_id.get(row.id, facts.Deliberation()),
             **_convert_written(row),
         )
-        for place, (row, joined, number) in enumerate(
-            zip(paragraphs, rows, numbers, strict=True), start=1
-        )
+        for place, (row, joined, number) in enumerate(zip(paragraphs, rows, numbers, strict=True), start=1)
     )
 
 
@@ -412,9 +375,7 @@ def _convert_written(row: models.Paragraph) -> dict[str, Any]:
         "version": row.version_id,
         "stored_draft": Draft.from_json(row.draft) if row.draft else None,
         "ruling": MatterRuling.from_json(row.ruling),
-        "summoned_proposal": None
-        if row.summoned_proposal is None
-        else tuple(row.summoned_proposal),
+        "summoned_proposal": None if row.summoned_proposal is None else tuple(row.summoned_proposal),
     }
 
 
@@ -436,9 +397,7 @@ def with_saved_paragraph(minutes: facts.MinutesFacts, row: models.Paragraph) -> 
     return replace(minutes, paragraphs=tuple(paragraphs))
 
 
-def _fill_preliminary_numbers(
-    session: Session, series: str, stored_numbers: Iterable[int | None]
-) -> list[int]:
+def _fill_preliminary_numbers(session: Session, series: str, stored_numbers: Iterable[int | None]) -> list[int]:
     """Return the § numbers, filling missing ones with preliminary numbers from the series."""
     numbers = list(stored_numbers)
     has_missing = any(number is None for number in numbers)
@@ -451,9 +410,7 @@ def _fill_preliminary_numbers(
     return filled
 
 
-def _map_agenda_labels(
-    session: Session, meeting_id: int, positions: Iterable[int | None]
-) -> dict[int | None, str]:
+def _map_agenda_labels(session: Session, meeting_id: int, positions: Iterable[int | None]) -> dict[int | None, str]:
     """Return what each item is called on the agenda, by its id, if the §§ have another order."""
     taken_up = [position for position in positions if position is not None]
     if taken_up == sorted(taken_up):
@@ -508,8 +465,7 @@ def _select_annexes(*, meeting_id: int) -> db.Statement:
 def _load_annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
     rows = db.execute(session, _select_annexes(meeting_id=meeting_id))
     return _group_pairs(
-        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=filename))
-        for row, filename in rows
+        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=filename)) for row, filename in rows
     )
 
 

@@ -71,11 +71,7 @@ def find_earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
     basis = session.scalar(
         select(models.Minutes.distance_basis)
         .join(Meeting, Meeting.id == models.Minutes.meeting_id)
-        .where(
-            Meeting.body_id == facts.body_id,
-            Meeting.held_on < facts.held_on,
-            models.Minutes.distance_basis != "",
-        )
+        .where(Meeting.body_id == facts.body_id, Meeting.held_on < facts.held_on, models.Minutes.distance_basis != "")
         .order_by(Meeting.held_on.desc(), Meeting.id.desc())
         .limit(1)
     )
@@ -220,9 +216,7 @@ def list_case_treatments(session: Session, case_id: int) -> list[TreatmentRow]:
     rows = session.execute(
         select(Meeting, mentions.c.heading, mentions.c.number)
         .join(mentions, mentions.c.meeting_id == Meeting.id)
-        .order_by(
-            Meeting.held_on.desc(), Meeting.id.desc(), mentions.c.of_item, mentions.c.position
-        )
+        .order_by(Meeting.held_on.desc(), Meeting.id.desc(), mentions.c.of_item, mentions.c.position)
         .options(joinedload(Meeting.body))
     )
     return [TreatmentRow(row.Meeting, row.heading, row.number) for row in rows]
@@ -238,13 +232,7 @@ def _select_case_mentions(case_id: int) -> Subquery:
         models.Paragraph.number,
     ).where(models.Paragraph.case_id == case_id)
     items = (
-        select(
-            AgendaItem.meeting_id,
-            literal(1),
-            AgendaItem.position,
-            AgendaItem.heading,
-            null().cast(Integer),
-        )
+        select(AgendaItem.meeting_id, literal(1), AgendaItem.position, AgendaItem.heading, null().cast(Integer))
         .outerjoin(models.Paragraph, models.Paragraph.agenda_item_id == AgendaItem.id)
         .where(AgendaItem.case_id == case_id, models.Paragraph.id.is_(None))
     )
@@ -253,28 +241,20 @@ def _select_case_mentions(case_id: int) -> Subquery:
 
 def list_numbered_series(session: Session) -> list[tuple[int, int]]:
     """Return the (body id, year) of every series in which a § has got a number (rule NUM)."""
-    rows = session.scalars(
-        select(models.Paragraph.series).where(models.Paragraph.series.is_not(None)).distinct()
-    )
+    rows = session.scalars(select(models.Paragraph.series).where(models.Paragraph.series.is_not(None)).distinct())
     series_parts = [str(series).split(":") for series in rows]
     return sorted((int(body), int(year)) for body, year in series_parts)
 
 
 def list_used_numbers(session: Session, body_id: int, year: int) -> set[int]:
     """Return the numbers that a body's §§ of a year have (rule NUM)."""
-    statement = select(models.Paragraph.number).where(
-        models.Paragraph.series == series_of(body_id, year)
-    )
+    statement = select(models.Paragraph.number).where(models.Paragraph.series == series_of(body_id, year))
     return {number for number in session.scalars(statement) if number}
 
 
-def list_unfinished_before(
-    session: Session, body_id: int, day: date, starts_at: time
-) -> list[Unfinished]:
+def list_unfinished_before(session: Session, body_id: int, day: date, starts_at: time) -> list[Unfinished]:
     """Return the year's earlier meetings that were never held, or have §§ without number (NUM)."""
-    unnumbered = exists().where(
-        models.Paragraph.meeting_id == Meeting.id, models.Paragraph.number.is_(None)
-    )
+    unnumbered = exists().where(models.Paragraph.meeting_id == Meeting.id, models.Paragraph.number.is_(None))
     rows = session.execute(
         select(Meeting.day, Meeting.state)
         .where(
@@ -289,22 +269,16 @@ def list_unfinished_before(
     return [Unfinished(day, was_held=state not in AGENDA_OPEN) for day, state in rows]
 
 
-def list_unlisted_numbers(
-    session: Session, *, year: int, attested_only: bool
-) -> list[UnlistedNumber]:
+def list_unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> list[UnlistedNumber]:
     """Return the numbers given in a year to §§ that its list of decisions does not show."""
     first, last = date(year, 1, 1), date(year, 12, 31)
     shown_states = listed_states(attested_only=attested_only)
     return db.fetch_all(
-        session,
-        UnlistedNumber,
-        _select_unlisted_numbers(shown_states=shown_states, first=first, last=last),
+        session, UnlistedNumber, _select_unlisted_numbers(shown_states=shown_states, first=first, last=last)
     )
 
 
-def _select_unlisted_numbers(
-    *, shown_states: Sequence[MeetingState], first: date, last: date
-) -> Statement:
+def _select_unlisted_numbers(*, shown_states: Sequence[MeetingState], first: date, last: date) -> Statement:
     unlocked = exists().where(
         models.MinutesVersion.meeting_id == Meeting.id,
         models.MinutesVersion.paragraph_id.is_(None),

@@ -106,9 +106,7 @@ def build_return_url(day: date, place: int, anchor: str | None = None) -> str:
     return build_editor_url(day, place, anchor)
 
 
-def redirect_to_paragraph(
-    message: str, day: date, place: int, anchor: str | None = None
-) -> ViewResponse:
+def redirect_to_paragraph(message: str, day: date, place: int, anchor: str | None = None) -> ViewResponse:
     """Flash a success message, and redirect to the § or the room page the user came from."""
     flash(message, "success")
     return see_other(build_return_url(day, place, anchor))

@@ -27,11 +27,7 @@ from app.meetings.minutes.domain.presence import (
     list_returned_to_service,
 )
 from app.meetings.minutes.domain.roster import list_quorum_runs
-from app.meetings.minutes.domain.sentences import (
-    describe_change,
-    describe_vacant_seats,
-    list_remote_attendees,
-)
+from app.meetings.minutes.domain.sentences import describe_change, describe_vacant_seats, list_remote_attendees
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 from app.meetings.minutes.domain.wall import list_undecided
 from app.meetings.minutes.forms import attendance as forms
@@ -70,9 +66,7 @@ def _render_opening_page(meeting: Meeting, form: forms.OpenForm) -> ViewResponse
     return form.render("meetings/minutes/attendance_open.html", meeting=meeting, early=is_early)
 
 
-def _render_roster_page(
-    meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm
-) -> ViewResponse:
+def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) -> ViewResponse:
     table = facts.table
     groups = (
         ("Ledamöter", [p for p in facts.attendees if p.seated]),
@@ -85,9 +79,7 @@ def _render_roster_page(
         "meetings/minutes/attendance.html",
         meeting=meeting,
         facts=facts,
-        groups=[
-            (name, [_build_roster_row(facts, form, p) for p in people]) for name, people in groups
-        ],
+        groups=[(name, [_build_roster_row(facts, form, p) for p in people]) for name, people in groups],
         quorum=list_quorum_runs(facts),
         warnings=_list_roster_warnings(facts, {seat.person_id for seat in seats}),
         other_seats=session_services.seats_differ(seats, facts),
@@ -98,9 +90,7 @@ def _render_roster_page(
     )
 
 
-def _build_roster_row(
-    facts: MinutesFacts, form: forms.RosterForm, person: Attendee
-) -> dict[str, Any]:
+def _build_roster_row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[str, Any]:
     distance = [] if person.mode is Mode.IN_ROOM else [forms.MODE_WORDS[person.mode].lower()]
     return {
         "person": person,
@@ -120,19 +110,13 @@ def _list_roster_warnings(facts: MinutesFacts, seated_person_ids: set[int]) -> l
     ]
     problems = (*check_unseated_attendees(facts, seated_person_ids), *check_roster(facts))
     warnings += [problem.sentence for problem in problems]
-    return warnings + [
-        text for person in facts.table.attendees if (text := _suggest_substitute(facts, person))
-    ]
+    return warnings + [text for person in facts.table.attendees if (text := _suggest_substitute(facts, person))]
 
 
 def _suggest_substitute(facts: MinutesFacts, person: Attendee) -> str:
     """Return a sentence on who is next in call order for a regular's empty seat (rule SUB)."""
-    empty_places = [
-        place for place in facts.table.every if _is_seat_empty(facts.table, person, place)
-    ]
-    available = (
-        list_available_substitutes(facts.table, empty_places[0], person) if empty_places else []
-    )
+    empty_places = [place for place in facts.table.every if _is_seat_empty(facts.table, person, place)]
+    available = list_available_substitutes(facts.table, empty_places[0], person) if empty_places else []
     if not available:
         return ""
     next_substitute, spans = available[0], facts.spans(empty_places)
@@ -172,9 +156,7 @@ def open_meeting(day: date) -> ViewResponse:
     if not form.validate_on_submit():
         return _render_opening_page(meeting, form)
     routes.run_in_transaction(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
-    return flash_and_redirect(
-        "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.edit", day=day
-    )
+    return flash_and_redirect("Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.edit", day=day)
 
 
 @routes.pages.route(f"{_PAGE}/avsluta", methods=GET_POST)
@@ -189,19 +171,14 @@ def close_meeting(day: date) -> ViewResponse:
     form = forms.CloseForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
-            session_services.close_meeting(
-                session, actor=require_actor(), meeting=meeting, **form.service_kwargs
-            )
+            session_services.close_meeting(session, actor=require_actor(), meeting=meeting, **form.service_kwargs)
             session_services.refuse_future_closing(session, meeting=meeting)
         if not form.summary_errors:
             return flash_and_redirect(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
             )
     return form.render(
-        "meetings/minutes/attendance_close.html",
-        meeting=meeting,
-        facts=facts,
-        undecided=list_undecided(facts),
+        "meetings/minutes/attendance_close.html", meeting=meeting, facts=facts, undecided=list_undecided(facts)
     )
 
 
@@ -227,19 +204,11 @@ def duties(day: date) -> ViewResponse:
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
-            session_services.set_duties(
-                session, actor=require_actor(), meeting=meeting, **form.duties()
-            )
-            session_services.set_times(
-                session, actor=require_actor(), meeting=meeting, **form.times()
-            )
+            session_services.set_duties(session, actor=require_actor(), meeting=meeting, **form.duties())
+            session_services.set_times(session, actor=require_actor(), meeting=meeting, **form.times())
             session_services.refuse_future_closing(session, meeting=meeting)
         if not form.summary_errors:
-            endpoint = (
-                "minutes.lead"
-                if routes.get_origin_args() == routes.FROM_LEADING
-                else "minutes.attendance"
-            )
+            endpoint = "minutes.lead" if routes.get_origin_args() == routes.FROM_LEADING else "minutes.attendance"
             return flash_and_redirect("Uppdrag och tider är sparade.", endpoint, day=day)
     return form.render("meetings/minutes/attendance_duties.html", meeting=meeting, facts=facts)
 
@@ -269,11 +238,7 @@ def _build_exception_form(facts: MinutesFacts, person: Attendee) -> forms.Except
 
 
 def _render_person_page(
-    meeting: Meeting,
-    facts: MinutesFacts,
-    person: Attendee,
-    form: forms.ExceptionForm,
-    details_form: forms.DetailsForm,
+    meeting: Meeting, facts: MinutesFacts, person: Attendee, form: forms.ExceptionForm, details_form: forms.DetailsForm
 ) -> ViewResponse:
     page = render_template(
         "meetings/minutes/attendance_person.html",
@@ -282,8 +247,7 @@ def _render_person_page(
         form=form,
         about=details_form,
         role=person.role,
-        removable=person.capacity in attendance_services.NON_MEMBER_CAPACITIES
-        and not person.takes_minutes,
+        removable=person.capacity in attendance_services.NON_MEMBER_CAPACITIES and not person.takes_minutes,
         changes=[(change.id, describe_change(facts, change)) for change in person.changes],
     )
     return page, 422 if form.summary_errors or details_form.summary_errors else 200
@@ -296,9 +260,7 @@ def details(day: date, attendance_id: int) -> ViewResponse:
     meeting, facts = routes.load_for_writer(day)
     person = db.or_404(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)
-    if form.run_on_submit(
-        attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id
-    ):
+    if form.run_on_submit(attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id):
         return _redirect_to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
     return _render_person_page(meeting, facts, person, _build_exception_form(facts, person), form)
 
@@ -308,9 +270,7 @@ def details(day: date, attendance_id: int) -> ViewResponse:
 def remove_person(day: date, attendance_id: int) -> ViewResponse:
     """Remove a guest or other non-member from the roster."""
     meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
-    routes.run_in_transaction(
-        attendance_services.remove_person, meeting, attendance_id=attendance_id
-    )
+    routes.run_in_transaction(attendance_services.remove_person, meeting, attendance_id=attendance_id)
     return flash_and_redirect("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
@@ -319,9 +279,7 @@ def remove_person(day: date, attendance_id: int) -> ViewResponse:
 def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse:
     """Remove an exception from a person's attendance."""
     meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
-    routes.run_in_transaction(
-        changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id
-    )
+    routes.run_in_transaction(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
     return _redirect_to_person("Närvaroändringen är borttagen.", day, attendance_id)
 
 
@@ -334,14 +292,10 @@ def _redirect_to_person(message: str, day: date, attendance_id: int) -> ViewResp
 def distance(day: date) -> ViewResponse:
     """Show and save who attends remotely, and the decision that allows it."""
     meeting, facts = routes.load_writable_or_redirect(day)
-    suggestion = (
-        "" if facts.distance_basis else writing.find_earlier_distance_basis(db.session(), facts)
-    )
+    suggestion = "" if facts.distance_basis else writing.find_earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
     if form.run_on_submit(attendance_services.set_distance, meeting=meeting):
-        return flash_and_redirect(
-            "Deltagandet på distans är sparat.", "minutes.attendance", day=day
-        )
+        return flash_and_redirect("Deltagandet på distans är sparat.", "minutes.attendance", day=day)
     return form.render(
         "meetings/minutes/distance.html",
         meeting=meeting,
@@ -350,11 +304,7 @@ def distance(day: date) -> ViewResponse:
     )
 
 
-_ANSWERS = {
-    "here": {"present": True},
-    "distance": {"present": True, "distance": True},
-    "away": {"present": False},
-}
+_ANSWERS = {"here": {"present": True}, "distance": {"present": True, "distance": True}, "away": {"present": False}}
 
 
 def _list_roll_call_order(facts: MinutesFacts) -> list[Attendee]:
@@ -380,37 +330,25 @@ def call(day: date, attendance_id: int) -> ViewResponse:
     """Show and save one person's roll call; for an absent regular, ask who serves."""
     meeting, facts = routes.load_writable_or_redirect(day)
     people = _list_roll_call_order(facts)
-    index = db.or_404(
-        next((n for n, person in enumerate(people) if person.id == attendance_id), None)
-    )
+    index = db.or_404(next((n for n, person in enumerate(people) if person.id == attendance_id), None))
     if request.method == "POST":
         return _save_roll_call_answer(meeting, facts, people, index)
     return _render_roll_call_page(meeting, facts, people, index)
 
 
-def _save_roll_call_answer(
-    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int
-) -> ViewResponse:
+def _save_roll_call_answer(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int) -> ViewResponse:
     """Save a roll call answer, then ask for a substitute or go on to the next person."""
     person, answer = people[index], request.form.get("do", "")
     if answer in _ANSWERS:
         routes.run_in_transaction(
-            attendance_services.record_roll_call,
-            meeting,
-            attendance_id=person.id,
-            **_ANSWERS[answer],
+            attendance_services.record_roll_call, meeting, attendance_id=person.id, **_ANSWERS[answer]
         )
     elif answer.isdecimal():
         routes.run_in_transaction(
-            attendance_services.assign_substitute,
-            meeting,
-            absent_id=person.id,
-            substitute_id=int(answer) or None,
+            attendance_services.assign_substitute, meeting, absent_id=person.id, substitute_id=int(answer) or None
         )
     if answer == "away" and person.seated and _list_callable_substitutes(facts, person):
-        return redirect_to(
-            "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"
-        )
+        return redirect_to("minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare")
     if index + 1 < len(people):
         return redirect_to("minutes.call", day=meeting.day, attendance_id=people[index + 1].id)
     table = queries.load_minutes(db.session(), meeting.id).table
@@ -428,9 +366,7 @@ def _list_callable_substitutes(facts: MinutesFacts, absent: Attendee) -> list[At
     return list_available_substitutes(facts.table, 1, absent, called=True)
 
 
-def _render_roll_call_page(
-    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int
-) -> ViewResponse:
+def _render_roll_call_page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int) -> ViewResponse:
     person, table = people[index], facts.table
     substitute = next((p for p in people if p.replaces_id == person.id and p.present), None)
     return render_template(
@@ -443,9 +379,7 @@ def _render_roll_call_page(
         marked=_describe_current_presence(facts, person),
         changes=[describe_change(facts, change) for change in person.changes],
         serving=substitute,
-        offers=_build_substitute_choices(facts, person)
-        if person.seated and not person.present
-        else [],
+        offers=_build_substitute_choices(facts, person) if person.seated and not person.present else [],
         previous=_build_roll_call_url(facts, people, index - 1),
         following=_build_roll_call_url(facts, people, index + 1),
         vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",

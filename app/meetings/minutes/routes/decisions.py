@@ -28,29 +28,21 @@ if TYPE_CHECKING:
 AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
 
 
-def build_decision_view(
-    facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None
-) -> dict[str, Any]:
+def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None) -> dict[str, Any]:
     """Build the template data for ``_decision.html``."""
     decision, session = compute_decision(facts, paragraph), db.session()
     motion, proposed = decision.ruling_motion, paragraph.proposed_ruling
     query = rulings.find_unconfirmed_query(session, facts, paragraph, decision)
-    problems = [
-        *decision_problems(facts, paragraph),
-        *rulings.list_ruling_problems(session, facts, paragraph),
-    ]
+    problems = [*decision_problems(facts, paragraph), *rulings.list_ruling_problems(session, facts, paragraph)]
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
         "lead": facts.charter.decision_words,
         "clauses": [
-            {"text": text, "changed": bool(proposed) and text not in paragraph.proposal}
-            for text in paragraph.clauses
+            {"text": text, "changed": bool(proposed) and text not in paragraph.proposal} for text in paragraph.clauses
         ],
         "is_changed": proposed is not None and not proposed.has_same_effect(decision.ruling),
         "is_generated": bool(fields) or len(decision.typed) < len(decision.clauses),
-        "summary": fields.matter.summarize(decision.ruling)
-        if fields and decision.ruling and is_settling
-        else "",
+        "summary": fields.matter.summarize(decision.ruling) if fields and decision.ruling and is_settling else "",
         "problems": [
             problem.sentence.removeprefix(f"{paragraph.label}: ")
             for problem in problems
@@ -94,11 +86,7 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
     """Confirm the text or approve as proposed, if pressed; flash and False if refused."""
     action = request.form.get("do")
-    common_kwargs: dict[str, Any] = {
-        "actor": require_actor(),
-        "meeting": meeting,
-        "paragraph_id": paragraph.id,
-    }
+    common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph.id}
     try:
         if action == CONFIRM:
             rulings.confirm_text(session, digest=request.form.get("digest", ""), **common_kwargs)

@@ -86,17 +86,11 @@ class Here:
             raise NotFound
         return act
 
-    def save_act(
-        self, form: forms.ActForm, save: Callable[..., Any], **act_kwargs: ActFacts
-    ) -> Any:
+    def save_act(self, form: forms.ActForm, save: Callable[..., Any], **act_kwargs: ActFacts) -> Any:
         """Save an act through a service; None if refused, with the errors on the form."""
         common_kwargs = {"meeting": self.meeting, "paragraph_id": self.paragraph.id}
         return form.run_for_result(
-            save,
-            actor=require_actor(),
-            version=form.expected_version,
-            **common_kwargs,
-            **act_kwargs,
+            save, actor=require_actor(), version=form.expected_version, **common_kwargs, **act_kwargs
         )
 
 
@@ -109,16 +103,10 @@ def load_paragraph_context(day: date, place: int) -> Here:
     if meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     facts = queries.load_minutes(db.session(), meeting.id)
-    return Here(
-        meeting,
-        facts,
-        routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place),
-    )
+    return Here(meeting, facts, routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place))
 
 
-def render_act_page(
-    context: Here, part: ActKind, act: Any, form: Form, **extra_context: Any
-) -> ViewResponse:
+def render_act_page(context: Here, part: ActKind, act: Any, form: Form, **extra_context: Any) -> ViewResponse:
     """Render the form page for a motion, ballot or other act."""
     return render_in_paragraph(
         f"meetings/minutes/act_{part.name.lower()}.html",
@@ -139,19 +127,12 @@ def redirect_after_act(context: Here, part: ActKind, message: str) -> ViewRespon
     """Redirect to the §, or to a new form for one more act of the same kind."""
     day, place = context.meeting.day, context.paragraph.place
     if request.form.get("do") == "more":
-        return flash_and_redirect(
-            message, _act_endpoint(part), day=day, place=place, **routes.get_origin_args()
-        )
+        return flash_and_redirect(message, _act_endpoint(part), day=day, place=place, **routes.get_origin_args())
     return routes.redirect_to_paragraph(message, day, place, routes.ACTS_ANCHOR)
 
 
 def _handle_act_form(
-    context: Here,
-    part: ActKind,
-    row_id: int,
-    form_class: Any,
-    save: Callable[..., Any],
-    message: str,
+    context: Here, part: ActKind, row_id: int, form_class: Any, save: Callable[..., Any], message: str
 ) -> ViewResponse:
     """Show the form for an act at a §, and save it when it is submitted."""
     stored = context.get_stored_act(part, row_id)
@@ -171,14 +152,8 @@ def _handle_act_form(
 @requires(WRITE_MINUTES)
 def motion(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a motion at a §."""
-    context, form_class, save = (
-        load_paragraph_context(day, place),
-        forms.MotionForm,
-        deliberating.save_motion,
-    )
-    return _handle_act_form(
-        context, ActKind.MOTION, row_id, form_class, save, "Yrkandet är sparat."
-    )
+    context, form_class, save = (load_paragraph_context(day, place), forms.MotionForm, deliberating.save_motion)
+    return _handle_act_form(context, ActKind.MOTION, row_id, form_class, save, "Yrkandet är sparat.")
 
 
 @_route_act(ActKind.PROPOSITION)
@@ -190,37 +165,23 @@ def proposition(day: date, place: int, row_id: int) -> ViewResponse:
         forms.PropositionForm,
         deliberating.save_proposition,
     )
-    return _handle_act_form(
-        context, ActKind.PROPOSITION, row_id, form_class, save, "Propositionen är sparad."
-    )
+    return _handle_act_form(context, ActKind.PROPOSITION, row_id, form_class, save, "Propositionen är sparad.")
 
 
 @_route_act(ActKind.DISSENT)
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a dissent from a §'s decision."""
-    context, form_class, save = (
-        load_paragraph_context(day, place),
-        forms.DissentForm,
-        deliberating.save_dissent,
-    )
-    return _handle_act_form(
-        context, ActKind.DISSENT, row_id, form_class, save, "Reservationen är sparad."
-    )
+    context, form_class, save = (load_paragraph_context(day, place), forms.DissentForm, deliberating.save_dissent)
+    return _handle_act_form(context, ActKind.DISSENT, row_id, form_class, save, "Reservationen är sparad.")
 
 
 @_route_act(ActKind.STATEMENT)
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> ViewResponse:
     """Add or edit a särskilt yttrande or a note for the minutes."""
-    context, form_class, save = (
-        load_paragraph_context(day, place),
-        forms.StatementForm,
-        deliberating.save_statement,
-    )
-    return _handle_act_form(
-        context, ActKind.STATEMENT, row_id, form_class, save, "Yttrandet är sparat."
-    )
+    context, form_class, save = (load_paragraph_context(day, place), forms.StatementForm, deliberating.save_statement)
+    return _handle_act_form(context, ActKind.STATEMENT, row_id, form_class, save, "Yttrandet är sparat.")
 
 
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/deltar-inte", methods=GET_POST)
@@ -236,15 +197,9 @@ def not_taking_part(day: date, place: int) -> ViewResponse:
         paragraph_id=context.paragraph.id,
         attendance_ids=form.people.data or (),
     ):
-        return routes.redirect_to_paragraph(
-            "Markeringen är sparad.", day, context.paragraph.place, routes.ACTS_ANCHOR
-        )
+        return routes.redirect_to_paragraph("Markeringen är sparad.", day, context.paragraph.place, routes.ACTS_ANCHOR)
     return render_in_paragraph(
-        "meetings/minutes/act_not_taking_part.html",
-        form,
-        context.meeting,
-        context.facts,
-        context.paragraph,
+        "meetings/minutes/act_not_taking_part.html", form, context.meeting, context.facts, context.paragraph
     )
 
 
@@ -261,10 +216,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
         row_id=row_id,
     )
     return routes.redirect_to_paragraph(
-        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.",
-        day,
-        context.paragraph.place,
-        routes.ACTS_ANCHOR,
+        f"Borttaget ur paragrafen: {ACT_WORDS[_PARTS[path]].lower()}.", day, context.paragraph.place, routes.ACTS_ANCHOR
     )
 
 
@@ -281,9 +233,7 @@ def move_act(day: date, place: int, path: str, row_id: int) -> ViewResponse:
         row_id=row_id,
         step=-1 if request.form.get("do") == "up" else 1,
     )
-    return routes.see_other(
-        routes.build_editor_url(day, context.paragraph.place, routes.ACTS_ANCHOR)
-    )
+    return routes.see_other(routes.build_editor_url(day, context.paragraph.place, routes.ACTS_ANCHOR))
 
 
 def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -293,13 +243,8 @@ def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -
     problems = [*check_deliberation(facts, paragraph), *act_problems]
     return {
         "id": routes.ACTS_ANCHOR,
-        "acts": [
-            _build_act_row(paragraph, act, url_values) for act in list_acts(facts, paragraph.place)
-        ],
-        "problems": [
-            (problem.weight is Severity.ERROR, problem.sentence.split(": ", 1)[1])
-            for problem in problems
-        ],
+        "acts": [_build_act_row(paragraph, act, url_values) for act in list_acts(facts, paragraph.place)],
+        "problems": [(problem.weight is Severity.ERROR, problem.sentence.split(": ", 1)[1]) for problem in problems],
         "add": [
             (word, url_for(_act_endpoint(part), **url_values))
             for part, word in (
@@ -314,9 +259,7 @@ def build_deliberation_section(facts: MinutesFacts, paragraph: ParagraphFacts) -
     }
 
 
-def _build_act_row(
-    paragraph: ParagraphFacts, act: Act, url_values: dict[str, Any]
-) -> dict[str, Any]:
+def _build_act_row(paragraph: ParagraphFacts, act: Act, url_values: dict[str, Any]) -> dict[str, Any]:
     if act.part is None:
         href = (
             url_for("minutes.exceptions", day=url_values["day"], attendance_id=act.id)
@@ -325,11 +268,7 @@ def _build_act_row(
         )
         return {"word": act.word, "lines": [act.text], "href": href, "move": ""}
     shares_order = act.part in {ActKind.PROPOSITION, ActKind.BALLOT}  # one order for both
-    siblings = (
-        paragraph.deliberation.in_turn
-        if shares_order
-        else getattr(paragraph.deliberation, act.part)
-    )
+    siblings = paragraph.deliberation.in_turn if shares_order else getattr(paragraph.deliberation, act.part)
     is_movable = len(siblings) > 1 and act.part is not ActKind.DISSENT
     move_url = url_for("minutes.move_act", path=PATHS[act.part], row_id=act.id, **url_values)
     return {
@@ -353,14 +292,10 @@ def ballot(day: date, place: int, row_id: int) -> ViewResponse:
         form.set_all_yes() if action == "all_yes" else form.add_candidates()
         return _render_ballot_page(context, stored, form, form.to_fact(row_id))
     if form.validate_on_submit() and (
-        saved_ballot := context.save_act(
-            form, deliberating.save_ballot, ballot=form.to_fact(row_id)
-        )
+        saved_ballot := context.save_act(form, deliberating.save_ballot, ballot=form.to_fact(row_id))
     ):
         return _redirect_after_ballot(context, saved_ballot.id)
-    return _render_ballot_page(
-        context, stored, form, form.to_fact(row_id) if form.is_submitted() else displayed_ballot
-    )
+    return _render_ballot_page(context, stored, form, form.to_fact(row_id) if form.is_submitted() else displayed_ballot)
 
 
 def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> BallotFacts:
@@ -371,9 +306,7 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
     method = request.args.get("slag", "")
     requested_question = request.args.get("fraga", stored.question if stored else "")
     question = (
-        requested_question
-        if requested_question in context.facts.table.questions_at(context.paragraph.place)
-        else ""
+        requested_question if requested_question in context.facts.table.questions_at(context.paragraph.place) else ""
     )
     if stored is None:
         yes, no = _likely_question(context).sides
@@ -387,20 +320,11 @@ def _build_displayed_ballot(context: Here, stored: BallotFacts | None) -> Ballot
 
 def _likely_question(context: Here) -> options.Question:
     """Return the question to preselect: the URL's, the one just put, or the next."""
-    linked = [
-        q for q in options.list_questions(context.paragraph) if q.token == request.args.get("om")
-    ]
-    last_proposition = [
-        act
-        for act in context.paragraph.deliberation.in_turn[-1:]
-        if isinstance(act, PropositionFacts)
-    ]
-    just_put = filter(
-        None, (questions.question_of(context.paragraph, act) for act in last_proposition)
-    )
+    linked = [q for q in options.list_questions(context.paragraph) if q.token == request.args.get("om")]
+    last_proposition = [act for act in context.paragraph.deliberation.in_turn[-1:] if isinstance(act, PropositionFacts)]
+    just_put = filter(None, (questions.question_of(context.paragraph, act) for act in last_proposition))
     return next(
-        iter([*linked, *just_put, *questions.list_pending(context.facts, context.paragraph)]),
-        options.MAIN_QUESTION,
+        iter([*linked, *just_put, *questions.list_pending(context.facts, context.paragraph)]), options.MAIN_QUESTION
     )
 
 
@@ -410,17 +334,9 @@ def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
     saved_ballot = reloaded.get_stored_act(ActKind.BALLOT, row_id)
     if not compute_result(reloaded.facts, reloaded.paragraph.place, saved_ballot).undecided:
         return redirect_after_act(context, ActKind.BALLOT, "Omröstningen är sparad.")
-    flash(
-        f"Omröstningen är sparad. Röstetalet är lika. {describe_tie_action(saved_ballot)}",
-        "warning",
-    )
+    flash(f"Omröstningen är sparad. Röstetalet är lika. {describe_tie_action(saved_ballot)}", "warning")
     day, place = context.meeting.day, context.paragraph.place
-    url_values: dict[str, Any] = {
-        "day": day,
-        "place": place,
-        "row_id": row_id,
-        **routes.get_origin_args(),
-    }
+    url_values: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **routes.get_origin_args()}
     return redirect_to("minutes.ballot", _anchor="avgors", **url_values)
 
 
@@ -431,8 +347,7 @@ def _render_ballot_page(
     outcome = compute_result(context.facts, context.paragraph.place, current_ballot)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in outcome.tied}
     serving = [
-        service.person
-        for service in context.facts.table.serving(context.paragraph.place, current_ballot.question)
+        service.person for service in context.facts.table.serving(context.paragraph.place, current_ballot.question)
     ]
     chair = context.facts.table.chair(context.paragraph.place, current_ballot.question)
     if outcome.undecided and chair and not form.is_submitted():
@@ -472,11 +387,7 @@ def _build_ballot_url(context: Here, stored: BallotFacts | None, method: str, qu
         **routes.get_origin_args(),
     }
     url_values |= {"row_id": stored.id} if stored else {"om": request.args.get("om")}
-    url_values |= (
-        {"fraga": question}
-        if len(context.facts.table.questions_at(context.paragraph.place)) > 1
-        else {}
-    )
+    url_values |= {"fraga": question} if len(context.facts.table.questions_at(context.paragraph.place)) > 1 else {}
     return url_for("minutes.ballot", slag=method, **url_values)
 
 

@@ -78,9 +78,7 @@ def save_paragraph_form(
                     **form.service_kwargs,
                     **decisions.ruling_arguments(form, by_hand=not wants_json()),
                 )
-                writing.delete_own_unsaved_text(
-                    session, actor=require_actor(), paragraph_id=paragraph.id
-                )
+                writing.delete_own_unsaved_text(session, actor=require_actor(), paragraph_id=paragraph.id)
                 if form.skipped_fields:
                     writing.store_unsaved_text(
                         session, actor=require_actor(), paragraph_id=paragraph.id, text=typed_text
@@ -99,9 +97,7 @@ def save_paragraph_form(
 
 def _store_unsaved_text(paragraph: ParagraphFacts, typed_text: str) -> None:
     with db.transaction() as session:
-        writing.store_unsaved_text(
-            session, actor=require_actor(), paragraph_id=paragraph.id, text=typed_text
-        )
+        writing.store_unsaved_text(session, actor=require_actor(), paragraph_id=paragraph.id, text=typed_text)
 
 
 @routes.pages.get(routes.EDITOR_PATH)
@@ -153,12 +149,7 @@ def save(day: date, place: int) -> ViewResponse:
             moves_on = False
 
     row = save_paragraph_form(
-        meeting,
-        paragraph,
-        form,
-        confirmed=not wants_json(),
-        after_save=apply_pressed_button,
-        locked=locked,
+        meeting, paragraph, form, confirmed=not wants_json(), after_save=apply_pressed_button, locked=locked
     )
     if row is not None and wants_json():
         return autosave_ok(form, version=row.version_id, **decisions.autosave_parts(facts, row))
@@ -254,10 +245,7 @@ def add_paragraph(day: date) -> ViewResponse:
 def name_additions(day: date) -> ViewResponse:
     """Write the items added at the meeting into the decision on the agenda."""
     meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
-    row = routes.run_in_transaction(
-        writing.write_additions_to_agenda_decision,
-        meeting,
-    )
+    row = routes.run_in_transaction(writing.write_additions_to_agenda_decision, meeting)
     message = "Tilläggen är inskrivna i beslutet om dagordningen."
     return routes.redirect_to_paragraph(message, day, row.position)
 
@@ -271,9 +259,7 @@ def move_paragraph(day: date, place: int) -> ViewResponse:
     step = -1 if request.form.get("do") == "up" else 1
     routes.run_in_transaction(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     moved_paragraph = queries.load_minutes(db.session(), meeting.id).paragraph(paragraph.id)
-    return routes.see_other(
-        routes.build_editor_url(day, moved_paragraph.place if moved_paragraph else place)
-    )
+    return routes.see_other(routes.build_editor_url(day, moved_paragraph.place if moved_paragraph else place))
 
 
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/ta-bort", methods=GET_POST)
@@ -282,19 +268,11 @@ def remove_paragraph(day: date, place: int) -> ViewResponse:
     """Confirm, then remove a § that has no number yet."""
     meeting, facts = routes.load_for_writer(day)
     has_paragraph_id = "paragraph" in request.form  # another § may have taken its place meanwhile
-    paragraph = (
-        routes.find_posted_paragraph(facts)
-        if has_paragraph_id
-        else routes.get_paragraph_or_404(facts, place)
-    )
+    paragraph = routes.find_posted_paragraph(facts) if has_paragraph_id else routes.get_paragraph_or_404(facts, place)
     if paragraph is None:
         return flash_and_redirect("Paragrafen är redan borttagen.", "minutes.edit", day=day)
     if request.method == "POST":
         routes.run_in_transaction(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
         message = f"Paragrafen ”{paragraph.heading}” är borttagen."
-        return flash_and_redirect(
-            message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}"
-        )
-    return render_in_paragraph(
-        "meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph
-    )
+        return flash_and_redirect(message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}")
+    return render_in_paragraph("meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph)

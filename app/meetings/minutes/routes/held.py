@@ -50,6 +50,4 @@ def backdate_seats(day: date) -> ViewResponse:
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         held.backdate_seats(session, actor=require_actor(), meeting=meeting)
-    return flash_and_redirect(
-        f"Uppdragen gäller från {meeting.held_on}.", "minutes.record_held", day=day
-    )
+    return flash_and_redirect(f"Uppdragen gäller från {meeting.held_on}.", "minutes.record_held", day=day)

@@ -68,9 +68,7 @@ class ImmediatePanel:
         return self.version is not None and not self.version.waiting
 
 
-def build_immediate_panel(
-    session: Session, meeting: Meeting, paragraph: ParagraphFacts
-) -> ImmediatePanel | None:
+def build_immediate_panel(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> ImmediatePanel | None:
     """Return the panel of a § that has been declared attested at once, else None."""
     if not paragraph.at_once:
         return None
@@ -99,9 +97,7 @@ def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
 def list_immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
     """Return the user's task, if any, for a missing signature on a single § (rule IMM)."""
     paragraph_label = format_label(
-        charter.get_paragraph_pattern(row.body_id, row.held_on.year),
-        row.number or 0,
-        row.held_on.year,
+        charter.get_paragraph_pattern(row.body_id, row.held_on.year), row.number or 0, row.held_on.year
     )
     subject = f"{paragraph_label} från den {long_date(row.held_on)}"
     href = url_for("signing.attestation", day=row.held_on, number=row.number)
@@ -118,9 +114,7 @@ def build_immediate_links_panel(session: Session, meeting: Meeting, actor: Actor
         return Panel()
     versions = queries.list_immediate_versions(session, meeting.id)
     links = tuple(
-        _build_version_link(meeting, version)
-        for version in versions
-        if actor.may(policies.READ_IMMEDIATE, version)
+        _build_version_link(meeting, version) for version in versions if actor.may(policies.READ_IMMEDIATE, version)
     )
     return Panel(heading="Omedelbar justering" if links else "", links=links)
 
@@ -186,10 +180,7 @@ def freeze_immediate(day: date, number: int) -> ViewResponse:
         version=form.version.data or "",
     ):
         return flash_and_redirect(
-            f"{paragraph.label} är låst och kan justeras.",
-            "minutes.immediate",
-            day=day,
-            number=number,
+            f"{paragraph.label} är låst och kan justeras.", "minutes.immediate", day=day, number=number
         )
     return _render_immediate_page(meeting, facts, paragraph, version, refused_form=form)
 
@@ -240,9 +231,7 @@ def _render_immediate_page(
         if is_office and version is not None and not is_signed
         else None,
         signs=version is not None and version.waits_for(actor.person_id),
-        earlier=queries.list_voided_versions(db.session(), meeting.id, paragraph.id)
-        if is_office
-        else [],
+        earlier=queries.list_voided_versions(db.session(), meeting.id, paragraph.id) if is_office else [],
         invalid_form=refused_form if refused_form and refused_form.summary_errors else None,
     )
     return page, 422 if refused_form is not None and refused_form.summary_errors else 200
@@ -259,8 +248,7 @@ def _build_draft_context(
     return {
         "d": context,
         "people": [
-            {"name": s.name, "note": SIGNER_WORDS[s.role]}
-            for s in list_paragraph_signers(facts, paragraph.place)
+            {"name": s.name, "note": SIGNER_WORDS[s.role]} for s in list_paragraph_signers(facts, paragraph.place)
         ],
         "errors": list_problem_links(meeting.day, problems, Severity.ERROR),
         "warnings": list_problem_links(meeting.day, problems, Severity.WARNING),
@@ -276,18 +264,14 @@ def voided(day: date, version_id: int) -> ViewResponse:
     template = "meetings/minutes/voided_whole.html"
     if version.paragraph_id is not None:
         template = "meetings/minutes/voided_paragraph.html"
-    return render_template(
-        template, meeting=version.meeting, version=version, d=build_signed_context(version)
-    )
+    return render_template(template, meeting=version.meeting, version=version, d=build_signed_context(version))
 
 
 @pages.get("/<day:day>/lydelse/<int:version_id>.docx")
 @requires(policies.READ_VOIDED)
 def voided_word(day: date, version_id: int) -> ViewResponse:
     """Download the Word document of a voided version."""
-    return _download_docx(
-        _get_voided_version_or_404(day, version_id).file_version, prefix="galler-inte-"
-    )
+    return _download_docx(_get_voided_version_or_404(day, version_id).file_version, prefix="galler-inte-")
 
 
 def _get_voided_version_or_404(day: date, version_id: int) -> MinutesVersion:

@@ -70,9 +70,7 @@ def outcome(day: date, place: int) -> ViewResponse:
     paragraph = _get_target_paragraph(facts, place)
     quorum = facts.table.quorum(paragraph.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
-    form = OutcomeForm.of(
-        facts, paragraph, _list_coming_meeting_days(meeting), quorum=quorum.reached, chosen=chosen
-    )
+    form = OutcomeForm.of(facts, paragraph, _list_coming_meeting_days(meeting), quorum=quorum.reached, chosen=chosen)
     if form.run_on_submit(outcomes.set_outcome, meeting=meeting, paragraph_id=paragraph.id):
         message = f"Utfallet av {paragraph.label} är angivet. Läs igenom beslutet."
         return routes.redirect_to_paragraph(message, day, paragraph.place)
@@ -91,9 +89,7 @@ def outcome(day: date, place: int) -> ViewResponse:
 def _list_coming_meeting_days(meeting: Meeting) -> Sequence[date]:
     """Return the days of the body's coming meetings, the nearest first."""
     rows = agenda_queries.list_meetings_with_open_agenda(db.session(), meeting.day)
-    return [
-        row.held_on for row in rows if row.body_id == meeting.body_id and row.held_on > meeting.day
-    ]
+    return [row.held_on for row in rows if row.body_id == meeting.body_id and row.held_on > meeting.day]
 
 
 @routes.pages.route(f"{routes.PARAGRAPH_PATH}/ajournering", methods=GET_POST)
@@ -113,12 +109,8 @@ def adjourn(day: date, place: int) -> ViewResponse:
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> ViewResponse:
     """Take an adjournment out of the minutes."""
     meeting, facts = routes.load_for_writer(day)
-    routes.run_in_transaction(
-        session_services.remove_adjournment, meeting, adjournment_id=adjournment_id
-    )
-    return routes.redirect_to_paragraph(
-        "Ajourneringen är borttagen.", day, _get_target_paragraph(facts, place).place
-    )
+    routes.run_in_transaction(session_services.remove_adjournment, meeting, adjournment_id=adjournment_id)
+    return routes.redirect_to_paragraph("Ajourneringen är borttagen.", day, _get_target_paragraph(facts, place).place)
 
 
 @routes.pages.post(f"{routes.PARAGRAPH_PATH}/dorrar")
@@ -128,13 +120,9 @@ def closed_doors(day: date, place: int) -> ViewResponse:
     meeting, facts = routes.load_for_writer(day)
     paragraph = _get_target_paragraph(facts, place)
     closed = request.form.get("do") == "close"
-    routes.run_in_transaction(
-        outcomes.set_closed_doors, meeting, paragraph_id=paragraph.id, closed=closed
-    )
+    routes.run_in_transaction(outcomes.set_closed_doors, meeting, paragraph_id=paragraph.id, closed=closed)
     return routes.redirect_to_paragraph(
-        f"{paragraph.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.",
-        day,
-        paragraph.place,
+        f"{paragraph.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.", day, paragraph.place
     )
 
 
@@ -153,17 +141,11 @@ def declare_immediate(day: date, place: int) -> ViewResponse:
             service = freezing.declare_immediate if should_declare else freezing.revoke_immediate
             routes.run_in_transaction(service, meeting, paragraph_id=paragraph.id)
         manner = "omedelbart" if should_declare else "med de andra"
-        return routes.redirect_to_paragraph(
-            f"{paragraph.label} justeras {manner}.", day, paragraph.place
-        )
+        return routes.redirect_to_paragraph(f"{paragraph.label} justeras {manner}.", day, paragraph.place)
     to_number = [p for p in facts.paragraphs if p.place <= paragraph.place and not p.numbered]
     span = facts.span_of(to_number[0].place, paragraph.place) if to_number else ""
     earlier_problems = freezing.warn_of_earlier_meetings(db.session(), facts) if to_number else []
-    earlier_warnings = [
-        problem.sentence
-        for problem in earlier_problems
-        if problem.code == "freeze.earlier_not_frozen"
-    ]
+    earlier_warnings = [problem.sentence for problem in earlier_problems if problem.code == "freeze.earlier_not_frozen"]
     return render_in_paragraph(
         "meetings/minutes/declare_immediate.html",
         Form(),
@@ -189,16 +171,10 @@ def election(day: date, place: int) -> ViewResponse:
             names = (form.people.data or "").splitlines()
             clause = election_clause(names, **form.service_kwargs_except("paragraph", "people"))
             services.add_clause(
-                session,
-                actor=require_actor(),
-                meeting=meeting,
-                paragraph_id=paragraph.id,
-                clause=clause,
+                session, actor=require_actor(), meeting=meeting, paragraph_id=paragraph.id, clause=clause
             )
         if not form.summary_errors:
-            return routes.redirect_to_paragraph(
-                "Valet är antecknat i beslutet.", day, paragraph.place
-            )
+            return routes.redirect_to_paragraph("Valet är antecknat i beslutet.", day, paragraph.place)
     return render_in_paragraph("meetings/minutes/election.html", form, meeting, facts, paragraph)
 
 
@@ -224,9 +200,7 @@ def recusal(day: date) -> ViewResponse:
     return _render_recusal_page(meeting, facts, paragraph, form)
 
 
-def _get_linked_person_and_paragraph(
-    facts: MinutesFacts,
-) -> tuple[Attendee | None, ParagraphFacts | None]:
+def _get_linked_person_and_paragraph(facts: MinutesFacts) -> tuple[Attendee | None, ParagraphFacts | None]:
     """Return the person and the § that the link asks for."""
     person = facts.attendee(request.args.get("person", type=int))
     paragraph = facts.paragraph(request.args.get("paragraf", type=int) or 0)
@@ -240,16 +214,9 @@ def _build_substitute_choices(
     if paragraph is None:
         return []
     regular = person or table.attendees[0]
-    available = [
-        p for p in list_available_substitutes(table, paragraph.place, regular) if p != person
-    ]
+    available = [p for p in list_available_substitutes(table, paragraph.place, regular) if p != person]
     return [
-        (
-            substitute.id,
-            describe_substitute(
-                table, substitute, paragraph.place, first=substitute is available[0]
-            ),
-        )
+        (substitute.id, describe_substitute(table, substitute, paragraph.place, first=substitute is available[0]))
         for substitute in available
     ]
 
@@ -257,9 +224,7 @@ def _build_substitute_choices(
 def describe_substitute(table: PresenceTable, person: Attendee, place: int, *, first: bool) -> str:
     """Return "Ulla Marklén (Arbetsförmedlingen), närmast i tur", with a warning (rule SUB)."""
     turn_note = ", närmast i tur" if first else ""
-    warning = (
-        ", har lämnat sammanträdet tidigare" if left_after_serving(table, person, place) else ""
-    )
+    warning = ", har lämnat sammanträdet tidigare" if left_after_serving(table, person, place) else ""
     return f"{person.with_where}{turn_note}{warning}"
 
 
@@ -288,9 +253,7 @@ def _render_recusal_page(
     if paragraph is None:
         return redirect_to("minutes.edit", day=meeting.day)
     recusals = _list_recorded_recusals(facts, paragraph.place)
-    return render_in_paragraph(
-        "meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals
-    )
+    return render_in_paragraph("meetings/minutes/recusal.html", form, meeting, facts, paragraph, recusals=recusals)
 
 
 def _list_recorded_recusals(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
@@ -305,18 +268,12 @@ def _list_recorded_recusals(facts: MinutesFacts, place: int) -> list[dict[str, A
     ]
 
 
-def build_recusal_panel(
-    facts: MinutesFacts, place: int, hints: Iterable[RecusalHint]
-) -> list[dict[str, str]]:
+def build_recusal_panel(facts: MinutesFacts, place: int, hints: Iterable[RecusalHint]) -> list[dict[str, str]]:
     """Build the rows beside a §: recorded recusals, then the people that the case hints at."""
     recusals = list_recusals_at(facts, place)
     listed_person_ids = {person.person_id for person, _ in recusals}
     rows = [_build_recusal_row(facts, person, change) for person, change in recusals]
-    return rows + [
-        _build_hint_row(facts, place, hint)
-        for hint in hints
-        if hint.person_id not in listed_person_ids
-    ]
+    return rows + [_build_hint_row(facts, place, hint) for hint in hints if hint.person_id not in listed_person_ids]
 
 
 def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) -> dict[str, str]:
@@ -324,10 +281,7 @@ def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) ->
     return {
         "name": person.name,
         "note": ", ".join(
-            filter(
-                None,
-                (format_question_suffix(change.question).strip(), format_recusal_ground(change)),
-            )
+            filter(None, (format_question_suffix(change.question).strip(), format_recusal_ground(change)))
         ),
         "state": "Prövat, ej jäv" if ruled_not_recused else "Jäv",
         "kind": "done" if ruled_not_recused else "warning",
@@ -339,11 +293,7 @@ def _build_recusal_row(facts: MinutesFacts, person: Attendee, change: Change) ->
 def _build_hint_row(facts: MinutesFacts, place: int, hint: RecusalHint) -> dict[str, str]:
     person = next((p for p in facts.attendees if p.person_id == hint.person_id), None)
     href = person and url_for(
-        "minutes.recusal",
-        day=facts.held_on,
-        person=person.id,
-        paragraf=facts.at(place).id,
-        grund=hint.reason,
+        "minutes.recusal", day=facts.held_on, person=person.id, paragraf=facts.at(place).id, grund=hint.reason
     )
     return {
         "name": hint.name,

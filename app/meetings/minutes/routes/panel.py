@@ -43,9 +43,7 @@ _SIGN_LABEL = "Läs och justera"
 def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build the meeting page's panel with links to the minutes and missing signatures."""
     if meeting.state is MeetingState.IN_SESSION:
-        return _build_in_session_panel(
-            meeting, may_write=actor.may(policies.WRITE_MINUTES, meeting)
-        )
+        return _build_in_session_panel(meeting, may_write=actor.may(policies.WRITE_MINUTES, meeting))
     frozen = meeting.state is MeetingState.FROZEN
     rows = list_signing_status(session, meeting.id) if frozen else []
     if meeting.state not in _WRITTEN or not actor.may(policies.READ_MINUTES, meeting):
@@ -53,11 +51,7 @@ def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
             return Panel()
         href = url_for("signing.attestation", day=meeting.day)
         return Panel(
-            remaining_tasks=(
-                PanelLink(
-                    f"{_SIGN_LABEL} protokollet", href, _describe_signing_progress(rows, actor)
-                ),
-            )
+            remaining_tasks=(PanelLink(f"{_SIGN_LABEL} protokollet", href, _describe_signing_progress(rows, actor)),)
         )
     return Panel(
         heading="Protokoll",
@@ -72,9 +66,7 @@ def _build_in_session_panel(meeting: Meeting, *, may_write: bool) -> Panel:
     """Build the panel for a meeting in session: the writers' links, and the big screen."""
     wall = PanelLink("Storbildsvy", url_for("minutes.wall", day=meeting.day))
     heading = "Protokoll" if may_write else "I rummet"
-    return Panel(
-        heading=heading, links=(*(_list_writing_links(meeting) if may_write else ()), wall)
-    )
+    return Panel(heading=heading, links=(*(_list_writing_links(meeting) if may_write else ()), wall))
 
 
 def _list_writing_links(meeting: Meeting) -> list[PanelLink]:
@@ -88,19 +80,14 @@ def _list_writing_links(meeting: Meeting) -> list[PanelLink]:
     ]
 
 
-_STATES = {
-    MeetingState.MINUTES_DRAFTING: ("Utkast", "draft"),
-    MeetingState.FROZEN: ("Låst", "locked"),
-}
+_STATES = {MeetingState.MINUTES_DRAFTING: ("Utkast", "draft"), MeetingState.FROZEN: ("Låst", "locked")}
 
 
 def _list_minutes_links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
     day = meeting.day
     state_label, kind = _STATES.get(meeting.state, ("Justerat", "done"))
     links = [
-        PanelLink(
-            "Läs protokollet", url_for("minutes.read", day=day), state=state_label, kind=kind
-        ),
+        PanelLink("Läs protokollet", url_for("minutes.read", day=day), state=state_label, kind=kind),
         PanelLink("Protokollet som Word", url_for("minutes.word", day=day)),
     ]
     is_draft = meeting.state is MeetingState.MINUTES_DRAFTING
@@ -115,16 +102,12 @@ def _list_minutes_links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
     return links
 
 
-def _list_missing_signatures(
-    session: Session, meeting: Meeting, rows: Sequence[SigningRow]
-) -> list[PanelLack]:
+def _list_missing_signatures(session: Session, meeting: Meeting, rows: Sequence[SigningRow]) -> list[PanelLack]:
     """List a warning for each missing signature; marked late after the deadline (rule K7)."""
     waiting = [row for row in rows if not row.signed]
     if not waiting:
         return []
-    late = attestation_dates(waiting[0].over_on, organisation.get_charter(session)).late(
-        clock.today()
-    )
+    late = attestation_dates(waiting[0].over_on, organisation.get_charter(session)).late(clock.today())
     href = url_for("signing.attestation", day=meeting.day)
     kind = "late" if late else "warning"
     return [PanelLack(f"{row.name} har inte justerat", href, kind) for row in waiting]
@@ -145,13 +128,10 @@ def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task
     """List the user's tasks to write or sign minutes, and the office's follow-ups (rule K7)."""
     rows = list_waiting_signatures(session)
     is_office = actor.may(policies.FREEZE_MINUTES)
-    unfinished_days = writing.map_unfinished_minutes(
-        session, None if is_office else actor.person_id
-    )
+    unfinished_days = writing.map_unfinished_minutes(session, None if is_office else actor.person_id)
     charter = organisation.get_charter(session) if rows or unfinished_days else Charter()
     tasks = [
-        _build_writing_task(day, attestation_dates(ended_on, charter))
-        for day, ended_on in unfinished_days.items()
+        _build_writing_task(day, attestation_dates(ended_on, charter)) for day, ended_on in unfinished_days.items()
     ]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
@@ -188,23 +168,16 @@ _CASE_PANEL_STATES = {
 }
 
 
-def map_citation_urls(
-    session: Session, actor: Actor, cited: Collection[DecisionCited]
-) -> dict[DecisionCited, str]:
+def map_citation_urls(session: Session, actor: Actor, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Return the URL of each cited § whose minutes the user may read (rule O5)."""
     versions_by_record = {
-        row.record_id: row
-        for row in list_versions_of_records(session, {citation.record_id for citation in cited})
+        row.record_id: row for row in list_versions_of_records(session, {citation.record_id for citation in cited})
     }
     return {
         citation: url
         for citation in cited
         if citation.record_id in versions_by_record
-        and (
-            url := _build_citation_url(
-                versions_by_record[citation.record_id], citation.paragraph_label, actor
-            )
-        )
+        and (url := _build_citation_url(versions_by_record[citation.record_id], citation.paragraph_label, actor))
     }
 
 
@@ -213,48 +186,30 @@ def _build_citation_url(record_version: RecordVersion, paragraph_label: str, act
     meeting = record_version.version.meeting
     if record_version.number is not None:
         may_read = actor.may(policies.READ_IMMEDIATE, record_version.version)
-        return (
-            url_for("minutes.immediate", day=meeting.day, number=record_version.number)
-            if may_read
-            else ""
-        )
+        return url_for("minutes.immediate", day=meeting.day, number=record_version.number) if may_read else ""
     may_read = actor.may(policies.READ_MINUTES, meeting)
-    return (
-        url_for("minutes.read", day=meeting.day, _anchor=label_to_anchor(paragraph_label))
-        if may_read
-        else ""
-    )
+    return url_for("minutes.read", day=meeting.day, _anchor=label_to_anchor(paragraph_label)) if may_read else ""
 
 
 def build_treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel of meetings about the case that the user may read (rule O5)."""
-    rows = [
-        row
-        for row in writing.list_case_treatments(session, case.id)
-        if actor.may(READ_AGENDA, row.meeting)
-    ]
+    rows = [row for row in writing.list_case_treatments(session, case.id) if actor.may(READ_AGENDA, row.meeting)]
     if not rows:
         return CasePanel()
     charter = organisation.get_charter(session)
     immediate = _map_immediate_signed(session, rows, actor)
     has_been_held = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if has_been_held else "Tas upp vid"
-    return CasePanel(
-        heading, tuple(_build_treatment_link(row, actor, charter, immediate) for row in rows)
-    )
+    return CasePanel(heading, tuple(_build_treatment_link(row, actor, charter, immediate) for row in rows))
 
 
-def _map_immediate_signed(
-    session: Session, rows: Sequence[TreatmentRow], actor: Actor
-) -> dict[tuple[int, int], bool]:
+def _map_immediate_signed(session: Session, rows: Sequence[TreatmentRow], actor: Actor) -> dict[tuple[int, int], bool]:
     """Map (meeting id, number) of readable §§ frozen alone to whether all have signed (IMM).
 
     Only for meetings whose whole minutes are not yet frozen.
     """
     unfrozen_meeting_ids = {
-        row.meeting.id
-        for row in rows
-        if row.number is not None and row.meeting.state not in _NUMBERED
+        row.meeting.id for row in rows if row.number is not None and row.meeting.state not in _NUMBERED
     }
     return {
         (meeting_id, version.paragraph_number or 0): not version.waiting
@@ -275,14 +230,10 @@ def _build_treatment_link(
     by_itself = (meeting.id, number) in immediate
     if number and (may_read or by_itself):
         year = meeting.day.year
-        paragraph_label = format_label(
-            charter.get_paragraph_pattern(meeting.body_id, year), number, year
-        )
+        paragraph_label = format_label(charter.get_paragraph_pattern(meeting.body_id, year), number, year)
         text = f"{text}, {paragraph_label}"
         href = url_for("minutes.read", day=meeting.day, _anchor=label_to_anchor(paragraph_label))
     if by_itself:
         href = url_for("minutes.immediate", day=meeting.day, number=number)
-        state_label, kind = (
-            ("Justerat", "done") if immediate[meeting.id, number] else ("Inte justerat", "locked")
-        )
+        state_label, kind = ("Justerat", "done") if immediate[meeting.id, number] else ("Inte justerat", "locked")
     return PanelLink(text, href, note=row.heading, state=state_label, kind=kind)

@@ -61,9 +61,7 @@ def build_fix_url(day: date, problem: Problem) -> str:
     return url_for(endpoint, day=day, _anchor=anchor or person_anchor or default_anchor)
 
 
-def list_problem_links(
-    day: date, problems: Iterable[Problem], weight: Severity
-) -> list[dict[str, Any]]:
+def list_problem_links(day: date, problems: Iterable[Problem], weight: Severity) -> list[dict[str, Any]]:
     """Return display rows, each with a link to its fix, for problems of one severity (K6)."""
     kind = "missing" if weight is Severity.ERROR else "warning"
     return [

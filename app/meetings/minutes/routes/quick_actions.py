@@ -38,9 +38,7 @@ def _redirect_to_editor(facts: MinutesFacts, anchor: str, **query: Any) -> ViewR
     """Redirect to the editor, keeping the same § open."""
     open_paragraph = facts.paragraph(request.form.get("open", 0, type=int))
     place = open_paragraph.place if open_paragraph else None
-    return routes.see_other(
-        url_for("minutes.edit", day=facts.held_on, oppen=place, _anchor=anchor, **query)
-    )
+    return routes.see_other(url_for("minutes.edit", day=facts.held_on, oppen=place, _anchor=anchor, **query))
 
 
 @routes.pages.post(f"{routes.EDITOR_PATH}/klar")
@@ -50,9 +48,7 @@ def finish_paragraph(day: date) -> ViewResponse:
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph = db.or_404(routes.find_posted_paragraph(facts))
     shortcut = db.or_404(request.form.get("do", type=Shortcut))
-    if not _run_or_flash(
-        shortcuts.apply_shortcut, meeting, paragraph_id=paragraph.id, shortcut=shortcut
-    ):
+    if not _run_or_flash(shortcuts.apply_shortcut, meeting, paragraph_id=paragraph.id, shortcut=shortcut):
         return _redirect_to_editor(facts, f"rad-{paragraph.place}")
     following = facts.beside(paragraph, 1) or paragraph
     return _redirect_to_editor(facts, f"rad-{following.place}", klar=paragraph.id)
@@ -64,9 +60,7 @@ def finish_paragraphs(day: date) -> ViewResponse:
     """Apply the one-click outcomes to all the §§ that were listed beside the button."""
     meeting, facts = routes.load_writable_or_redirect(day)
     paragraph_ids = request.form.getlist("paragraph", type=int)
-    finished_ids = routes.run_in_transaction(
-        shortcuts.apply_shortcuts, meeting, paragraph_ids=paragraph_ids
-    )
+    finished_ids = routes.run_in_transaction(shortcuts.apply_shortcuts, meeting, paragraph_ids=paragraph_ids)
     return _redirect_to_editor(facts, "saknas", klar=finished_ids)
 
 
@@ -76,9 +70,7 @@ def take_back(day: date) -> ViewResponse:
     """Undo the one-click outcomes of the posted §§."""
     meeting, facts = routes.load_writable_or_redirect(day)
     first = db.or_404(routes.find_posted_paragraph(facts))
-    _run_or_flash(
-        shortcuts.undo_shortcuts, meeting, paragraph_ids=request.form.getlist("paragraph", type=int)
-    )
+    _run_or_flash(shortcuts.undo_shortcuts, meeting, paragraph_ids=request.form.getlist("paragraph", type=int))
     return _redirect_to_editor(facts, f"rad-{first.place}")
 
 
@@ -100,9 +92,9 @@ def tick_presence(day: date) -> ViewResponse:
     """Save only the presence ticks that changed, so that another writer's ticks are kept."""
     meeting, facts = routes.load_writable_or_redirect(day)
     present_ids = set(request.form.getlist("present", type=int))
-    changed_ids = set(
-        request.form.getlist("changed", type=int)
-    ) or present_ids.symmetric_difference(request.form.getlist("was_present", type=int))
+    changed_ids = set(request.form.getlist("changed", type=int)) or present_ids.symmetric_difference(
+        request.form.getlist("was_present", type=int)
+    )
     marks = [
         attendance.RosterMark(
             person.id,

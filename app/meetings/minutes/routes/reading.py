@@ -19,13 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
-from app.kernel.http.web import (
-    ViewResponse,
-    download,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.legacy_minutes import queries as legacy_minutes
@@ -100,17 +94,9 @@ def _map_notes_by_number(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...
 def _list_immediate_numbers(meeting: Meeting, context: Context) -> list[int]:
     """Return the numbers of the §§ whose separate attested document exists here (rule IMM)."""
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
-    referenced_numbers = {
-        row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE_KEY]
-    }
-    versions = (
-        queries.list_immediate_versions(db.session(), meeting.id) if referenced_numbers else ()
-    )
-    return [
-        number
-        for version in versions
-        if (number := version.paragraph_number) and number in referenced_numbers
-    ]
+    referenced_numbers = {row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE_KEY]}
+    versions = queries.list_immediate_versions(db.session(), meeting.id) if referenced_numbers else ()
+    return [number for version in versions if (number := version.paragraph_number) and number in referenced_numbers]
 
 
 @routes.pages.get("/<day:day>/protokoll.docx")
@@ -123,9 +109,7 @@ def word(day: date) -> ViewResponse:
         file = access.get_display_file(session, version)
         return download(files.read_content(file), filename=file.filename, media_type=domain.DOCX)
     draft_file = freezing.render_minutes(session, meeting.day, None)
-    return download(
-        draft_file.rendered.content, filename=draft_file.filename, media_type=domain.DOCX
-    )
+    return download(draft_file.rendered.content, filename=draft_file.filename, media_type=domain.DOCX)
 
 
 @routes.pages.get("/beslut")
@@ -145,9 +129,7 @@ def decisions(year: int) -> ViewResponse:
     session, attested_only = db.session(), _sees_only_attested()
     # a committee's decisions are for its own members
     may_read = partial(require_actor().may, READ_MEETINGS)
-    rows = [
-        *filter(may_read, frozen.list_decisions(session, year=year, attested_only=attested_only))
-    ]
+    rows = [*filter(may_read, frozen.list_decisions(session, year=year, attested_only=attested_only))]
     unlisted = writing.list_unlisted_numbers(session, year=year, attested_only=attested_only)
     years = frozen.map_decision_years(session, attested_only=attested_only)
     may_read_register = bool(url_if_allowed("registry.index"))
@@ -164,11 +146,7 @@ def decisions(year: int) -> ViewResponse:
         several=len({row.body_id for row in rows} | {row.body_id for row in imported_rows}) > 1,
         register=may_read_register,
         rows=_build_decision_list(
-            rows,
-            imported_rows,
-            [*filter(may_read, unlisted)],
-            organisation.get_charter(session),
-            year,
+            rows, imported_rows, [*filter(may_read, unlisted)], organisation.get_charter(session), year
         ),
     )
 
@@ -196,35 +174,24 @@ def _build_decision_list(
     minutes_urls = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
     keyed_rows = []
     for row in rows:
-        paragraph_label = format_label(
-            charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year
-        )
+        paragraph_label = format_label(charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year)
         href = f"{minutes_urls[row.held_on]}#{terms.label_to_anchor(paragraph_label)}"
         if row.immediate:
             href = url_for("minutes.immediate", day=row.held_on, number=row.number)
         clauses = [f"att {shorten_clause(clause)}" for clause in row.clauses]
-        list_row = _DecisionListRow(
-            paragraph_label, row, href, clauses, notes.get(row.paragraph_id, ())
-        )
+        list_row = _DecisionListRow(paragraph_label, row, href, clauses, notes.get(row.paragraph_id, ()))
         keyed_rows.append(((row.body_id, row.number), list_row))
     for imported_row in imported_rows:  # their clauses have their own att
-        href = url_for(
-            "earlier.read", minutes_id=imported_row.minutes_id, _anchor=f"p{imported_row.number}"
-        )
+        href = url_for("earlier.read", minutes_id=imported_row.minutes_id, _anchor=f"p{imported_row.number}")
         list_row = _DecisionListRow(
-            f"§ {imported_row.number}",
-            imported_row,
-            href,
-            [*map(shorten_clause, imported_row.clauses)],
+            f"§ {imported_row.number}", imported_row, href, [*map(shorten_clause, imported_row.clauses)]
         )
         keyed_rows.append(((imported_row.body_id, imported_row.number), list_row))
     for gap in find_number_gaps([key for key, _ in keyed_rows], unlisted):
         paragraph_label = terms.format_span_label(
             charter.get_paragraph_pattern(gap.body_id, year), gap.first, gap.last, year
         )
-        keyed_rows.append(
-            ((gap.body_id, gap.first), _DecisionListRow(paragraph_label, reason=gap.reason))
-        )
+        keyed_rows.append(((gap.body_id, gap.first), _DecisionListRow(paragraph_label, reason=gap.reason)))
     return [list_row for _, list_row in sorted(keyed_rows, key=itemgetter(0))]
 
 
@@ -257,9 +224,7 @@ def do_freeze(day: date) -> ViewResponse:
     form = _build_freeze_form(meeting)
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
     if form.run_on_submit(service, meeting=meeting):
-        return flash_and_redirect(
-            "Protokollet är låst och kan justeras.", "signing.attestation", day=day
-        )
+        return flash_and_redirect("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     return _render_freeze_page(meeting, form)
 
 
@@ -269,9 +234,7 @@ def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     """Discard a text that could not be saved and is no longer needed."""
     meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
-    return flash_and_redirect(
-        "Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day
-    )
+    return flash_and_redirect("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
 
 
 def _build_freeze_form(meeting: Meeting) -> FreezeForm:
@@ -288,15 +251,10 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
     facts = queries.load_minutes(session, meeting.id)
     _association = organisation.get_association(session)  # held, so that it is loaded once
-    problems = [
-        *freezing.warn_of_earlier_meetings(session, facts),
-        *freezing.list_freezing_problems(session, facts),
-    ]
+    problems = [*freezing.warn_of_earlier_meetings(session, facts), *freezing.list_freezing_problems(session, facts)]
     problems += freezing.warn_of_unseated(session, facts)
     if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
-        problems = [
-            problem for problem in problems if problem.place is not terms.FixLocation.CLOSING
-        ]
+        problems = [problem for problem in problems if problem.place is not terms.FixLocation.CLOSING]
     form.version.data = freezing.compute_fingerprint(session, facts)
     return form.render(
         "meetings/minutes/freeze.html",
@@ -306,14 +264,9 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         warnings=list_problem_links(meeting.day, problems, Severity.WARNING),
         unsaved=queries.list_unsaved_texts(session, meeting.id),
         left_out=freezing.list_texts_missing_from_word(session, facts),
-        signers=[
-            {"name": signer.name, "note": terms.SIGNER_WORDS[signer.role]}
-            for signer in list_signers(facts)
-        ],
+        signers=[{"name": signer.name, "note": terms.SIGNER_WORDS[signer.role]} for signer in list_signers(facts)],
         dates=compute_attestation_dates(facts),
-        open_comments=sum(
-            map(len, review.open_comments_by_paragraph(session, meeting.id).values())
-        ),
+        open_comments=sum(map(len, review.open_comments_by_paragraph(session, meeting.id).values())),
         send_check=check_before_send(
             session, (signer.person_id for signer in list_signers(facts)), with_entry_links=True
         ),
@@ -335,12 +288,8 @@ def extract(day: date, number: int) -> ViewResponse:
     meeting = _get_extractable_meeting_or_404(day)
     if number not in {row["tal"] for row in _list_extractable_paragraphs(meeting)}:
         raise NotFound
-    _, context = services.prepare_extract(
-        db.session(), actor=require_actor(), meeting=meeting, numbers=[number]
-    )
-    return render_template(
-        "meetings/minutes/extract.html", meeting=meeting, number=number, d=context
-    )
+    _, context = services.prepare_extract(db.session(), actor=require_actor(), meeting=meeting, numbers=[number])
+    return render_template("meetings/minutes/extract.html", meeting=meeting, number=number, d=context)
 
 
 @routes.pages.post(_EXTRACTS)
@@ -351,10 +300,7 @@ def make_extract(day: date) -> ViewResponse:
     form = _build_extract_form(meeting)
     if form.validate_on_submit() and (
         new_extract := form.run_for_result(
-            services.make_extract,
-            actor=require_actor(),
-            meeting=meeting,
-            numbers=form.numbers.data or [],
+            services.make_extract, actor=require_actor(), meeting=meeting, numbers=form.numbers.data or []
         )
     ):
         message = f"Utdraget av {new_extract.paragraphs} är klart och registrerat i diariet."
@@ -395,7 +341,5 @@ def _build_extract_form(meeting: Meeting) -> ExtractForm:
 
 def _render_extracts_page(meeting: Meeting, form: ExtractForm) -> ViewResponse:
     return form.render(
-        "meetings/minutes/extracts.html",
-        meeting=meeting,
-        taken=frozen.list_extracts(db.session(), meeting.id),
+        "meetings/minutes/extracts.html", meeting=meeting, taken=frozen.list_extracts(db.session(), meeting.id)
     )

@@ -25,13 +25,7 @@ from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.leading import SIDES, build_chair_prompt, may_undo
 from app.meetings.minutes.domain.terms import Outcome, Severity
-from app.meetings.minutes.domain.wall import (
-    Wall,
-    build_wall,
-    compute_progress_mark,
-    list_recused_names,
-    list_undecided,
-)
+from app.meetings.minutes.domain.wall import Wall, build_wall, compute_progress_mark, list_recused_names, list_undecided
 from app.meetings.minutes.forms import ParagraphForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries import whole
@@ -83,9 +77,7 @@ class RoomView:
             "paragraph": paragraph,
             "room": self.at,
             "here": is_current,
-            "elapsed": int((clock.now() - self.at.since).total_seconds())
-            if self.at and is_current
-            else 0,
+            "elapsed": int((clock.now() - self.at.since).total_seconds()) if self.at and is_current else 0,
             "planned": self.planned.get(paragraph.id),
             "generated_sentences": documents.list_generated_sentences(facts, place),
             "happened": list_acts(facts, place),
@@ -155,12 +147,8 @@ def room(day: date) -> ViewResponse:
     return _render_room_page(view, view.paragraph)
 
 
-def _render_room_page(
-    view: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None = None
-) -> ViewResponse:
-    page = render_template(
-        "meetings/minutes/room.html", rows=view.rows(paragraph), **view.sheet(paragraph, form)
-    )
+def _render_room_page(view: RoomView, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> ViewResponse:
+    page = render_template("meetings/minutes/room.html", rows=view.rows(paragraph), **view.sheet(paragraph, form))
     return page, 422 if form and form.summary_errors else 200
 
 
@@ -180,9 +168,7 @@ def room_save(day: date) -> ViewResponse:
     def apply_button_and_move(session: Session) -> None:
         is_done = wants_json() or decisions.apply_button(session, meeting, paragraph)
         if target_id and is_done:
-            access.set_current_paragraph(
-                session, actor=require_actor(), meeting=meeting, paragraph_id=target_id
-            )
+            access.set_current_paragraph(session, actor=require_actor(), meeting=meeting, paragraph_id=target_id)
 
     if paragraph.immediate_version is not None and not wants_json():  # nothing to save (rule IMM)
         with db.transaction() as session:
@@ -207,9 +193,7 @@ def room_save(day: date) -> ViewResponse:
     return _render_room_page(RoomView(meeting), paragraph, form)
 
 
-def _find_target_paragraph_id(
-    facts: MinutesFacts, paragraph: ParagraphFacts, action: str
-) -> int | None:
+def _find_target_paragraph_id(facts: MinutesFacts, paragraph: ParagraphFacts, action: str) -> int | None:
     """Return the id of the § that a button leads to; None to stay."""
     verb, _, number = action.partition(":")
     target = None
@@ -245,9 +229,7 @@ def room_sheets(day: date) -> ViewResponse:
 
 def _render_sheets(view: RoomView, paragraphs: Iterable[ParagraphFacts]) -> dict[str, str]:
     return {
-        str(paragraph.id): render_template(
-            "meetings/minutes/_room_sheet.html", **view.sheet(paragraph)
-        )
+        str(paragraph.id): render_template("meetings/minutes/_room_sheet.html", **view.sheet(paragraph))
         for paragraph in paragraphs
     }
 
@@ -285,11 +267,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
     not_put_code = "freeze.motion_not_put"  # the page asks for that itself
     problems = [
         *check_deliberation(facts, paragraph),
-        *(
-            problem
-            for problem in decision_problems(facts, paragraph)
-            if problem.code != not_put_code
-        ),
+        *(problem for problem in decision_problems(facts, paragraph) if problem.code != not_put_code),
     ]
     return {
         "meeting": meeting,
@@ -326,18 +304,12 @@ def lead_on(day: date) -> ViewResponse:
     if paragraph is None:
         return redirect_to("minutes.lead", day=day)
     action, decision = request.form.get("do", ""), None
-    common_kwargs: dict[str, Any] = {
-        "actor": require_actor(),
-        "meeting": meeting,
-        "paragraph_id": paragraph.id,
-    }
+    common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph.id}
     try:
         with db.transaction() as session:
             if action in SIDES:
                 question_token = request.form.get("asked", "")
-                decision = outcomes.save_finding(
-                    session, side=action, question_token=question_token, **common_kwargs
-                )
+                decision = outcomes.save_finding(session, side=action, question_token=question_token, **common_kwargs)
             elif action == "undo":
                 outcomes.undo_finding(session, **common_kwargs)
                 flash("Ångrat. Läs förslaget som det lyder nu innan du frågar igen.", "info")
@@ -382,14 +354,10 @@ def wall(day: date) -> ViewResponse:
 @requires(READ_MEETINGS)
 def wall_state(day: date) -> Response:
     """Return the big screen's fragment if it has changed, else 304; polled every two seconds."""
-    return _respond_to_poll(
-        _get_readable_meeting(day), "meetings/minutes/_wall.html", _build_wall_context
-    )
+    return _respond_to_poll(_get_readable_meeting(day), "meetings/minutes/_wall.html", _build_wall_context)
 
 
-def _respond_to_poll(
-    meeting: Meeting, template: str, build_context: Callable[[Meeting], dict[str, Any]]
-) -> Response:
+def _respond_to_poll(meeting: Meeting, template: str, build_context: Callable[[Meeting], dict[str, Any]]) -> Response:
     """Respond to a polling page: 304 if the ETag matches, else the rendered fragment."""
     etag = _compute_etag(meeting)
     if request.headers.get("If-None-Match") == etag:
@@ -411,10 +379,7 @@ def _compute_etag(meeting: Meeting) -> str:
     It also changes periodically: two concurrent writers may commit in another order than their
     audit entries are numbered.
     """
-    stamp = (
-        *get_wall_stamp(db.session(), meeting.id),
-        int(clock.now().timestamp()) // _ETAG_LIFETIME_SECONDS,
-    )
+    stamp = (*get_wall_stamp(db.session(), meeting.id), int(clock.now().timestamp()) // _ETAG_LIFETIME_SECONDS)
     return f'"{hashlib.sha256(repr(stamp).encode()).hexdigest()[:20]}"'
 
 
@@ -426,12 +391,7 @@ def _build_wall_context(meeting: Meeting) -> dict[str, Any]:
         return {"meeting": meeting, "wall": None, "message": _describe_ended_meeting(meeting)}
     current_wall = _build_current_wall(meeting)
     waiting_message = "Sammanträdet är öppnat. Ingen paragraf har tagits upp ännu."
-    return {
-        "meeting": meeting,
-        "wall": current_wall,
-        "message": waiting_message,
-        "updated_at": _format_current_time(),
-    }
+    return {"meeting": meeting, "wall": current_wall, "message": waiting_message, "updated_at": _format_current_time()}
 
 
 def _describe_ended_meeting(meeting: Meeting) -> str:
@@ -439,11 +399,7 @@ def _describe_ended_meeting(meeting: Meeting) -> str:
         return "Sammanträdet är inställt"
     minutes = whole.find_minutes(db.session(), meeting.id)
     closed_at = minutes.closed_at if minutes else None
-    return (
-        f"Sammanträdet avslutades kl. {format_time(closed_at)}"
-        if closed_at
-        else "Sammanträdet är avslutat"
-    )
+    return f"Sammanträdet avslutades kl. {format_time(closed_at)}" if closed_at else "Sammanträdet är avslutat"
 
 
 def _build_current_wall(meeting: Meeting) -> Wall | None:

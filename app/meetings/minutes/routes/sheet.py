@@ -29,9 +29,7 @@ from app.meetings.review import queries as review
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_PRESENCE_CHANGE_KINDS = frozenset(
-    {ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT}
-)
+_PRESENCE_CHANGE_KINDS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT})
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,17 +58,10 @@ def render_sheet(
 ) -> ViewResponse:
     """Render the minutes editor, or a template that extends it, with ``paragraph`` open."""
     # Checking a ruling against its matter takes queries, so an unchanged one waits for the lock.
-    checked = [
-        other for other in facts.paragraphs if other is paragraph or _has_changed_ruling(other)
-    ]
+    checked = [other for other in facts.paragraphs if other is paragraph or _has_changed_ruling(other)]
     problems = freezing.list_freezing_problems(db.session(), facts, only=checked)
-    faulty_places = {
-        problem.position for problem in problems if problem.field.startswith(FIELD_PREFIX)
-    }
-    rows = [
-        _build_row(facts, other, is_faulty=other.place in faulty_places)
-        for other in facts.paragraphs
-    ]
+    faulty_places = {problem.position for problem in problems if problem.field.startswith(FIELD_PREFIX)}
+    rows = [_build_row(facts, other, is_faulty=other.place in faulty_places) for other in facts.paragraphs]
     unfinished = [row.paragraph for row in rows if row.mark.state != "done"]
     current = paragraph or next(iter([*unfinished, *facts.paragraphs]), None)
     with_shortcut = [row.paragraph for row in rows if row.shortcut]
@@ -91,19 +82,11 @@ def render_sheet(
         "in_session": meeting.state is MeetingState.IN_SESSION,
         "may_freeze": require_actor().may(FREEZE_MINUTES, meeting),
     }
-    return form.render(
-        template, meeting=meeting, facts=facts, paragraph=paragraph, sheet=sheet, **context
-    )
+    return form.render(template, meeting=meeting, facts=facts, paragraph=paragraph, sheet=sheet, **context)
 
 
 def render_in_paragraph(
-    template: str,
-    form: Form,
-    meeting: Meeting,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    /,
-    **context: Any,
+    template: str, form: Form, meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, /, **context: Any
 ) -> ViewResponse:
     """Render a form inside its § in the editor, or alone when opened from a room page."""
     context["back"] = routes.build_return_url(meeting.day, paragraph.place)
@@ -118,14 +101,10 @@ def _has_changed_ruling(paragraph: ParagraphFacts) -> bool:
 
 
 def _build_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: bool) -> Row:
-    elects_attesters = (
-        paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
-    )
+    elects_attesters = paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
     clause = sentences.attesters_clause([person.name for person in facts.attesters] or ["…"])
     default_clauses = {clause} if facts.attesters else set(paragraph.proposal)
-    naming_indexes = (
-        index for index, text in enumerate(paragraph.clauses) if text in default_clauses
-    )
+    naming_indexes = (index for index, text in enumerate(paragraph.clauses) if text in default_clauses)
     return Row(
         paragraph=paragraph,
         mark=ProgressMark("missing", "beslutet behöver rättas")
@@ -147,8 +126,7 @@ def _list_attester_candidates(facts: MinutesFacts, place: int) -> list[Attendee]
     return [
         person
         for person in facts.attendees
-        if person.attests
-        or (person.id in serving_ids and not person.chairs and not person.takes_minutes)
+        if person.attests or (person.id in serving_ids and not person.chairs and not person.takes_minutes)
     ]
 
 
@@ -161,9 +139,7 @@ def _build_presence_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dic
     return {
         "paragraph": paragraph,
         "quorum": table.quorum(place),
-        "questions": [
-            (question, table.quorum(place, question)) for question in table.questions_at(place)[1:]
-        ],
+        "questions": [(question, table.quorum(place, question)) for question in table.questions_at(place)[1:]],
         "groups": groups,
     }
 
@@ -171,16 +147,12 @@ def _build_presence_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dic
 def _list_presence_notes(facts: MinutesFacts, person: Attendee, place: int) -> list[str]:
     """List the notes shown beside a person's tick at a §: duties, recusal, exceptions."""
     table = facts.table
-    service = next(
-        (candidate for candidate in table.serving(place) if candidate.person.id == person.id), None
-    )
+    service = next((candidate for candidate in table.serving(place) if candidate.person.id == person.id), None)
     chair_label = "ordförande" if person.capacity is Capacity.CHAIR else "leder paragrafen"
     is_idle = (
         person.substitute
         and person in table.present(place)
-        and not any(
-            person in table.servers(place, question) for question in table.questions_at(place)
-        )
+        and not any(person in table.servers(place, question) for question in table.questions_at(place))
     )
     notes = {
         chair_label: person == table.chair(place),

@@ -1,11 +1,6 @@
 """Services on minutes that other packages may use."""
 
-from app.meetings.minutes.services.access import (
-    lock_checks,
-    paragraph_leaving,
-    paragraph_panels,
-    unlocked,
-)
+from app.meetings.minutes.services.access import lock_checks, paragraph_leaving, paragraph_panels, unlocked
 from app.meetings.minutes.services.attestation import (
     Proof,
     attested,

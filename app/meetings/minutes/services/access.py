@@ -74,29 +74,19 @@ def _build_context_with_differences(
     association, differences_by_id = organisation.get_association(session), {}
     context: dict[str, Any] = documents.build_minutes_context(facts, association)
     has_immediate = any(paragraph.immediate_version for paragraph in facts.paragraphs)
-    for version in (
-        queries.list_immediate_versions(session, facts.meeting_id) if has_immediate else ()
-    ):
+    for version in queries.list_immediate_versions(session, facts.meeting_id) if has_immediate else ():
         paragraph = facts.by_id(version.paragraph_id or 0)
         # Releases 1 and 2 worded motions and questions differently; keep the signed wording.
         signed = version.data["paragrafer"][0]
-        signed_fields = {
-            name: signed[name] for name in _DELIBERATION if paragraph.stored_draft is None
-        }
+        signed_fields = {name: signed[name] for name in _DELIBERATION if paragraph.stored_draft is None}
         if signed["forslag"] == list(paragraph.proposal):  # and they printed the whole proposal
             signed_fields |= {name: signed[name] for name in ("forslag", "forslag_inledning")}
         context["paragrafer"][paragraph.place - 1] |= signed_fields
         if list_changes_since_frozen(version.data, context, paragraph.place):
-            facts_with_old_names = with_attendee_names(
-                facts, map_former_names(session, version.frozen_at)
-            )
-            old_names_context: dict[str, Any] = documents.build_minutes_context(
-                facts_with_old_names, association
-            )
+            facts_with_old_names = with_attendee_names(facts, map_former_names(session, version.frozen_at))
+            old_names_context: dict[str, Any] = documents.build_minutes_context(facts_with_old_names, association)
             old_names_context["paragrafer"][paragraph.place - 1] |= signed_fields
-            context["paragrafer"][paragraph.place - 1] = old_names_context["paragrafer"][
-                paragraph.place - 1
-            ]
+            context["paragrafer"][paragraph.place - 1] = old_names_context["paragrafer"][paragraph.place - 1]
             differences_by_id[paragraph.id] = list_changes_since_frozen(
                 version.data, old_names_context, paragraph.place
             )
@@ -119,9 +109,7 @@ def get_meeting_paragraph(session: Session, meeting: Meeting, paragraph_id: int)
     return paragraph
 
 
-def set_current_paragraph(
-    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
-) -> Room:
+def set_current_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Room:
     """Make a § the one being dealt with; if it already is, its start time is kept.
 
     Nothing is logged: which § was on the screen says nothing about what was done.
@@ -171,9 +159,7 @@ def get_display_file(session: Session, version: MinutesVersion) -> FileVersion:
     return signing_queries.find_attested_document(session, version.id) or version.file_version
 
 
-def map_notes_by_paragraph(
-    session: Session, paragraph_ids: Sequence[int]
-) -> dict[int, tuple[ParagraphNote, ...]]:
+def map_notes_by_paragraph(session: Session, paragraph_ids: Sequence[int]) -> dict[int, tuple[ParagraphNote, ...]]:
     """Return the corrections made after attestation, by the id of their § (rule UNL)."""
     notes_by_id: dict[int, tuple[ParagraphNote, ...]] = {}
     for note in corrections.list_paragraph_notes(session, paragraph_ids) if paragraph_ids else ():
@@ -197,13 +183,8 @@ def get_editable_paragraph(session: Session, meeting: Meeting, paragraph_id: int
 
 def build_frozen_error(paragraph: ParagraphFacts) -> DomainError:
     """Build the error for editing a § that is frozen by itself, or already attested."""
-    is_attested = (
-        paragraph.immediate_version is not None
-        and paragraph.immediate_version.attested_on is not None
-    )
-    return DomainError(
-        "immediate.attested" if is_attested else "immediate.frozen", label=paragraph.label
-    )
+    is_attested = paragraph.immediate_version is not None and paragraph.immediate_version.attested_on is not None
+    return DomainError("immediate.attested" if is_attested else "immediate.frozen", label=paragraph.label)
 
 
 def map_immediate_differences(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
@@ -212,9 +193,7 @@ def map_immediate_differences(session: Session, facts: MinutesFacts) -> dict[int
     return _build_context_with_differences(session, facts)[1] if has_immediate else {}
 
 
-def audit_roster_change(
-    session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str
-) -> None:
+def audit_roster_change(session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str) -> None:
     """Log a change of attendance; refuse it if it alters a § frozen by itself (rule IMM).
 
     Raises:

@@ -19,11 +19,7 @@ from app.meetings.minutes.domain.attending import match_substitutes
 from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import whole, writing
-from app.meetings.minutes.services.access import (
-    audit_roster_change,
-    get_meeting_attendance,
-    require_writable,
-)
+from app.meetings.minutes.services.access import audit_roster_change, get_meeting_attendance, require_writable
 from app.meetings.minutes.services.changes import build_change
 
 if TYPE_CHECKING:
@@ -40,12 +36,7 @@ class ModeMark:
 
 
 def set_distance(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    basis: str,
-    marks: Iterable[ModeMark] = (),
+    session: Session, *, actor: Actor | None, meeting: Meeting, basis: str, marks: Iterable[ModeMark] = ()
 ) -> None:
     """Save who attends remotely, and the decision that allows it.
 
@@ -58,9 +49,7 @@ def set_distance(
     minutes = require_writable(session, meeting)
     rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
     known_marks = [mark for mark in marks if mark.attendance_id in rows]
-    changed = [
-        mark for mark in known_marks if set_mode(rows[mark.attendance_id], mark.mode, mark.reason)
-    ]
+    changed = [mark for mark in known_marks if set_mode(rows[mark.attendance_id], mark.mode, mark.reason)]
     if minutes.distance_basis == basis.strip() and not changed:
         return
     minutes.distance_basis = basis.strip()
@@ -74,9 +63,7 @@ def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
     return before != (row.mode, row.mode_reason)
 
 
-NON_MEMBER_CAPACITIES = frozenset(
-    {Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST}
-)
+NON_MEMBER_CAPACITIES = frozenset({Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST})
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,9 +75,7 @@ class RosterMark:
     replaces_id: int | None = None
 
 
-def set_attendance(
-    session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
-) -> set[int]:
+def set_attendance(session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]) -> set[int]:
     """Apply several roster marks, and return the ids of people whose presence changed.
 
     Raises:
@@ -101,25 +86,17 @@ def set_attendance(
     rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
     known_marks = [mark for mark in marks if mark.attendance_id in rows]
     _check_seats(rows, _merge_with_stored_marks(rows, known_marks))
-    toggled_ids = {
-        m.attendance_id for m in known_marks if m.present != rows[m.attendance_id].present
-    }
+    toggled_ids = {m.attendance_id for m in known_marks if m.present != rows[m.attendance_id].present}
     changed = [mark for mark in known_marks if _apply_mark(rows[mark.attendance_id], mark)]
     if changed:
         count_text = pluralize(len(changed), "en person", "personer")
-        audit_roster_change(
-            session, actor, meeting, "attendance", f"ändrade närvaron för {count_text}"
-        )
+        audit_roster_change(session, actor, meeting, "attendance", f"ändrade närvaron för {count_text}")
     return toggled_ids
 
 
-def mark_presence(
-    session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]
-) -> None:
+def mark_presence(session: Session, *, actor: Actor | None, meeting: Meeting, marks: Iterable[RosterMark]) -> None:
     """Apply roster marks, and let substitutes serve for regulars who are absent."""
-    seat_substitutes(
-        session, meeting, set_attendance(session, actor=actor, meeting=meeting, marks=marks)
-    )
+    seat_substitutes(session, meeting, set_attendance(session, actor=actor, meeting=meeting, marks=marks))
 
 
 def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[int]) -> None:
@@ -133,9 +110,7 @@ def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[
         get_meeting_attendance(session, meeting, substitute_id).replaces_id = regular_id
 
 
-def _merge_with_stored_marks(
-    rows: dict[int, Attendance], marks: Sequence[RosterMark]
-) -> list[RosterMark]:
+def _merge_with_stored_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
     """Return a mark for everybody: the new one, or else the stored state."""
     marked_ids = {mark.attendance_id for mark in marks}
     stored_marks = [
@@ -160,17 +135,11 @@ def _check_seats(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> No
         row, regular = rows[mark.attendance_id], rows.get(mark.replaces_id or 0)
         if mark.replaces_id is None:
             continue
-        if (
-            row.capacity is not Capacity.SUBSTITUTE
-            or regular is None
-            or regular.capacity not in SEATED
-        ):
+        if row.capacity is not Capacity.SUBSTITUTE or regular is None or regular.capacity not in SEATED:
             raise DomainError("attendance.only_substitutes")
         if regular.id in substitutes_by_seat and mark.present:
             other_name = substitutes_by_seat[regular.id].person.name
-            raise DomainError(
-                "attendance.seat_taken", other=other_name, regular=regular.person.name
-            )
+            raise DomainError("attendance.seat_taken", other=other_name, regular=regular.person.name)
         if mark.present:
             substitutes_by_seat[regular.id] = row
 
@@ -238,9 +207,7 @@ def add_person(
                 partly=partly,
             )
         )
-    audit_roster_change(
-        session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron"
-    )
+    audit_roster_change(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
     return attendance
 
 
@@ -266,10 +233,7 @@ def edit_person(
     require_writable(session, meeting)
     row = get_meeting_attendance(session, meeting, attendance_id)
     new_capacity = capacity or row.capacity
-    if (
-        new_capacity is not row.capacity
-        and not {new_capacity, row.capacity} <= NON_MEMBER_CAPACITIES
-    ):
+    if new_capacity is not row.capacity and not {new_capacity, row.capacity} <= NON_MEMBER_CAPACITIES:
         raise DomainError("attendance.only_outsiders", field="capacity")
     before = (row.capacity, row.title, row.organisation)
     after = (new_capacity, title.strip(), organisation.strip())
@@ -277,14 +241,10 @@ def edit_person(
     if before == after and not mode_changed:
         return
     row.capacity, row.title, row.organisation = after
-    audit_roster_change(
-        session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron"
-    )
+    audit_roster_change(session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron")
 
 
-def remove_person(
-    session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int
-) -> None:
+def remove_person(session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int) -> None:
     """Remove a non-member without a duty from the roster.
 
     Raises:
@@ -298,10 +258,7 @@ def remove_person(
     name = row.person.name
     if whole.is_named_in_deliberations(session, row.id):
         raise DomainError("attendance.named_in_paragraphs", name=name)
-    if any(
-        change.raised_by_id == row.id
-        for change in writing.list_attendance_changes(session, meeting.id)
-    ):
+    if any(change.raised_by_id == row.id for change in writing.list_attendance_changes(session, meeting.id)):
         raise DomainError("attendance.raised_recusal", name=name)
     session.delete(row)
     audit_roster_change(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
@@ -374,12 +331,7 @@ def _set_remote(row: Attendance, *, distance: bool) -> bool:
 
 
 def assign_substitute(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    absent_id: int,
-    substitute_id: int | None,
+    session: Session, *, actor: Actor | None, meeting: Meeting, absent_id: int, substitute_id: int | None
 ) -> None:
     """Let a substitute serve the whole meeting for somebody absent; None for nobody.
 

@@ -32,24 +32,11 @@ from app.meetings.minutes.documents import Context, build_extract_context
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.terms import (
-    ATTESTED,
-    METHOD_SHORT,
-    SIGNER_WORDS,
-    AttestationMethod,
-)
+from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.meetings.minutes.queries.frozen import (
-    list_all_attestations,
-    list_all_versions,
-    list_audit_entries,
-)
+from app.meetings.minutes.queries.frozen import list_all_attestations, list_all_versions, list_audit_entries
 from app.meetings.minutes.services import returning, rulings
-from app.meetings.minutes.services.access import (
-    lock_and_refresh_meeting,
-    map_notes_by_paragraph,
-    record_audit,
-)
+from app.meetings.minutes.services.access import lock_and_refresh_meeting, map_notes_by_paragraph, record_audit
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -77,13 +64,7 @@ class Proof:
 
 
 def sign_version(
-    session: Session,
-    *,
-    actor: Actor | None,
-    version_id: int,
-    person_id: int,
-    sha256: str,
-    proof: Proof,
+    session: Session, *, actor: Actor | None, version_id: int, person_id: int, sha256: str, proof: Proof
 ) -> Attestation:
     """Add one signature to a frozen version, and complete it if it was the last (rule ATT).
 
@@ -119,57 +100,30 @@ def sign_version(
 
 
 def _audit_signature(
-    session: Session,
-    actor: Actor | None,
-    version: MinutesVersion,
-    signer: Signer,
-    attestation: Attestation,
+    session: Session, actor: Actor | None, version: MinutesVersion, signer: Signer, attestation: Attestation
 ) -> None:
-    document_name = (
-        "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
-    )
+    document_name = "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
     is_own_signature = actor is not None and actor.person_id == signer.person_id
-    sentence = (
-        f"registrerade att {signer.name} har justerat {document_name} "
-        f"{METHOD_SHORT[attestation.method]}"
-    )
+    sentence = f"registrerade att {signer.name} har justerat {document_name} {METHOD_SHORT[attestation.method]}"
     if is_own_signature and attestation.method is not AttestationMethod.ON_PAPER:
         sentence = f"justerade {document_name}"
-    record_audit(
-        session,
-        actor,
-        version.meeting,
-        "attested",
-        sentence,
-        **_attestation_log_details(attestation),
-    )
+    record_audit(session, actor, version.meeting, "attested", sentence, **_attestation_log_details(attestation))
 
 
 def _attestation_log_details(attestation: Attestation) -> dict[str, Any]:
-    details = {
-        name: getattr(attestation, name) for name in ("sha256", "method", "assurance", "person_id")
-    }
+    details = {name: getattr(attestation, name) for name in ("sha256", "method", "assurance", "person_id")}
     return details | {"attested_on": attestation.attested_on.isoformat()}
 
 
 def audit_imported_signatures(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Write an audit entry for each imported signature, so that it can be verified later."""
     for version in (
-        frozen_version
-        for frozen_version in list_all_versions(session)
-        if frozen_version.meeting_id == meeting.id
+        frozen_version for frozen_version in list_all_versions(session) if frozen_version.meeting_id == meeting.id
     ):
         for signer, attestation in zip(version.signers, version.signatures, strict=True):
             if attestation is not None:
                 sentence = f"läste in underskriften av {signer.name} från en fil"
-                record_audit(
-                    session,
-                    actor,
-                    meeting,
-                    "attested",
-                    sentence,
-                    **_attestation_log_details(attestation),
-                )
+                record_audit(session, actor, meeting, "attested", sentence, **_attestation_log_details(attestation))
     session.flush()
 
 
@@ -193,9 +147,7 @@ def get_pending_signer(actor: Actor | None, version: MinutesVersion, person_id: 
     Raises:
         DomainError: ``attest.not_signer``, ``attest.twice``.
     """
-    signer = next(
-        (candidate for candidate in version.signers if candidate.person_id == person_id), None
-    )
+    signer = next((candidate for candidate in version.signers if candidate.person_id == person_id), None)
     if signer is None:
         name = actor.name if actor and actor.person_id == person_id else "Personen"
         raise DomainError("attest.not_signer", name=name)
@@ -262,9 +214,7 @@ def build_attested_minutes(session: Session, version: MinutesVersion) -> Atteste
     )
 
 
-def _register_minutes(
-    session: Session, actor: Actor | None, facts: MinutesFacts, version: MinutesVersion
-) -> None:
+def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts, version: MinutesVersion) -> None:
     """Register the attested minutes, and record each decision in its case as signed."""
     register.register_record(
         session,
@@ -285,11 +235,7 @@ def _register_minutes(
 
 
 def record_decision(
-    session: Session,
-    actor: Actor | None,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    version: MinutesVersion,
+    session: Session, actor: Actor | None, facts: MinutesFacts, paragraph: ParagraphFacts, version: MinutesVersion
 ) -> None:
     """Let an attested § take effect in its case, and queue what it postponed (rule DEC)."""
     text_only = paragraph.stored_draft is None
@@ -297,9 +243,7 @@ def record_decision(
     matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
     is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
     # A matter that is postponed comes back with its own proposal and papers.
-    returns_itself = (is_pending or paragraph.proposed_ruling) and (
-        text_only or (ruling and ruling.verdict.postpones)
-    )
+    returns_itself = (is_pending or paragraph.proposed_ruling) and (text_only or (ruling and ruling.verdict.postpones))
     if paragraph.case_id is not None:
         record = register.register_decision(
             session,
@@ -357,9 +301,7 @@ def prepare_extract(
     context = build_extract_context(
         frozen,
         numbers=sorted(set(numbers)),
-        pattern=organisation.get_charter(session).get_paragraph_pattern(
-            meeting_row.body_id, meeting_row.held_on.year
-        ),
+        pattern=organisation.get_charter(session).get_paragraph_pattern(meeting_row.body_id, meeting_row.held_on.year),
         year=meeting_row.held_on.year,
         attested=signature_days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
@@ -368,24 +310,14 @@ def prepare_extract(
     )
     context["rattelser"] = _list_correction_texts(session, meeting_row, numbers)
     if version.paragraph_id is not None:
-        context["justerat"] = (
-            f"Paragrafen justerades omedelbart den {format_day(max(signature_days))}."
-        )
+        context["justerat"] = f"Paragrafen justerades omedelbart den {format_day(max(signature_days))}."
     return version, context
 
 
-def _list_correction_texts(
-    session: Session, meeting: Meeting, numbers: Sequence[int]
-) -> list[Value]:
+def _list_correction_texts(session: Session, meeting: Meeting, numbers: Sequence[int]) -> list[Value]:
     """Return the rättelser of the §§ in one sentence each (rule UNL)."""
-    paragraph_ids = [
-        row.id for row in queries.list_paragraphs(session, meeting.id) if row.number in set(numbers)
-    ]
-    return [
-        note.text
-        for notes in map_notes_by_paragraph(session, paragraph_ids).values()
-        for note in notes
-    ]
+    paragraph_ids = [row.id for row in queries.list_paragraphs(session, meeting.id) if row.number in set(numbers)]
+    return [note.text for notes in map_notes_by_paragraph(session, paragraph_ids).values() for note in notes]
 
 
 def list_extractable_versions(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:
@@ -394,16 +326,10 @@ def list_extractable_versions(session: Session, meeting: Meeting) -> Sequence[Mi
     if version is not None and meeting.state in ATTESTED:
         return [version]
     immediate_versions = queries.list_immediate_versions(session, meeting.id)
-    return [
-        immediate_version
-        for immediate_version in immediate_versions
-        if not immediate_version.waiting
-    ]
+    return [immediate_version for immediate_version in immediate_versions if not immediate_version.waiting]
 
 
-def _choose_extract_version(
-    session: Session, meeting: Meeting, numbers: Sequence[int]
-) -> MinutesVersion:
+def _choose_extract_version(session: Session, meeting: Meeting, numbers: Sequence[int]) -> MinutesVersion:
     """Return the attested minutes, else the one chosen §'s own version; or refuse."""
     versions = list_extractable_versions(session, meeting)
     if not versions:
@@ -499,16 +425,10 @@ def _get_certifier(actor: Actor | None) -> tuple[str, str]:
 def verify_minutes(session: Session) -> list[Verification]:
     """Verify that all frozen versions and signatures are unaltered (rule ATT)."""
     versions, attestations = list_all_versions(session), list_all_attestations(session)
-    version_findings = (
-        *_check_versions(session, versions, attestations),
-        *_check_attested_have_version(versions),
-    )
+    version_findings = (*_check_versions(session, versions, attestations), *_check_attested_have_version(versions))
     return [
         Verification(f"{len(versions)} låsta protokoll", version_findings),
-        Verification(
-            f"{len(attestations)} underskrifter",
-            tuple(_check_signatures(session, versions, attestations)),
-        ),
+        Verification(f"{len(attestations)} underskrifter", tuple(_check_signatures(session, versions, attestations))),
     ]
 
 
@@ -527,9 +447,7 @@ def _check_versions(
         if version.file_version.sha256 != version.sha256:
             yield Finding(place, f"{subject} avser en annan fil än den som låstes.")
         logged_sha256 = by_version.get(version.id, version.sha256)
-        if (
-            version.paragraph_id and is_current
-        ):  # a voided one may have come by file, without its log
+        if version.paragraph_id and is_current:  # a voided one may have come by file, without its log
             logged_sha256 = by_paragraph.get(version.paragraph_id, version.sha256)
         if logged_sha256 != version.sha256:
             yield Finding(place, f"{subject} har en annan kontrollsumma än den som loggen har.")
@@ -538,25 +456,16 @@ def _check_versions(
         missing_count = len(version.signers) - sum(
             attestation.minutes_version_id == version.id for attestation in attestations
         )
-        if (
-            is_current
-            and not version.paragraph_id
-            and version.meeting.state in ATTESTED
-            and missing_count > 0
-        ):
+        if is_current and not version.paragraph_id and version.meeting.state in ATTESTED and missing_count > 0:
             yield Finding(place, f"{subject} är justerat, men {missing_count} underskrift saknas.")
 
 
 def _check_attested_have_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
     """Report meetings whose minutes are attested although every version is void (rule UNL)."""
     full_versions = [version for version in versions if not version.paragraph_id]
-    valid_meeting_ids = {
-        version.meeting_id for version in full_versions if version.voided_at is None
-    }
+    valid_meeting_ids = {version.meeting_id for version in full_versions if version.voided_at is None}
     attested_meetings = {
-        version.meeting_id: version.meeting
-        for version in full_versions
-        if version.meeting.state in ATTESTED
+        version.meeting_id: version.meeting for version in full_versions if version.meeting.state in ATTESTED
     }
     for meeting_id in sorted(attested_meetings.keys() - valid_meeting_ids):
         day = attested_meetings[meeting_id].day.isoformat()
@@ -580,14 +489,10 @@ def _check_signatures(
         if row.details.get("state") in ATTESTED and "signatures" not in row.details
         for sha256 in row.details.get("sha256", ())
     }
-    for attestation in (
-        candidate for candidate in attestations if candidate.minutes_version_id in versions_by_id
-    ):
+    for attestation in (candidate for candidate in attestations if candidate.minutes_version_id in versions_by_id):
         version = versions_by_id[attestation.minutes_version_id]
         row = log_entries.pop((version.meeting_id, attestation.person_id, attestation.sha256), None)
-        logged_details = (
-            row.details if row else imported_signed.get((version.meeting_id, attestation.sha256))
-        )
+        logged_details = row.details if row else imported_signed.get((version.meeting_id, attestation.sha256))
         for fault in _describe_signature_faults(version, attestation, logged_details):
             yield Finding(f"attestation {attestation.id}", fault)
     for row in log_entries.values():
@@ -598,12 +503,8 @@ def _check_signatures(
 def _describe_signature_faults(
     version: MinutesVersion, attestation: Attestation, logged_details: Mapping[str, Any] | None
 ) -> Iterator[str]:
-    name = next(
-        (signer.name for signer in version.signers if signer.person_id == attestation.person_id), ""
-    )
-    subject = (
-        f"{name or 'Någon'}s underskrift på protokollet från {version.meeting.day.isoformat()}"
-    )
+    name = next((signer.name for signer in version.signers if signer.person_id == attestation.person_id), "")
+    subject = f"{name or 'Någon'}s underskrift på protokollet från {version.meeting.day.isoformat()}"
     expected = {"method": attestation.method, "attested_on": attestation.attested_on.isoformat()}
     if not name:
         yield f"{subject}: personen är inte bland dem som ska underteckna."
@@ -612,8 +513,6 @@ def _describe_signature_faults(
     if logged_details is None:
         yield f"{subject} finns inte i loggen."
     elif mismatches := [
-        str(logged_details[key])
-        for key, value in expected.items()
-        if logged_details.get(key, value) != value
+        str(logged_details[key]) for key, value in expected.items() if logged_details.get(key, value) != value
     ]:
         yield f"{subject}: loggen säger {', '.join(mismatches)}."

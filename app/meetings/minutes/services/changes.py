@@ -91,9 +91,7 @@ def _check_service(
         raise DomainError("attendance.replaces_whom", field="replaces", name=row.person.name)
 
 
-def _check_duty(
-    session: Session, meeting: Meeting, row: Attendance, new_row: AttendanceChange
-) -> None:
+def _check_duty(session: Session, meeting: Meeting, row: Attendance, new_row: AttendanceChange) -> None:
     """Refuse a duty for an absent or recused person, or one that is already taken (rule ATT)."""
     if new_row.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
@@ -103,9 +101,7 @@ def _check_duty(
     away_places = attending.list_places_away(facts.table, person, change)
     if away_places:
         span = facts.spans(away_places)
-        raise DomainError(
-            "attendance.duty_while_away", field="kind", name=person.name, does=verb, span=span
-        )
+        raise DomainError("attendance.duty_while_away", field="kind", name=person.name, does=verb, span=span)
     for other in facts.attendees:
         same_duties = [
             other_change
@@ -114,17 +110,13 @@ def _check_duty(
         ]
         for other_change in same_duties:
             if span := _format_overlap(facts, change, [other_change]):
-                raise DomainError(
-                    "attendance.duty_taken", field="kind", other=other.name, does=verb, span=span
-                )
+                raise DomainError("attendance.duty_taken", field="kind", other=other.name, does=verb, span=span)
 
 
 def _format_overlap(facts: MinutesFacts, change: Change, others: Sequence[Change]) -> str:
     """Return the §§ where an exception overlaps any of the others; empty if none."""
     places = facts.table.places_covered_by(change)
-    return facts.spans(
-        place for place in places if any(other.covers(place, change.question) for other in others)
-    )
+    return facts.spans(place for place in places if any(other.covers(place, change.question) for other in others))
 
 
 def to_change_fact(facts: MinutesFacts, row: AttendanceChange) -> Change:
@@ -177,10 +169,7 @@ def _reuse_question_spelling(session: Session, paragraph_id: int, question: str)
         .where(AttendanceChange.from_paragraph_id == paragraph_id, AttendanceChange.question != "")
         .order_by(AttendanceChange.id)
     )
-    return next(
-        (stored for stored in stored_questions if stored.casefold() == question.casefold()),
-        question,
-    )
+    return next((stored for stored in stored_questions if stored.casefold() == question.casefold()), question)
 
 
 def remove_change(
@@ -196,13 +185,9 @@ def remove_change(
     _audit_change(session, actor, meeting, row, "change_removed")
 
 
-def _audit_change(
-    session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str
-) -> None:
+def _audit_change(session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str) -> None:
     """Log an attendance change; refuse it if it alters a § frozen by itself (rule IMM)."""
-    access.audit_roster_change(
-        session, actor, meeting, action, f"ändrade närvaron för {row.person.name}"
-    )
+    access.audit_roster_change(session, actor, meeting, action, f"ändrade närvaron för {row.person.name}")
 
 
 def recuse(
@@ -277,8 +262,7 @@ def _assign_recusal_substitute(
     table = facts.table
     for place in facts.table.places_covered_by(change):
         available_ids = [
-            candidate.id
-            for candidate in list_available_substitutes(table, place, person, change.question)
+            candidate.id for candidate in list_available_substitutes(table, place, person, change.question)
         ]
         if substitute.id == person.id or substitute.id not in available_ids:
             raise DomainError(

@@ -39,9 +39,5 @@ def close_and_freeze(
     close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on)
     refuse_future_closing(session, meeting=meeting)
     freezing.freeze_minutes(
-        session,
-        actor=actor,
-        meeting=meeting,
-        without_unsaved=without_unsaved,
-        without_left_out=without_left_out,
+        session, actor=actor, meeting=meeting, without_unsaved=without_unsaved, without_left_out=without_left_out
     )

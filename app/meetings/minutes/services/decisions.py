@@ -22,11 +22,7 @@ from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import DecisionClause, Paragraph
-from app.meetings.minutes.services.access import (
-    get_editable_paragraph,
-    record_audit,
-    require_writable,
-)
+from app.meetings.minutes.services.access import get_editable_paragraph, record_audit, require_writable
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -52,11 +48,7 @@ def lock_decision_for_edit(
         DomainError: ``minutes.not_open``, ``immediate.frozen``, ``immediate.attested``.
     """
     if locked and locked.row and locked.row.id == paragraph_id and locked.facts.writable:
-        row = (
-            locked.row
-            if locked.is_alone
-            else get_editable_paragraph(session, meeting, paragraph_id)
-        )
+        row = locked.row if locked.is_alone else get_editable_paragraph(session, meeting, paragraph_id)
         return row, locked.facts, locked.facts.by_id(row.id)
     require_writable(session, meeting)
     row = get_editable_paragraph(session, meeting, paragraph_id)
@@ -80,9 +72,7 @@ def _lock_paragraph(*, paragraph_id: int, meeting_id: int) -> db.Statement:
     return statement.with_for_update(of=Paragraph).execution_options(populate_existing=True)
 
 
-def lock_and_read(
-    session: Session, meeting: Meeting, paragraph_id: int, *, alone: bool
-) -> LockedMinutes:
+def lock_and_read(session: Session, meeting: Meeting, paragraph_id: int, *, alone: bool) -> LockedMinutes:
     """Lock a § and read the minutes, for a form that is built before it is saved.
 
     The caller has locked the meeting. ``alone`` skips the rest of the minutes, unless the § depends
@@ -181,9 +171,7 @@ def add_clause(
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     additional = compute_decision(facts, paragraph).replaces_all
     draft = paragraph.draft
-    duplicate_key = next(
-        (c.key for c in draft.clauses if (c.text, c.source) == (clause, ClauseSource.FREE)), None
-    )
+    duplicate_key = next((c.key for c in draft.clauses if (c.text, c.source) == (clause, ClauseSource.FREE)), None)
     draft = draft.without_clause(duplicate_key).with_clause(clause, source, additional=additional)
     store_decision(session, row, draft)
     record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
@@ -201,14 +189,10 @@ def remove_clause(
     row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     removed = [("Att-sats", c.text) for c in paragraph.draft.clauses if c.key == key]
     store_decision(session, row, paragraph.draft.without_clause(key))
-    record_audit(
-        session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed
-    )
+    record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed)
 
 
-def make_ending(
-    session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None
-) -> Ending:
+def make_ending(session: Session, meeting: Meeting, outcome: Outcome, reason: str, until: date | None) -> Ending:
     """Build an ``Ending`` from form input, dropping what the outcome has no use for."""
     if outcome is Outcome.REFERRED_BACK:
         return Ending(outcome, reason=reason.strip())

@@ -89,12 +89,7 @@ class LockedParagraph:
         return self.facts.at(self.place).deliberation
 
     def save(
-        self,
-        session: Session,
-        actor: Actor | None,
-        submitted: ActFacts,
-        version: int,
-        write: Callable[[Row], None],
+        self, session: Session, actor: Actor | None, submitted: ActFacts, version: int, write: Callable[[Row], None]
     ) -> Row:
         """Create or update an act through ``write``, log it, and recompute the decision.
 
@@ -114,9 +109,7 @@ class LockedParagraph:
             if submitted == stored:
                 return row
             if version != editing.content_version(stored):
-                raise EditConflict(
-                    self._list_conflicts(submitted, stored), version=editing.content_version(stored)
-                )
+                raise EditConflict(self._list_conflicts(submitted, stored), version=editing.content_version(stored))
         write(row)
         session.add(row)
         session.flush()
@@ -125,9 +118,7 @@ class LockedParagraph:
         self._update_decision(session, part)
         return row
 
-    def _list_conflicts(
-        self, submitted: ActFacts, stored: ActFacts
-    ) -> list[tuple[str, str, str, str]]:
+    def _list_conflicts(self, submitted: ActFacts, stored: ActFacts) -> list[tuple[str, str, str, str]]:
         """List the differing texts for an edit conflict, and the full wording if needed."""
         differing = [
             (name, label, getattr(submitted, name), getattr(stored, name))
@@ -145,9 +136,7 @@ class LockedParagraph:
             self.close_gap(session, row_id)
         session.delete(session.get_one(_MODELS[part], row_id))
         session.flush()
-        self.note(
-            session, actor, f"{part}_removed", f"tog bort {_ACT_NAMES[part]}", replaced=[wording]
-        )
+        self.note(session, actor, f"{part}_removed", f"tog bort {_ACT_NAMES[part]}", replaced=[wording])
         self._update_decision(session, part)
 
     def _update_decision(self, session: Session, part: ActKind) -> None:
@@ -158,9 +147,7 @@ class LockedParagraph:
     def _describe(self, act: ActFacts) -> tuple[str, str]:
         return acts.ACT_WORDS[act.part], acts.describe_act(self.facts, self.place, act)
 
-    def move_act(
-        self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
-    ) -> None:
+    def move_act(self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int) -> None:
         """Move an act ``step`` places; does nothing if it is gone or cannot go further.
 
         Propositions and ballots share one order; each other kind has its own.
@@ -180,11 +167,7 @@ class LockedParagraph:
             last_positions[kind] = row.position = last_positions[kind] + 1
             if kind is ActKind.BALLOT:
                 propositions_before = last_positions[ActKind.PROPOSITION]
-                row.put_before = (
-                    propositions_before
-                    if propositions_before < len(self.happened.propositions)
-                    else None
-                )
+                row.put_before = propositions_before if propositions_before < len(self.happened.propositions) else None
         self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_ACT_NAMES[part]}")
         self._update_decision(session, part)
 
@@ -198,16 +181,11 @@ class LockedParagraph:
     def make_room(self, session: Session, question: options.Question) -> None:
         """Keep ballots ahead of a new proposition, except one on that same question."""
         paragraph, count = self.facts.at(self.place), len(self.happened.propositions)
-        is_put = any(
-            question_of(paragraph, proposition) == question
-            for proposition in self.happened.propositions
-        )
+        is_put = any(question_of(paragraph, proposition) == question for proposition in self.happened.propositions)
         comes_after = False
         for ballot in self.happened.ballots:
             if ballot.put_before is None:
-                comes_after = comes_after or (
-                    question_of(paragraph, ballot) == question and not is_put
-                )
+                comes_after = comes_after or (question_of(paragraph, ballot) == question and not is_put)
                 session.get_one(models.Ballot, ballot.id).put_before = count + comes_after
 
     def turn_of(self, ballot: BallotFacts) -> int | None:
@@ -232,9 +210,7 @@ class LockedParagraph:
         turn = max([*matching_numbers, *earlier]) if matching_numbers else len(propositions)
         return turn if turn < len(propositions) else None
 
-    def note(
-        self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
-    ) -> None:
+    def note(self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any) -> None:
         """Write an audit entry about the §."""
         full_sentence = f"{sentence} i ”{self.paragraph.heading}”"
         record_audit(session, actor, self.paragraph, action, full_sentence, **details)
@@ -273,14 +249,8 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
         DomainError: as :func:`app.meetings.minutes.services.save_ballot` says.
     """
     is_election = ballot.kind is BallotKind.ELECTION
-    cleaned = (
-        _clean_election_ballot(ballot)
-        if is_election
-        else _clean_question_ballot(facts.at(place), ballot)
-    )
-    ineligible_names = [
-        person.name for person in ballots.list_ineligible_voters(facts, place, cleaned)
-    ]
+    cleaned = _clean_election_ballot(ballot) if is_election else _clean_question_ballot(facts.at(place), ballot)
+    ineligible_names = [person.name for person in ballots.list_ineligible_voters(facts, place, cleaned)]
     if ineligible_names:
         raise DomainError("ballot.not_serving", name=join_words(ineligible_names))
     _require_voters_on_roster(facts, cleaned)
@@ -295,9 +265,7 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
 
 def _require_voters_on_roster(facts: MinutesFacts, ballot: BallotFacts) -> None:
     """Refuse votes by people of another meeting."""
-    if not {attendee_id for attendee_id, _ in ballot.votes} <= {
-        person.id for person in facts.attendees
-    }:
+    if not {attendee_id for attendee_id, _ in ballot.votes} <= {person.id for person in facts.attendees}:
         raise DomainError("ballot.not_serving", name=_UNKNOWN_PERSON)
 
 
@@ -319,9 +287,7 @@ def _clean_question_ballot(paragraph: ParagraphFacts, ballot: BallotFacts) -> Ba
 
 def _clean_election_ballot(ballot: BallotFacts) -> BallotFacts:
     """Refuse missing or duplicate candidates, and clear the fields of a yes/no ballot."""
-    stripped = [
-        CandidateFacts(candidate.name.strip(), candidate.votes) for candidate in ballot.candidates
-    ]
+    stripped = [CandidateFacts(candidate.name.strip(), candidate.votes) for candidate in ballot.candidates]
     candidates = tuple(candidate for candidate in stripped if candidate.name)
     names = {candidate.name.casefold() for candidate in candidates}
     if len(names) < len(candidates):
@@ -364,13 +330,7 @@ def _strip_att_and_period(text: str) -> str:
 
 
 def save_motion(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    motion: MotionFacts,
-    version: int = 0,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, motion: MotionFacts, version: int = 0
 ) -> models.Motion:
     """Create or update a motion; ``motion.id`` is 0 for a new one (rule K3).
 
@@ -390,11 +350,7 @@ def save_motion(
         if requested_ending.until is not None and requested_ending.until <= meeting.held_on:
             raise DomainError("outcome.day_passed", field="until", day=format_day(meeting.held_on))
         ending = make_ending(
-            session,
-            meeting,
-            motions.POSTPONING[cleaned.kind],
-            requested_ending.reason,
-            requested_ending.until,
+            session, meeting, motions.POSTPONING[cleaned.kind], requested_ending.reason, requested_ending.until
         )
         cleaned = replace(cleaned, ending=ending if ending.reason or ending.until else None)
 
@@ -403,10 +359,7 @@ def save_motion(
         row.part_keys, row.target_id = list(cleaned.keys) or None, cleaned.target_id
         row.ruling = ruling_to_json(cleaned.ruling)
         row.ending = cleaned.ending.to_json() if cleaned.ending else None
-        row.movers = [
-            get_meeting_attendance(session, meeting, attendance_id)
-            for attendance_id in cleaned.movers
-        ]
+        row.movers = [get_meeting_attendance(session, meeting, attendance_id) for attendance_id in cleaned.movers]
 
     return locked.save(session, actor, cleaned, version, write)
 
@@ -429,9 +382,7 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
     if target_id not in {None, *other_ids}:
         raise DomainError("motion.target_gone", field="target")
     replaces_ruling = kind is MotionKind.AMENDMENT and motions.overlap(keys, [RULING_KEY])
-    needs_ruling = RULING_KEY in parts and (
-        replaces_ruling or (kind is MotionKind.REJECTION and RULING_KEY in keys)
-    )
+    needs_ruling = RULING_KEY in parts and (replaces_ruling or (kind is MotionKind.REJECTION and RULING_KEY in keys))
     ruling = motion.ruling if replaces_ruling else None
     if needs_ruling and ruling is None and not motion.withdrawn:
         raise DomainError("motion.ruling_missing", field="ruling_verdict")
@@ -454,27 +405,17 @@ def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
         raise DomainError("motion.text_missing", field="text")
     if not motion.withdrawn:
         possible_movers = motions.list_possible_movers(facts.table, place)
-        _require_eligible(
-            "motion.mover_not_serving", "movers", facts, motion.movers, possible_movers
-        )
+        _require_eligible("motion.mover_not_serving", "movers", facts, motion.movers, possible_movers)
 
 
 def _require_eligible(
-    code: str,
-    field: str,
-    facts: MinutesFacts,
-    attendee_ids: Iterable[int],
-    eligible: Iterable[Attendee],
+    code: str, field: str, facts: MinutesFacts, attendee_ids: Iterable[int], eligible: Iterable[Attendee]
 ) -> None:
     """Raise a DomainError naming any of the attendees who are not eligible."""
     eligible_ids = {person.id for person in eligible}
-    ineligible_ids = [
-        attendee_id for attendee_id in attendee_ids if attendee_id not in eligible_ids
-    ]
+    ineligible_ids = [attendee_id for attendee_id in attendee_ids if attendee_id not in eligible_ids]
     if ineligible_ids:
-        raise DomainError(
-            code, field=field, name=join_words(facts.names(ineligible_ids)) or _UNKNOWN_PERSON
-        )
+        raise DomainError(code, field=field, name=join_words(facts.names(ineligible_ids)) or _UNKNOWN_PERSON)
 
 
 def save_proposition(
@@ -497,10 +438,7 @@ def save_proposition(
             ``found``, ``question.unknown`` on ``finding``; ``minutes.not_open``.
     """
     locked = lock_paragraph(session, meeting, paragraph_id)
-    question_text, finding_text = (
-        proposition.asked.strip().rstrip("."),
-        _strip_att_and_period(proposition.found),
-    )
+    question_text, finding_text = (proposition.asked.strip().rstrip("."), _strip_att_and_period(proposition.found))
     question = question_of(locked.facts.at(locked.place), proposition)
     if question is None or proposition.winner is None or proposition.loser is None:
         raise DomainError("question.unknown", field="finding")
@@ -517,23 +455,11 @@ def save_proposition(
         row.winner_kind, row.winner_motion_id = winner.kind, winner.motion_id
         row.loser_kind, row.loser_motion_id = loser.kind, loser.motion_id
 
-    return locked.save(
-        session,
-        actor,
-        replace(proposition, asked=question_text, found=finding_text),
-        version,
-        write,
-    )
+    return locked.save(session, actor, replace(proposition, asked=question_text, found=finding_text), version, write)
 
 
 def save_ballot(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    ballot: BallotFacts,
-    version: int = 0,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, ballot: BallotFacts, version: int = 0
 ) -> models.Ballot:
     """Create or update a ballot; saving the same twice changes nothing (F14, F15).
 
@@ -574,8 +500,7 @@ def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
         else:
             row.votes.remove(vote)
     row.votes += [
-        models.Vote(attendance_id=attendance_id, choice=choice)
-        for attendance_id, choice in choices_by_id.items()
+        models.Vote(attendance_id=attendance_id, choice=choice) for attendance_id, choice in choices_by_id.items()
     ]
 
 
@@ -592,12 +517,7 @@ def _write_candidates(session: Session, row: models.Ballot, ballot: BallotFacts)
 
 
 def set_not_taking_part(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    attendance_ids: Iterable[int],
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, attendance_ids: Iterable[int]
 ) -> None:
     """Set who takes no part in a §'s decision, which is not the same as abstaining (rule K1).
 
@@ -617,9 +537,7 @@ def set_not_taking_part(
     dissenter_ids = {dissent.attendee_id for dissent in deliberation.dissents}
     _refuse_if_any("deliberating.has_voted", locked.facts, marked_ids & voter_ids)
     _refuse_if_any("deliberating.has_dissented", locked.facts, marked_ids & dissenter_ids)
-    session.execute(
-        delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id)
-    )
+    session.execute(delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id))
     session.expire_all()
     session.add_all(
         models.NonParticipation(paragraph_id=paragraph_id, attendance_id=attendee_id)
@@ -667,13 +585,9 @@ def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
     """Refuse an ineligible, duplicate or late dissent, or one for a removed motion."""
     facts, deliberation = locked.facts, locked.happened
     possible_dissenters = acts.list_possible_dissenters(facts, locked.place)
-    _require_eligible(
-        "dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters
-    )
+    _require_eligible("dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters)
     other_dissenter_ids = [
-        other_dissent.attendee_id
-        for other_dissent in deliberation.dissents
-        if other_dissent.id != dissent.id
+        other_dissent.attendee_id for other_dissent in deliberation.dissents if other_dissent.id != dissent.id
     ]
     if dissent.attendee_id in other_dissenter_ids:
         raise DomainError("dissent.twice", field="person")
@@ -715,13 +629,7 @@ def save_statement(
 
 
 def remove_from_paragraph(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    part: ActKind,
-    row_id: int,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, part: ActKind, row_id: int
 ) -> None:
     """Remove a motion, proposition, ballot, dissent or statement, if it still exists.
 
@@ -744,25 +652,14 @@ def remove_from_paragraph(
 
 def _referenced_motions(deliberation: Deliberation) -> set[int | None]:
     """Return the ids of the motions that a proposition, ballot or other motion refers to."""
-    sides = [
-        side
-        for proposition in deliberation.propositions
-        for side in (proposition.winner, proposition.loser)
-    ]
+    sides = [side for proposition in deliberation.propositions for side in (proposition.winner, proposition.loser)]
     sides += [side for ballot in deliberation.ballots for side in (ballot.yes, ballot.no)]
     targets = {motion.target_id for motion in deliberation.motions}
     return targets | {side.motion_id for side in sides if side}
 
 
 def move_in_paragraph(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    part: ActKind,
-    row_id: int,
-    step: int,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, part: ActKind, row_id: int, step: int
 ) -> None:
     """Move a motion, question, ballot or statement ``step`` places, as far as it goes."""
     locked = lock_paragraph(session, meeting, paragraph_id)

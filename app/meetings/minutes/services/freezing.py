@@ -39,11 +39,7 @@ from app.meetings.minutes.domain.immediate import (
 from app.meetings.minutes.domain.terms import Problem, counter_name, format_label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.queries.frozen import (
-    list_items_left_out,
-    list_unnumbered_paragraphs,
-    list_versions,
-)
+from app.meetings.minutes.queries.frozen import list_items_left_out, list_unnumbered_paragraphs, list_versions
 from app.meetings.minutes.services import access, attestation, rulings
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.review import notifications as review_notifications
@@ -65,27 +61,17 @@ def list_freezing_problems(
     return [*freezing.freezing_problems(facts, left_out), *effects, *immediate]
 
 
-def list_immediate_problems(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
-) -> list[Problem]:
+def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
     return [*immediate_problems(facts, paragraph), *_effect_problems(session, facts, [paragraph])]
 
 
-def _effect_problems(
-    session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
-) -> list[Problem]:
+def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
     """List problems where a §'s effect on its matter may differ from its text (rule DEC)."""
     places = {paragraph.place for paragraph in paragraphs if paragraph.immediate_version is None}
-    hook_findings = (
-        problem for hook_problems in access.lock_checks(session, facts) for problem in hook_problems
-    )
+    hook_findings = (problem for hook_problems in access.lock_checks(session, facts) for problem in hook_problems)
     return [
-        *(
-            problem
-            for paragraph in paragraphs
-            for problem in rulings.list_ruling_problems(session, facts, paragraph)
-        ),
+        *(problem for paragraph in paragraphs for problem in rulings.list_ruling_problems(session, facts, paragraph)),
         *(problem for problem in hook_findings if problem.position in places),
     ]
 
@@ -148,19 +134,13 @@ def freeze_minutes(
         raise DomainError("freeze.not_drafting")
     facts = queries.load_minutes(session, locked_meeting.id)
     _require_complete_and_unchanged(
-        "freeze",
-        list_freezing_problems(session, facts),
-        version,
-        access.build_current_context(session, facts),
+        "freeze", list_freezing_problems(session, facts), version, access.build_current_context(session, facts)
     )
     unsaved_authors = {
-        unsaved_text.written_by
-        for unsaved_text in queries.list_unsaved_texts(session, locked_meeting.id)
+        unsaved_text.written_by for unsaved_text in queries.list_unsaved_texts(session, locked_meeting.id)
     }
     if unsaved_authors and not without_unsaved:
-        raise DomainError(
-            "freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(unsaved_authors))
-        )
+        raise DomainError("freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(unsaved_authors)))
     if not without_left_out and list_texts_missing_from_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
     _assign_numbers(session, locked_meeting)
@@ -180,11 +160,7 @@ def freeze_minutes(
 
 
 def _require_complete_and_unchanged(
-    code_prefix: str,
-    problems: list[Problem],
-    read_fingerprint: str | None,
-    context: Mapping[str, Any],
-    **details: Any,
+    code_prefix: str, problems: list[Problem], read_fingerprint: str | None, context: Mapping[str, Any], **details: Any
 ) -> None:
     """Refuse to freeze if there are blocking problems, or the text changed since it was read."""
     if reasons := [problem.sentence for problem in freezing.filter_blocking(problems)]:
@@ -224,9 +200,7 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
     first = counters.allocate(session, counter_name(series), count=len(rows))
     for number, row in enumerate(rows, start=first):
         # Without bumping the version: getting a number is no edit conflict.
-        session.execute(
-            update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number)
-        )
+        session.execute(update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number))
         session.refresh(row, ["series", "number"])
 
 
@@ -244,9 +218,7 @@ def _add_version(
     """Make the document to sign, as the next version of the whole minutes or of one §."""
     earlier_versions = list_versions(session, meeting_id, paragraph_id)
     previous_file = earlier_versions[-1].file_version if earlier_versions else None
-    file_version = files.render_and_store(
-        session, kind, context, actor=actor, filename=filename, after=previous_file
-    )
+    file_version = files.render_and_store(session, kind, context, actor=actor, filename=filename, after=previous_file)
     new_version = MinutesVersion(
         meeting_id=meeting_id,
         paragraph_id=paragraph_id,
@@ -255,10 +227,7 @@ def _add_version(
         sha256=file_version.sha256,
         frozen_at=clock.now(),
         frozen_by=actor.name if actor else audit_log.SYSTEM_NAME,
-        signers=[
-            Signer(person_id=signer.person_id, role=signer.role, name=signer.name)
-            for signer in signed_by
-        ],
+        signers=[Signer(person_id=signer.person_id, role=signer.role, name=signer.name) for signer in signed_by],
     )
     session.add(new_version)
     return new_version
@@ -269,11 +238,7 @@ def _register_version(
 ) -> None:
     """Register the document of a version in the meeting's case."""
     register.register_record(
-        session,
-        actor=actor,
-        case_id=case_id,
-        content=content,
-        file_version_ids=[version.file_version_id],
+        session, actor=actor, case_id=case_id, content=content, file_version_ids=[version.file_version_id]
     )
 
 
@@ -284,9 +249,7 @@ def _void_version(version: MinutesVersion, reason: str) -> None:
     version.voided_at, version.void_reason = clock.now(), reason.strip()
 
 
-def unlock_minutes(
-    session: Session, *, actor: Actor | None, meeting: HasIdentity, reason: str
-) -> MinutesVersion:
+def unlock_minutes(session: Session, *, actor: Actor | None, meeting: HasIdentity, reason: str) -> MinutesVersion:
     """Void the frozen version and its signatures, so that the minutes can be edited (UNL).
 
     Raises:
@@ -321,9 +284,7 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> files
         content = files.read_content(frozen.file_version)
         return files.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.load_minutes(session, meeting.id)
-    rendered = files.render_document(
-        session, PROTOKOLL, access.build_current_context(session, facts)
-    )
+    rendered = files.render_document(session, PROTOKOLL, access.build_current_context(session, facts))
     return files.RenderedFile(f"utkast-{filename}", rendered)
 
 
@@ -341,20 +302,13 @@ def list_paragraph_series(session: Session, year: int) -> list[NumberSeries]:
     ]
 
 
-def build_current_immediate_context(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
-) -> dict[str, Any]:
+def build_current_immediate_context(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     """Return the data of the document of a § attested at once, as it would be frozen now."""
     return build_immediate_context(facts, paragraph, access.build_current_context(session, facts))
 
 
 def freeze_immediate(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    version: str | None = None,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, version: str | None = None
 ) -> MinutesVersion:
     """Freeze and register one § by itself, and e-mail its signers (rules IMM, ATT).
 
@@ -391,19 +345,9 @@ def freeze_immediate(
         meeting_id=meeting.id,
         paragraph_id=paragraph_facts.id,
     )
-    sentence = (
-        f"låste {paragraph_facts.label} för omedelbar justering, version {new_version.number}"
-    )
-    access.record_audit(
-        session, actor, paragraph, "frozen_at_once", sentence, sha256=new_version.sha256
-    )
-    _register_version(
-        session,
-        actor,
-        facts.case_id,
-        new_version,
-        f"Omedelbart justerad {paragraph_facts.label}, låst",
-    )
+    sentence = f"låste {paragraph_facts.label} för omedelbar justering, version {new_version.number}"
+    access.record_audit(session, actor, paragraph, "frozen_at_once", sentence, sha256=new_version.sha256)
+    _register_version(session, actor, facts.case_id, new_version, f"Omedelbart justerad {paragraph_facts.label}, låst")
     review_notifications.queue_to_signers(session, actor, new_version)
     return new_version
 
@@ -426,16 +370,12 @@ def unlock_immediate(
         raise access.build_frozen_error(paragraph)
     _void_version(current, reason)
     sentence = f"låste upp {paragraph.label}, som skulle justeras omedelbart: {reason.strip()}"
-    access.record_audit(
-        session, actor, session.get_one(Paragraph, paragraph.id), "unlocked_at_once", sentence
-    )
+    access.record_audit(session, actor, session.get_one(Paragraph, paragraph.id), "unlocked_at_once", sentence)
     access.unlocked(session, actor, current)
     return current
 
 
-def on_attested_immediately(
-    session: Session, actor: Actor | None, attested_minutes: AttestedMinutes
-) -> None:
+def on_attested_immediately(session: Session, actor: Actor | None, attested_minutes: AttestedMinutes) -> None:
     """Register a fully signed § and record its decision in its case at once (rule IMM).
 
     It is skipped when the whole minutes are attested, so it is recorded only once.
@@ -445,20 +385,14 @@ def on_attested_immediately(
     paragraph = session.get_one(Paragraph, version.paragraph_id)
     paragraph_facts = facts.by_id(paragraph.id)
     sentence = f"justerade som den sista, och {paragraph_facts.label} är därmed omedelbart justerad"
-    access.record_audit(
-        session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256
-    )
+    access.record_audit(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
     content = f"Omedelbart justerad {paragraph_facts.label}, justerad"
     _register_version(session, actor, facts.case_id, version, content)
     attestation.record_decision(session, actor, facts, paragraph_facts, version)
-    agenda_services.notify_case_of_agenda_change(
-        session, actor=actor, case_id=paragraph_facts.case_id
-    )
+    agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=paragraph_facts.case_id)
 
 
-def declare_immediate(
-    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
-) -> Paragraph:
+def declare_immediate(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Paragraph:
     """Declare a § attested at once, and number it and those before it (rules IMM, NUM).
 
     Its att-sats is added. Numbering the earlier §§ keeps the meeting's numbers in order; later ones
@@ -487,9 +421,7 @@ def declare_immediate(
     return paragraph
 
 
-def revoke_immediate(
-    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
-) -> Paragraph:
+def revoke_immediate(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Paragraph:
     """Let a § be attested with the others after all; a number that was given stays (rule NUM).
 
     Raises:

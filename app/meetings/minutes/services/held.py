@@ -16,11 +16,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.outside import OutsideSending
-from app.meetings.minutes.services.session import (
-    begin_minutes,
-    close_meeting,
-    refuse_future_closing,
-)
+from app.meetings.minutes.services.session import begin_minutes, close_meeting, refuse_future_closing
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -30,9 +26,7 @@ def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     """Return why the meeting cannot be recorded as held (not begun, no seats), or None."""
     if meeting.hours.begins > clock.now():
         return DomainError("meeting.not_held_yet")
-    if not organisation_queries.list_seats_on(
-        session, body_id=meeting.body_id, day=meeting.held_on
-    ):
+    if not organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on):
         return DomainError("meeting.no_members_that_day", day=meeting.held_on.isoformat())
     return None
 

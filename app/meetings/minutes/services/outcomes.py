@@ -16,20 +16,11 @@ from app.meetings.minutes.domain import leading, outcomes, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import RETURNS, Ending
-from app.meetings.minutes.domain.facts import (
-    ActKind,
-    MinutesFacts,
-    ParagraphFacts,
-    PropositionFacts,
-)
+from app.meetings.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts, PropositionFacts
 from app.meetings.minutes.domain.motions import ending_of, overlap
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Motion, Paragraph
-from app.meetings.minutes.services.access import (
-    get_editable_paragraph,
-    record_audit,
-    require_writable,
-)
+from app.meetings.minutes.services.access import get_editable_paragraph, record_audit, require_writable
 from app.meetings.minutes.services.decisions import (
     lock_decision_for_edit,
     make_ending,
@@ -73,9 +64,7 @@ def set_outcome(
     if matching_motions:
         session.get_one(Motion, matching_motions[0].id).ending = ending.to_json()
         other_postponements = tuple(
-            postponement
-            for postponement in draft.postponements
-            if not overlap(postponement.keys, keys)
+            postponement for postponement in draft.postponements if not overlap(postponement.keys, keys)
         )
         draft = replace(draft, postponements=other_postponements)
     elif outcome is not Outcome.NONE and any(not motion.keys for motion in postponing):
@@ -89,26 +78,14 @@ def set_outcome(
 
 
 def _store_outcome(
-    session: Session,
-    actor: Actor | None,
-    row: Paragraph,
-    paragraph: ParagraphFacts,
-    draft: Draft,
-    ending: Ending,
+    session: Session, actor: Actor | None, row: Paragraph, paragraph: ParagraphFacts, draft: Draft, ending: Ending
 ) -> None:
     """Store the draft's decision, mark the § as reviewed, and log the outcome."""
     texts = store_decision(session, row, draft).texts
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in paragraph.clauses if text not in texts]
     outcome_text = outcomes.describe_ending(ending) or outcomes.OUTCOME_WORDS[ending.outcome]
-    record_audit(
-        session,
-        actor,
-        row,
-        "outcome",
-        f"angav utfallet: {outcome_text.rstrip('.')}",
-        replaced=replaced,
-    )
+    record_audit(session, actor, row, "outcome", f"angav utfallet: {outcome_text.rstrip('.')}", replaced=replaced)
 
 
 def _validate_outcome(facts: MinutesFacts, paragraph: ParagraphFacts, ending: Ending) -> None:
@@ -146,12 +123,7 @@ def set_closed_doors(
 
 
 def approve_decision(
-    session: Session,
-    *,
-    actor: Actor,
-    meeting: Meeting,
-    paragraph_id: int,
-    as_proposed: bool = False,
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, as_proposed: bool = False
 ) -> None:
     """Mark a §'s decision as taken as it reads; postponed parts stay postponed.
 
@@ -163,19 +135,11 @@ def approve_decision(
         raise DomainError("decision.not_as_proposed")
     ending = Ending(Outcome.DECIDED)
     _validate_outcome(facts, paragraph, ending)
-    _store_outcome(
-        session, actor, row, paragraph, replace(paragraph.draft, outcome=ending.outcome), ending
-    )
+    _store_outcome(session, actor, row, paragraph, replace(paragraph.draft, outcome=ending.outcome), ending)
 
 
 def save_finding(
-    session: Session,
-    *,
-    actor: Actor,
-    meeting: Meeting,
-    paragraph_id: int,
-    side: str,
-    question_token: str,
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, side: str, question_token: str
 ) -> Decision | None:
     """Save the chair's finding on the question with this token.
 
@@ -183,11 +147,7 @@ def save_finding(
     """
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     prompt = leading.build_chair_prompt(facts, paragraph.place)
-    if (
-        prompt is None
-        or prompt.question.token != question_token
-        or side not in dict(prompt.answers)
-    ):
+    if prompt is None or prompt.question.token != question_token or side not in dict(prompt.answers):
         return None
     _validate_outcome(facts, paragraph, Ending(Outcome.DECIDED))
     if questions.is_plain_approval(paragraph, prompt.question):
@@ -195,9 +155,7 @@ def save_finding(
     else:
         winner = prompt.option(side)
         finding = PropositionFacts(0, winner=winner, loser=prompt.question.opposite(winner))
-        save_proposition(
-            session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, proposition=finding
-        )
+        save_proposition(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, proposition=finding)
         row.from_proposal = False
     return compute_decision(*reload_paragraph_facts(session, row))
 
@@ -208,9 +166,7 @@ def undo_finding(session: Session, *, actor: Actor, meeting: Meeting, paragraph_
     if not leading.may_undo(paragraph):
         return
     if leading.has_stated_outcome(paragraph):
-        _store_outcome(
-            session, actor, row, paragraph, paragraph.draft.with_outcome(Outcome.NONE), Ending()
-        )
+        _store_outcome(session, actor, row, paragraph, paragraph.draft.with_outcome(Outcome.NONE), Ending())
     else:
         remove_from_paragraph(
             session,

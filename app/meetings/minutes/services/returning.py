@@ -10,10 +10,7 @@ from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
 
-_REASONS = {
-    Outcome.TABLED: WaitingReason.TABLED,
-    Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK,
-}
+_REASONS = {Outcome.TABLED: WaitingReason.TABLED, Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK}
 
 
 def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> None:
@@ -53,6 +50,4 @@ def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
         for matter in agenda_queries.list_matters_of_item(session, paragraph.agenda_item_id or 0)
         if matter.reason is WaitingReason.NOTIFICATION
     ]
-    return bool(notified_headings) and all(
-        any(heading in line for heading in notified_headings) for line in lines
-    )
+    return bool(notified_headings) and all(any(heading in line for heading in notified_headings) for line in lines)

@@ -57,12 +57,7 @@ def check_ruling(matter: RuledMatter, ruling: MatterRuling, held_on: date) -> No
 
 
 def set_ruling(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    ruling: MatterRuling | None,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, ruling: MatterRuling | None
 ) -> Decision:
     """Enter the ruling of a §, or remove it. It takes effect when the § is attested.
 
@@ -79,9 +74,7 @@ def set_ruling(
     decision = store_decision(session, row, draft)
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in paragraph.clauses if text not in decision.texts]
-    record_audit(
-        session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced
-    )
+    record_audit(session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced)
     return decision
 
 
@@ -90,19 +83,12 @@ def find_unconfirmed_query(
 ) -> ConfirmationQuery | None:
     """Return the question about free text that still waits for an answer."""
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    query = decision_checks.find_confirmation_query(
-        paragraph, decision, matter.title if matter else ""
-    )
+    query = decision_checks.find_confirmation_query(paragraph, decision, matter.title if matter else "")
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
 
 
 def confirm_text(
-    session: Session,
-    *,
-    actor: Actor,
-    meeting: Meeting,
-    paragraph_id: int,
-    digest: str | None = None,
+    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, digest: str | None = None
 ) -> None:
     """Answer the question about free text; ``digest`` is that of the decision that was read.
 
@@ -116,14 +102,10 @@ def confirm_text(
     if query := find_unconfirmed_query(session, facts, paragraph, decision):
         answer = Confirmation(decision.digest, actor.name, query.statement)
         store_decision(session, row, replace(paragraph.draft, confirmation=answer))
-        record_audit(
-            session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}"
-        )
+        record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
 
 
-def list_ruling_problems(
-    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
-) -> list[Problem]:
+def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """List what keeps a § from being locked because of its matter or its free text."""
     if paragraph.immediate_version is not None:
         return []
@@ -134,9 +116,7 @@ def list_ruling_problems(
     return problems or list(decision_checks.confirmation_problems(paragraph, decision, title))
 
 
-def _list_other_rulings(
-    session: Session, matter: RuledMatter, paragraph: ParagraphFacts
-) -> list[queries.Treatment]:
+def _list_other_rulings(session: Session, matter: RuledMatter, paragraph: ParagraphFacts) -> list[queries.Treatment]:
     """List the other open items and §§ that would rule on the matter."""
     return [
         other
@@ -148,9 +128,7 @@ def _list_other_rulings(
     ]
 
 
-def _lacks_ruling(
-    session: Session, matter: RuledMatter, paragraph: ParagraphFacts, decision: Decision
-) -> bool:
+def _lacks_ruling(session: Session, matter: RuledMatter, paragraph: ParagraphFacts, decision: Decision) -> bool:
     """Return whether the matter is due for a ruling here, and no other check asks for one."""
     is_due = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
     is_asked = paragraph.draft.ruling and (decision.standing.rejected or decision.ruling_motion)
@@ -160,11 +138,7 @@ def _lacks_ruling(
 
 
 def _find_fault(
-    session: Session,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    ruling: MatterRuling,
-    matter: RuledMatter,
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, ruling: MatterRuling, matter: RuledMatter
 ) -> tuple[str, str, str] | None:
     """Return the code, message and field of what stops a ruling from taking effect, or None."""
     if ruling.version != matter.version:
@@ -186,11 +160,7 @@ def _find_fault(
 
 
 def _ruling_problems(
-    session: Session,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    decision: Decision,
-    matter: RuledMatter | None,
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision, matter: RuledMatter | None
 ) -> Iterator[Problem]:
     """Yield a problem if the §'s ruling is missing or could not take effect."""
     ruling, motion = decision.ruling, decision.ruling_motion

@@ -47,9 +47,7 @@ _CAPACITIES = {
 _CHAIRING_CAPACITIES = (Capacity.CHAIR, Capacity.VICE_CHAIR)
 
 
-def open_meeting(
-    session: Session, *, actor: Actor | None, meeting: Meeting, opened_at: time | None = None
-) -> Minutes:
+def open_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, opened_at: time | None = None) -> Minutes:
     """Open the meeting: its roster from the seats of the day, its §§ from the agenda.
 
     Regulars are present until marked otherwise, substitutes the other way round, and both as they
@@ -82,9 +80,7 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
 def _build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Build the roster of members, office and guests, with replies and default duties."""
     rows_by_person: dict[int, Attendance] = {}
-    seats = organisation_queries.list_seats_on(
-        session, body_id=meeting.body_id, day=meeting.held_on
-    )
+    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     for seat in seats:
         rows_by_person.setdefault(seat.person_id, _build_member_attendance(seat))
     office_seats = organisation_queries.list_office_seats(session, meeting.held_on)
@@ -130,46 +126,27 @@ def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Me
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
     """
     require_writable(session, meeting)
-    seats = organisation_queries.list_seats_on(
-        session, body_id=meeting.body_id, day=meeting.held_on
-    )
+    seats = organisation_queries.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     seated_by_person = {seat.person_id: _build_member_attendance(seat) for seat in reversed(seats)}
     rows = writing.list_attendances(session, meeting.id)
     substitutions = [(row.id, row.replaces_id) for row in rows]
-    substitutions += [
-        (c.attendance_id, c.replaces_id)
-        for c in writing.list_attendance_changes(session, meeting.id)
-    ]
+    substitutions += [(c.attendance_id, c.replaces_id) for c in writing.list_attendance_changes(session, meeting.id)]
     substitution_ids = {
-        attendance_id
-        for substitute, regular in substitutions
-        if regular
-        for attendance_id in (substitute, regular)
+        attendance_id for substitute, regular in substitutions if regular for attendance_id in (substitute, regular)
     }
     for row in rows:
-        fallback_capacity = (
-            row.capacity if row.capacity in NON_MEMBER_CAPACITIES else Capacity.GUEST
-        )
-        expected = seated_by_person.pop(row.person_id, None) or Attendance(
-            capacity=fallback_capacity
-        )
+        fallback_capacity = row.capacity if row.capacity in NON_MEMBER_CAPACITIES else Capacity.GUEST
+        expected = seated_by_person.pop(row.person_id, None) or Attendance(capacity=fallback_capacity)
         if expected.capacity is row.capacity:
             continue
-        if row.id in substitution_ids or (
-            expected.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)
-        ):
+        if row.id in substitution_ids or (expected.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)):
             raise DomainError("attendance.still_serves", name=row.person.name)
-        row.capacity, row.member_organisation_id = (
-            expected.capacity,
-            expected.member_organisation_id,
-        )
+        row.capacity, row.member_organisation_id = (expected.capacity, expected.member_organisation_id)
     next_position = max(row.position for row in rows) + 1
     for position, row in enumerate(reversed(seated_by_person.values()), start=next_position):
         row.meeting_id, row.position, row.present = meeting.id, position, False
         session.add(row)
-    audit_roster_change(
-        session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen"
-    )
+    audit_roster_change(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
 
 
 def _build_official_attendance(seat: organisation_queries.SeatRow) -> Attendance:
@@ -186,9 +163,7 @@ def _assign_default_duties(people: Sequence[Attendance]) -> None:
 
     One who has declined leads only when the other one has declined too.
     """
-    for person in sorted(
-        (p for p in people if p.capacity in _CHAIRING_CAPACITIES), key=_chairing_priority
-    )[:1]:
+    for person in sorted((p for p in people if p.capacity in _CHAIRING_CAPACITIES), key=_chairing_priority)[:1]:
         person.chairs = True
     for person in [p for p in people if p.capacity is Capacity.OFFICIAL and p.present][:1]:
         person.takes_minutes = True
@@ -203,8 +178,7 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
     paragraphs: list[Paragraph] = []
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     summoned_clauses = {
-        sent_item["id"]: sent_item["att"]
-        for sent_item in (summons.data.get("arenden", ()) if summons else ())
+        sent_item["id"]: sent_item["att"] for sent_item in (summons.data.get("arenden", ()) if summons else ())
     }
     for item in writing.list_agenda_items(session, meeting.id):
         _link_proposal(session, meeting, item)
@@ -213,9 +187,7 @@ def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragr
             heading = {"mellanrubrik": item.heading}
             above.background = above.background.append(heading, *item.background.blocks)
         else:
-            paragraphs.append(
-                _build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id))
-            )
+            paragraphs.append(_build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id)))
     return paragraphs
 
 
@@ -232,9 +204,7 @@ def _merges_into_previous(item: AgendaItem) -> bool:
     return item.subordinate and item.kind is ItemKind.INFORMATION and not item.clauses
 
 
-def _build_paragraph(
-    item: AgendaItem, position: int, summoned_clauses: list[str] | None
-) -> Paragraph:
+def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str] | None) -> Paragraph:
     proposal, ruling = [clause.text for clause in item.clauses], MatterRuling.from_json(item.ruling)
     is_changed = summoned_clauses != proposal and item.standing is StandingPart.NONE
     needs_opening_text = item.standing is StandingPart.OPENING and not item.background
@@ -252,19 +222,13 @@ def _build_paragraph(
         ruling=item.ruling,
         summoned_proposal=summoned_clauses if is_changed else None,
         clauses=[
-            DecisionClause(position=number, text=clause.text)
-            for number, clause in enumerate(item.clauses, start=1)
+            DecisionClause(position=number, text=clause.text) for number, clause in enumerate(item.clauses, start=1)
         ],
     )
 
 
 def close_meeting(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    closed_at: time,
-    closed_on: date | None = None,
+    session: Session, *, actor: Actor | None, meeting: Meeting, closed_at: time, closed_on: date | None = None
 ) -> None:
     """Close the meeting and write the time in the last §; editing goes on until freezing.
 
@@ -336,14 +300,10 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
         paragraphs[-1].notes = paragraphs[-1].notes.append({"stycke": sentence})
 
 
-def _rewrite_closing(
-    session: Session, meeting: Meeting, old_sentence: str, new_sentence: str
-) -> None:
+def _rewrite_closing(session: Session, meeting: Meeting, old_sentence: str, new_sentence: str) -> None:
     """Replace the closing sentence in every § that has it and is not frozen by itself."""
     for row in queries.list_paragraphs(session, meeting.id):
-        if old_sentence in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
-            session, row.id
-        ):
+        if old_sentence in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(session, row.id):
             row.background = row.background.replace(old_sentence, new_sentence)
             row.notes = row.notes.replace(old_sentence, new_sentence)
 
@@ -371,9 +331,7 @@ def set_times(
     closing_time, closing_day = minutes.closed_at, minutes.closed_on
     if closing_time is not None:
         closing_time = closed_at or closing_time
-        closing_day = resolve_closing_day(
-            meeting, opened_at or minutes.opened_at, closing_time, closed_on
-        )
+        closing_day = resolve_closing_day(meeting, opened_at or minutes.opened_at, closing_time, closed_on)
     after = (opened_at or minutes.opened_at, closing_time, closing_day, place.strip())
     if before == after:
         return
@@ -386,13 +344,7 @@ def set_times(
 
 
 def adjourn(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph_id: int,
-    starts_at: time,
-    ends_at: time,
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, starts_at: time, ends_at: time
 ) -> Adjournment:
     """Record at a § that the meeting was adjourned from one time to another.
 
@@ -402,24 +354,14 @@ def adjourn(
     """
     minutes = require_writable(session, meeting)
     paragraph = get_editable_paragraph(session, meeting, paragraph_id)
-    adjournment = Adjournment(
-        meeting_id=meeting.id, paragraph_id=paragraph.id, starts_at=starts_at, ends_at=ends_at
-    )
+    adjournment = Adjournment(meeting_id=meeting.id, paragraph_id=paragraph.id, starts_at=starts_at, ends_at=ends_at)
     _validate_adjournment(session, meeting, minutes, adjournment)
     session.add(adjournment)
-    record_audit(
-        session,
-        actor,
-        paragraph,
-        "adjourned",
-        f"antecknade ajourneringen {_format_adjournment(adjournment)}",
-    )
+    record_audit(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_format_adjournment(adjournment)}")
     return adjournment
 
 
-def _validate_adjournment(
-    session: Session, meeting: Meeting, minutes: Minutes, adjournment: Adjournment
-) -> None:
+def _validate_adjournment(session: Session, meeting: Meeting, minutes: Minutes, adjournment: Adjournment) -> None:
     existing = writing.list_adjournments(session, minutes.meeting_id)
     error_code = outcomes.check_break(
         meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on),
@@ -430,9 +372,7 @@ def _validate_adjournment(
     if error_code:
         raise DomainError(
             error_code,
-            field="starts_at"
-            if error_code in {"break.before_opening", "break.overlaps"}
-            else "ends_at",
+            field="starts_at" if error_code in {"break.before_opening", "break.overlaps"} else "ends_at",
             opened=format_time(minutes.opened_at) if minutes.opened_at else "",
             closed=format_time(minutes.closed_at) if minutes.closed_at else "",
         )
@@ -446,9 +386,7 @@ def _format_adjournment(row: Adjournment) -> str:
     return outcomes.format_break(_to_break(row))
 
 
-def remove_adjournment(
-    session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int
-) -> None:
+def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int) -> None:
     """Take an adjournment out of the minutes.
 
     Raises:
@@ -462,11 +400,7 @@ def remove_adjournment(
     paragraph = get_editable_paragraph(session, meeting, adjournment.paragraph_id)
     session.delete(adjournment)
     record_audit(
-        session,
-        actor,
-        paragraph,
-        "break_removed",
-        f"tog bort ajourneringen {_format_adjournment(adjournment)}",
+        session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_format_adjournment(adjournment)}"
     )
 
 
@@ -495,11 +429,7 @@ def set_duties(
     """
     minutes = require_writable(session, meeting)
     rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
-    attesters = [
-        rows[attendance_id]
-        for attendance_id in dict.fromkeys(attester_ids)
-        if attendance_id in rows
-    ]
+    attesters = [rows[attendance_id] for attendance_id in dict.fromkeys(attester_ids) if attendance_id in rows]
     chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
     _check_duties(chair, secretary, attesters)
     if attestation_on is not None and attestation_on < meeting.held_on:
@@ -516,9 +446,7 @@ def set_duties(
     audit_roster_change(session, actor, meeting, "duties", sentence)
 
 
-def _check_duties(
-    chair: Attendance | None, secretary: Attendance | None, attesters: Sequence[Attendance]
-) -> None:
+def _check_duties(chair: Attendance | None, secretary: Attendance | None, attesters: Sequence[Attendance]) -> None:
     """Refuse a non-member chair or attester, and an attester absent or with another duty."""
     if chair is not None and chair.capacity not in BOARD:
         raise DomainError("minutes.only_board_attests", field="chair")
@@ -550,9 +478,7 @@ class _AttesterWording(NamedTuple):
         names = [row.person.name for row in attesters]
         return cls(
             sentences.attesters_clause(names) if names else _PROPOSED,
-            sentences.attestation_sentence(
-                minutes.attestation_place, minutes.attestation_on, minutes.attestation_time
-            ),
+            sentences.attestation_sentence(minutes.attestation_place, minutes.attestation_on, minutes.attestation_time),
         )
 
 
@@ -565,20 +491,14 @@ def _write_attesters(
             continue
         clauses = list_typed_clauses(session, row)
         generated_clauses = {_PROPOSED, old_wording.clause}
-        new_clauses = [
-            new_wording.clause if text in generated_clauses else text for text in clauses
-        ]
+        new_clauses = [new_wording.clause if text in generated_clauses else text for text in clauses]
         is_generated = row.from_proposal or generated_clauses.intersection(clauses)
         if is_generated and not frozen.has_immediate_version(session, row.id):
             new_clauses = new_clauses if new_wording.clause in new_clauses else [new_wording.clause]
             if clauses != new_clauses:
                 replace_typed_clauses(session, row, new_clauses)
-            proposed_background = (
-                row.agenda_item.background if row.agenda_item and row.from_proposal else ""
-            )
+            proposed_background = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
             if row.background in {"", proposed_background}:
                 row.background = new_wording.background
             elif old_wording.background:  # what somebody has written around it stays
-                row.background = row.background.replace(
-                    old_wording.background, new_wording.background
-                )
+                row.background = row.background.replace(old_wording.background, new_wording.background)

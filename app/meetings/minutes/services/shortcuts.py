@@ -22,9 +22,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def apply_shortcut(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, shortcut: Shortcut
-) -> None:
+def apply_shortcut(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, shortcut: Shortcut) -> None:
     """Apply a one-click outcome, if the § is unchanged since the button was shown.
 
     Raises:
@@ -36,9 +34,7 @@ def apply_shortcut(
     if shortcut is Shortcut.AS_PROPOSED:
         outcomes.approve_decision(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
     elif shortcut is Shortcut.NOTED:
-        outcomes.set_outcome(
-            session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED
-        )
+        outcomes.set_outcome(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED)
     else:
         if shortcut is Shortcut.NO_QUESTIONS:
             row.background = shortcuts.NO_OTHER_QUESTIONS
@@ -46,9 +42,7 @@ def apply_shortcut(
         record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
 
 
-def apply_shortcuts(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]
-) -> list[int]:
+def apply_shortcuts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]) -> list[int]:
     """Apply one-click outcomes to the given §§ that still have one; return their ids."""
     require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
@@ -56,16 +50,12 @@ def apply_shortcuts(
     for paragraph in facts.paragraphs:
         shortcut = shortcuts.find_shortcut(facts, paragraph)
         if shortcut and paragraph.id in paragraph_ids:
-            apply_shortcut(
-                session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, shortcut=shortcut
-            )
+            apply_shortcut(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, shortcut=shortcut)
             finished_ids.append(paragraph.id)
     return finished_ids
 
 
-def undo_shortcuts(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]
-) -> None:
+def undo_shortcuts(session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]) -> None:
     """Undo the one-click outcomes of some §§; one that has been edited since is left alone."""
     require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
@@ -75,9 +65,7 @@ def undo_shortcuts(
             queries.get_paragraph(session, paragraph.id).from_proposal = True
 
 
-def choose_attesters(
-    session: Session, *, actor: Actor, meeting: Meeting, attester_ids: Iterable[int]
-) -> None:
+def choose_attesters(session: Session, *, actor: Actor, meeting: Meeting, attester_ids: Iterable[int]) -> None:
     """Set the attesters, and update the § where they are elected.
 
     Raises:

@@ -21,11 +21,7 @@ from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_number
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import compute_decision, with_ruling
-from app.meetings.minutes.domain.sentences import (
-    APPROVE_AGENDA,
-    agenda_clause,
-    list_added_paragraphs,
-)
+from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
 from app.meetings.minutes.models import Paragraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing
 from app.meetings.minutes.services.access import (
@@ -94,12 +90,8 @@ def save_paragraph(
     }
     decision, typed_clauses = compute_decision(facts, stored), _split_pasted_clauses(clauses, keys)
     shown_keys = [clause.key or 0 for clause in decision.typed]
-    draft = stored.draft.with_typed(
-        typed_clauses, shown_keys=shown_keys, additional=decision.replaces_all
-    )
-    texts = editing.pair_clauses(
-        (text for _, text in typed_clauses), (c.text for c in decision.typed)
-    )
+    draft = stored.draft.with_typed(typed_clauses, shown_keys=shown_keys, additional=decision.replaces_all)
+    texts = editing.pair_clauses((text for _, text in typed_clauses), (c.text for c in decision.typed))
     if ruling or remove_ruling:
         draft = with_ruling(draft, decision, ruling)
         texts.append(("", "Beslut", _format_ruling(ruling), _format_ruling(decision.ruling)))
@@ -115,9 +107,7 @@ def save_paragraph(
     return row
 
 
-def _split_pasted_clauses(
-    texts: Iterable[str], keys: Iterable[int | None]
-) -> list[tuple[int | None, str]]:
+def _split_pasted_clauses(texts: Iterable[str], keys: Iterable[int | None]) -> list[tuple[int | None, str]]:
     """Split several att-satser that were pasted into one field; the first keeps its key."""
     return [
         (None if index else key, clause)
@@ -139,10 +129,7 @@ _LABELS = {
 
 
 def _audit_save_once(
-    session: Session,
-    actor: Actor | None,
-    paragraph: Paragraph,
-    replaced: Sequence[tuple[str, str]],
+    session: Session, actor: Actor | None, paragraph: Paragraph, replaced: Sequence[tuple[str, str]]
 ) -> None:
     """Write one audit entry per person and editing session, not per autosave (rule O4).
 
@@ -150,10 +137,7 @@ def _audit_save_once(
     """
     own_save = ("minutes.saved", actor.user_id if actor else None)
     for latest in audit_log.list_entries(session, paragraph, limit=1):
-        if (
-            latest.action,
-            latest.user_id,
-        ) == own_save and clock.now() - latest.at < _EDITING_SESSION_LENGTH:
+        if (latest.action, latest.user_id) == own_save and clock.now() - latest.at < _EDITING_SESSION_LENGTH:
             return
     sentence = f"skrev i paragrafen ”{paragraph.heading}”"
     record_audit(session, actor, paragraph, "saved", sentence, replaced=replaced)
@@ -183,24 +167,16 @@ def add_paragraph(
     index = ids.index(after_id) + 1 if after_id in ids else len(rows)
     index = max(index, sum(row.number is not None for row in rows))
     paragraph = Paragraph(
-        meeting_id=meeting.id,
-        position=index + 1,
-        kind=kind,
-        heading=strip_heading_number(heading),
-        from_proposal=False,
+        meeting_id=meeting.id, position=index + 1, kind=kind, heading=strip_heading_number(heading), from_proposal=False
     )
     session.add(paragraph)
     session.flush()
     _write_order(session, [*ids[:index], paragraph.id, *ids[index:]])
-    record_audit(
-        session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{paragraph.heading}”"
-    )
+    record_audit(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{paragraph.heading}”")
     return paragraph
 
 
-def move_paragraph(
-    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, step: int
-) -> None:
+def move_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int, step: int) -> None:
     """Move a § ``step`` places (-1 up, 1 down), as far as it goes after those with numbers.
 
     Raises:
@@ -239,9 +215,7 @@ def _require_spans_stay_ordered(session: Session, meeting: Meeting, order: Seque
             raise DomainError("minutes.breaks_attendance")
 
 
-def remove_paragraph(
-    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
-) -> None:
+def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> None:
     """Remove a § that has no number yet; its text is kept in the audit log (rules NUM, O4).
 
     Raises:
@@ -255,10 +229,7 @@ def remove_paragraph(
     changes = writing.list_attendance_changes(session, meeting.id)
     if any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
         raise DomainError("minutes.used_in_attendance")
-    if any(
-        adjournment.paragraph_id == paragraph.id
-        for adjournment in writing.list_adjournments(session, meeting.id)
-    ):
+    if any(adjournment.paragraph_id == paragraph.id for adjournment in writing.list_adjournments(session, meeting.id)):
         raise DomainError("minutes.has_break")
     if whole.has_any_act(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
@@ -289,9 +260,7 @@ def remove_paragraph(
     agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 
-def restore_paragraph(
-    session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry
-) -> None:
+def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry) -> None:
     """Recreate a removed § from its audit entry.
 
     Raises:
@@ -299,9 +268,7 @@ def restore_paragraph(
     """
     details = entry.details
     kind = ItemKind(details.get("kind", ItemKind.DECISION))
-    paragraph = add_paragraph(
-        session, actor=actor, meeting=meeting, heading=details["heading"], kind=kind
-    )
+    paragraph = add_paragraph(session, actor=actor, meeting=meeting, heading=details["heading"], kind=kind)
     for name in _LABELS:
         setattr(paragraph, name, details[name])
     write_clauses(paragraph, details["clauses"])
@@ -318,9 +285,7 @@ def restore_paragraph(
     store_decision(session, paragraph)
 
 
-def write_additions_to_agenda_decision(
-    session: Session, *, actor: Actor | None, meeting: Meeting
-) -> Paragraph:
+def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
     """Rewrite the decision on the agenda so that it names every § added at the meeting.
 
     Raises:
@@ -328,9 +293,7 @@ def write_additions_to_agenda_decision(
     """
     require_writable(session, meeting)
     facts = queries.load_minutes(session, meeting.id)
-    agenda_paragraph = next(
-        (p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None
-    )
+    agenda_paragraph = next((p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None)
     if agenda_paragraph is None:
         raise DomainError("minutes.no_agenda_paragraph")
     added = list_added_paragraphs(facts.paragraphs)
@@ -342,12 +305,7 @@ def write_additions_to_agenda_decision(
     other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]
     replace_typed_clauses(session, row, [clause, *other_clauses])
     row.from_proposal = False
-    _audit_save_once(
-        session,
-        actor,
-        row,
-        [("Att-sats", text) for text in typed_clauses if text not in other_clauses],
-    )
+    _audit_save_once(session, actor, row, [("Att-sats", text) for text in typed_clauses if text not in other_clauses])
     return row
 
 
@@ -374,9 +332,7 @@ def delete_own_unsaved_text(session: Session, *, actor: Actor, paragraph_id: int
     session.execute(delete(UnsavedText).where(*conditions))
 
 
-def dismiss_unsaved_text(
-    session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int
-) -> None:
+def dismiss_unsaved_text(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int) -> None:
     """Discard an unsaved text and log it; does nothing if it is already gone."""
     for unsaved_text in queries.list_unsaved_texts(session, meeting.id):
         if unsaved_text.id == unsaved_id:
@@ -392,14 +348,10 @@ def dismiss_unsaved_text(
             )
 
 
-def on_previous_meeting_changed(
-    session: Session, meeting_id: int, update_clause: Callable[[str], str]
-) -> None:
+def on_previous_meeting_changed(session: Session, meeting_id: int, update_clause: Callable[[str], str]) -> None:
     """Update the default att-sats on the previous minutes with ``update_clause``."""
     for paragraph in queries.list_paragraphs(session, meeting_id):
         if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue
         if any(update_clause(text) != text for text in paragraph.texts):
-            replace_typed_clauses(
-                session, paragraph, [*map(update_clause, list_typed_clauses(session, paragraph))]
-            )
+            replace_typed_clauses(session, paragraph, [*map(update_clause, list_typed_clauses(session, paragraph))])

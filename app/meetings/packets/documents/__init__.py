@@ -34,9 +34,7 @@ def replace_unsupported_chars(text: str) -> str:
     return text.encode("cp1252", "replace").decode("cp1252")
 
 
-def draw_wrapped_text(
-    canvas: Canvas, text: str, font: str, size: float, y: float, *, step: float = 1.35
-) -> float:
+def draw_wrapped_text(canvas: Canvas, text: str, font: str, size: float, y: float, *, step: float = 1.35) -> float:
     """Draw a text, wrapped to the page width, and return the y of the next line."""
     canvas.setFont(font, size)
     for line in simpleSplit(replace_unsupported_chars(text), font, size, A4[0] - 2 * MARGIN):
@@ -72,12 +70,7 @@ def _load_image(content: bytes) -> Image.Image:
             if picture.width * picture.height > _MAX_PIXELS:
                 raise ValueError("no picture of a size that can be opened")
             picture.load()
-    except (
-        OSError,
-        SyntaxError,
-        Image.DecompressionBombWarning,
-        Image.DecompressionBombError,
-    ) as error:
+    except (OSError, SyntaxError, Image.DecompressionBombWarning, Image.DecompressionBombError) as error:
         raise ValueError("no picture") from error
     return _to_pdf_color_mode(ImageOps.exif_transpose(picture))
 
@@ -145,17 +138,13 @@ def build_stamp_stream(page: PageObject, stamp: str, number: str) -> bytes:
     width, height = x_max - x_min, y_max - y_min
     if rotation in (90, 270):
         width, height = height, width
-    matrix = {
-        90: (0, 1, -1, 0, x_max, y_min),
-        180: (-1, 0, 0, -1, x_max, y_max),
-        270: (0, -1, 1, 0, x_min, y_max),
-    }.get(rotation, (1, 0, 0, 1, x_min, y_min))
+    matrix = {90: (0, 1, -1, 0, x_max, y_min), 180: (-1, 0, 0, -1, x_max, y_max), 270: (0, -1, 1, 0, x_min, y_max)}.get(
+        rotation, (1, 0, 0, 1, x_min, y_min)
+    )
     scale = max(1.0, min(width, height) / _A4_WIDTH)
     boxes = _draw_label_box(number, width / scale, _EDGE)
     if stamp:
-        boxes += _draw_label_box(
-            stamp, width / scale, height / scale - _EDGE - _SIZE - 2 * _PADDING
-        )
+        boxes += _draw_label_box(stamp, width / scale, height / scale - _EDGE - _SIZE - 2 * _PADDING)
     transform = b"%g %g %g %g %.3f %.3f cm" % matrix
     return b"\nQ q %s %.4f 0 0 %.4f 0 0 cm\n%sQ\n" % (transform, scale, scale, boxes)
 
@@ -165,10 +154,12 @@ def _draw_label_box(text: str, width: float, bottom: float) -> bytes:
     text_width = stringWidth(text, "Helvetica-Bold", _SIZE)
     x = width - _SIDE - text_width
     frame = (x - _PADDING, bottom, text_width + 2 * _PADDING, _SIZE + 2 * _PADDING)
-    return (
-        b"1 g 0.45 G 0.5 w %.2f %.2f %.2f %.2f re B\n" % frame
-        + b"0.1 g BT %s %g Tf %.2f %.2f Td (%s) Tj ET\n"
-        % (FONT_NAME.encode(), _SIZE, x, bottom + _PADDING + 1.5, _escape_pdf_string(text))
+    return b"1 g 0.45 G 0.5 w %.2f %.2f %.2f %.2f re B\n" % frame + b"0.1 g BT %s %g Tf %.2f %.2f Td (%s) Tj ET\n" % (
+        FONT_NAME.encode(),
+        _SIZE,
+        x,
+        bottom + _PADDING + 1.5,
+        _escape_pdf_string(text),
     )
 
 

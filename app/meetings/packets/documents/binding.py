@@ -23,13 +23,7 @@ from app.meetings.packets.documents import (
     replace_unsupported_chars,
 )
 from app.meetings.packets.documents.joining import Joiner, Link, PdfMetadata, Source, parse_pdf
-from app.meetings.packets.domain import (
-    Bookmark,
-    Contents,
-    PacketChapter,
-    build_bookmarks,
-    first_pages,
-)
+from app.meetings.packets.domain import Bookmark, Contents, PacketChapter, build_bookmarks, first_pages
 
 _WIDTH, _HEIGHT = A4
 _RIGHT = _WIDTH - MARGIN
@@ -47,9 +41,7 @@ class FrontPages:
     links: dict[int, list[Link]] = field(default_factory=dict)
 
 
-def render_front_pages(
-    contents: Contents, bookmarks: Iterable[Bookmark], *, made_at: datetime
-) -> FrontPages:
+def render_front_pages(contents: Contents, bookmarks: Iterable[Bookmark], *, made_at: datetime) -> FrontPages:
     """Render the cover and table of contents; ``made_at`` is printed in the footer."""
     canvas = new_canvas()
     front_pages = FrontPages()
@@ -121,11 +113,7 @@ def find_item_pages(summons: Source, chapters: Sequence[PacketChapter]) -> list[
     for chapter in chapters:
         previous_page = item_pages[-1] if item_pages else 0
         heading_text = _remove_whitespace(chapter.name)[:_HEADING_MATCH_CHARS]
-        matching_pages = (
-            n
-            for n in range(previous_page, len(texts))
-            if chapter.label and heading_text in texts[n]
-        )
+        matching_pages = (n for n in range(previous_page, len(texts)) if chapter.label and heading_text in texts[n])
         item_pages.append(next(matching_pages, previous_page))
     return item_pages
 
@@ -145,12 +133,7 @@ class PaperPdf:
 
 
 def write_packet(
-    file: BinaryIO,
-    contents: Contents,
-    *,
-    summons: PaperPdf,
-    parts: Sequence[PaperPdf],
-    made_at: datetime,
+    file: BinaryIO, contents: Contents, *, summons: PaperPdf, parts: Sequence[PaperPdf], made_at: datetime
 ) -> int:
     """Write the packet to an open file and return its number of pages.
 
@@ -183,6 +166,4 @@ def _compute_bookmarks(
     """Return the bookmarks with page numbers, given the length of the front pages."""
     summons_page, *paper_pages = first_pages(front_length + 1, lengths)
     item_pages = [summons_page + page for page in pages_in_summons]
-    return build_bookmarks(
-        contents, summons_page=summons_page, item_pages=item_pages, paper_pages=paper_pages
-    )
+    return build_bookmarks(contents, summons_page=summons_page, item_pages=item_pages, paper_pages=paper_pages)

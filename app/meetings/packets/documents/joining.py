@@ -9,15 +9,7 @@ from io import BytesIO
 from typing import Any, BinaryIO
 
 from pypdf import PageObject, PdfReader
-from pypdf.generic import (
-    ArrayObject,
-    DictionaryObject,
-    IndirectObject,
-    NameObject,
-    NullObject,
-    PdfObject,
-    StreamObject,
-)
+from pypdf.generic import ArrayObject, DictionaryObject, IndirectObject, NameObject, NullObject, PdfObject, StreamObject
 
 from app.meetings.packets.documents import FONT, FONT_NAME, build_stamp_stream
 from app.meetings.packets.domain import Bookmark
@@ -164,9 +156,7 @@ class Joiner:
         self._write_object(_FONT, FONT)
         self._write_stream(_SAVE, b"q\n")
 
-    def add(
-        self, source: Source, *, stamp: str = "", links: Mapping[int, Sequence[Link]] | None = None
-    ) -> None:
+    def add(self, source: Source, *, stamp: str = "", links: Mapping[int, Sequence[Link]] | None = None) -> None:
         """Write all pages of one part; ``links`` by the page's place in the part, from 0."""
         numbers = self._assign_object_numbers(source)
         for key, value in source.objects.items():
@@ -187,22 +177,15 @@ class Joiner:
         self._next += 1
         return self._next - 1
 
-    def _write_page(
-        self, page: PageObject, numbers: Mapping[Key, int], stamp: str, links: Sequence[Link]
-    ) -> None:
+    def _write_page(self, page: PageObject, numbers: Mapping[Key, int], stamp: str, links: Sequence[Link]) -> None:
         """Write one page with its stamp and page number; ``links`` replace its annotations."""
         stamp_number = self._next_object_number()
-        self._write_stream(
-            stamp_number, build_stamp_stream(page, stamp, f"{self._page + 1} ({self._total})")
-        )
+        self._write_stream(stamp_number, build_stamp_stream(page, stamp, f"{self._page + 1} ({self._total})"))
         page_entries = _filter_entries(page)
         content_refs = [
-            self._serialize(part, numbers)
-            for part in _list_content_streams(page_entries.pop("/Contents", None))
+            self._serialize(part, numbers) for part in _list_content_streams(page_entries.pop("/Contents", None))
         ]
-        resources = self._serialize(
-            _resources_with_stamp_font(page_entries.pop("/Resources", None)), numbers
-        )
+        resources = self._serialize(_resources_with_stamp_font(page_entries.pop("/Resources", None)), numbers)
         entries = [
             b"/Type /Page /Parent %d 0 R" % _PAGES,
             b"/Contents [%d 0 R %s %d 0 R]" % (_SAVE, b" ".join(content_refs), stamp_number),
@@ -211,9 +194,7 @@ class Joiner:
         if links:
             page_entries.pop("/Annots", None)
             entries.append(b"/Annots [" + b"\n".join(map(_serialize_link, links)) + b"]")
-        entries += [
-            self._serialize_entry(name, value, numbers) for name, value in page_entries.items()
-        ]
+        entries += [self._serialize_entry(name, value, numbers) for name, value in page_entries.items()]
         self._write_object(_FIRST_PAGE + self._page, b"<< " + b"\n".join(entries) + b" >>")
         self._page += 1
 
@@ -228,12 +209,7 @@ class Joiner:
         if isinstance(value, StreamObject):
             data = value._data  # noqa: SLF001 -- as it lies in the file, not decoded
             stream_header = {**_filter_entries(value), "/Length": len(data)}
-            return (
-                self._serialize_dictionary(stream_header, numbers)
-                + b"\nstream\n"
-                + data
-                + b"\nendstream"
-            )
+            return self._serialize_dictionary(stream_header, numbers) + b"\nstream\n" + data + b"\nendstream"
         if isinstance(value, dict):
             entries = _filter_entries(value) if isinstance(value, DictionaryObject) else value
             return self._serialize_dictionary(entries, numbers)
@@ -264,9 +240,7 @@ class Joiner:
     def _write_outline(self, marks: Sequence[Bookmark]) -> None:
         first, last = self._write_bookmarks(marks, _OUTLINE)
         self._write_object(
-            _OUTLINE,
-            b"<< /Type /Outlines /First %d 0 R /Last %d 0 R /Count %d >>"
-            % (first, last, len(marks)),
+            _OUTLINE, b"<< /Type /Outlines /First %d 0 R /Last %d 0 R /Count %d >>" % (first, last, len(marks))
         )
 
     def _write_bookmarks(self, marks: Sequence[Bookmark], parent: int) -> tuple[int, int]:
@@ -318,9 +292,7 @@ def _list_content_streams(value: Any) -> list[Any]:
 def _resources_with_stamp_font(value: Any) -> DictionaryObject:
     """Return a page's resources with the font of the stamp; the page's own stay as they are."""
     resources = DictionaryObject(_resolve_dictionary(value))
-    fonts = DictionaryObject(
-        _resolve_dictionary(resources.raw_get("/Font") if "/Font" in resources else None)
-    )
+    fonts = DictionaryObject(_resolve_dictionary(resources.raw_get("/Font") if "/Font" in resources else None))
     fonts[NameObject(FONT_NAME)] = IndirectObject(*_OWN_FONT, None)
     resources[NameObject("/Font")] = fonts
     return resources
@@ -338,9 +310,9 @@ def _serialize_primitive(value: PdfObject) -> bytes:
 
 
 def _serialize_link(link: Link) -> bytes:
-    return (
-        b"<< /Type /Annot /Subtype /Link /Rect [%.2f %.2f %.2f %.2f] /Border [0 0 0] "
-        b"/Dest [%d 0 R /Fit] >>" % (*link.box, _FIRST_PAGE + link.page - 1)
+    return b"<< /Type /Annot /Subtype /Link /Rect [%.2f %.2f %.2f %.2f] /Border [0 0 0] /Dest [%d 0 R /Fit] >>" % (
+        *link.box,
+        _FIRST_PAGE + link.page - 1,
     )
 
 

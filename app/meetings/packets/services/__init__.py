@@ -59,9 +59,7 @@ def build_contents(session: Session, meeting: Meeting) -> Contents:
 
 def _iter_chapters(papers: agenda_queries.Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
-        yield PacketChapter(
-            item.label, item.heading, tuple(db.from_row(Paper, row) for row in item.annexes)
-        )
+        yield PacketChapter(item.label, item.heading, tuple(db.from_row(Paper, row) for row in item.annexes))
     without_item = tuple(db.from_row(Paper, row) for row in papers.annexes if row.item_id is None)
     if without_item:
         yield PacketChapter("", WITHOUT_ITEM, without_item)
@@ -74,9 +72,7 @@ def request_packet(session: Session, *, actor: Actor | None, meeting: Meeting) -
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
     """
     agenda_queries.lock_meeting(session, meeting.id)
-    active_packet = queries.find_newest_packet(
-        session, meeting.id, states=state_machine.ACTIVE_JOB_STATES
-    )
+    active_packet = queries.find_newest_packet(session, meeting.id, states=state_machine.ACTIVE_JOB_STATES)
     if active_packet is not None:
         return active_packet
     contents = build_contents(session, meeting)
@@ -94,9 +90,7 @@ def request_packet(session: Session, *, actor: Actor | None, meeting: Meeting) -
     )
     session.add(packet)
     sentence = "beställde hela handlingspaketet som PDF"
-    audit_log.record(
-        session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence
-    )
+    audit_log.record(session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence)
     return packet
 
 

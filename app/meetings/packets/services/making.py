@@ -79,9 +79,7 @@ def convert_paper(paper: Paper, held_on: date, folder: Path) -> binding.PaperPdf
         log.exception("Filen till %s gick inte att läsa.", paper.stamp)
         reason = _REASON_MISSING_FILE
     annex_path = ANNEX_PATH.format(day=date_slug(held_on), number=paper.number)
-    placeholder = pdf.render_notice_page(
-        paper.name, reason, where=WHERE, url=absolute_url(annex_path)
-    )
+    placeholder = pdf.render_notice_page(paper.name, reason, where=WHERE, url=absolute_url(annex_path))
     return _write_part(placeholder, paper.stamp, path, left_out=True)
 
 
@@ -89,9 +87,7 @@ class _CannotShow(Exception):  # noqa: N818 -- an answer: the Swedish reason on 
     """The paper cannot be shown as pages."""
 
 
-def _write_part(
-    content: bytes, stamp: str, path: Path, *, left_out: bool = False
-) -> binding.PaperPdf:
+def _write_part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> binding.PaperPdf:
     """Write a PDF to ``path`` and count its pages; raise Unreadable if it is broken."""
     pages = len(joining.parse_pdf(content).pages)
     path.write_bytes(content)
@@ -130,9 +126,7 @@ def convert_office_file(content: bytes, suffix: str) -> bytes:
 
 def _store_pdf_copy(source_sha256: str, pdf_sha256: str) -> None:
     with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
-        erasure.release_file_on_rollback(
-            session, pdf_sha256
-        )  # or no erasure would ever find this copy
+        erasure.release_file_on_rollback(session, pdf_sha256)  # or no erasure would ever find this copy
         session.add(PdfCopy(source_sha256=source_sha256, pdf_sha256=pdf_sha256))
 
 
@@ -162,17 +156,13 @@ def _build_packet(lease: Lease) -> None:
     while emails_wait and scan_next_file():  # no annex is e-mailed before it has been scanned
         _save_progress(lease, 0)
     with temp_directory("packet") as folder, TemporaryFile() as file:
-        summons = _write_part(
-            convert_office_file(summons_docx, ".docx"), "", folder / "kallelse.pdf"
-        )
+        summons = _write_part(convert_office_file(summons_docx, ".docx"), "", folder / "kallelse.pdf")
         parts = []
         for done_count, paper in enumerate(contents.papers, 1):
             _save_progress(lease, done_count)
             parts.append(convert_paper(paper, contents.held_on, folder))
         _save_progress(lease, 1 + len(parts))
-        pages = binding.write_packet(
-            file, contents, summons=summons, parts=parts, made_at=clock.now()
-        )
+        pages = binding.write_packet(file, contents, summons=summons, parts=parts, made_at=clock.now())
         _finish(lease, contents, file, pages=pages, left_out=sum(p.left_out for p in parts))
 
 
@@ -189,9 +179,7 @@ def _finish(lease: Lease, contents: Contents, file: BinaryIO, *, pages: int, lef
     It is stored as the next version of the meeting's packet, in the same commit as DONE.
     """
     with packets.locked(lease) as (session, packet):
-        previous_packet = queries.find_newest_packet(
-            session, packet.meeting_id, states={JobState.DONE}
-        )
+        previous_packet = queries.find_newest_packet(session, packet.meeting_id, states={JobState.DONE})
         stored = files.store(
             session,
             actor=None,
@@ -231,9 +219,7 @@ def convert_next_annex() -> None:
     paused_until = get_state("paused_annex_copies", dict[str, float])
     paused_sha256s = [sha256 for sha256, until in paused_until.items() if until > now]
     with db.new_session(read_only=True) as session:
-        file_version = queries.find_unconverted_annex(
-            session, OFFICE, paused_sha256s, clock.today()
-        )
+        file_version = queries.find_unconverted_annex(session, OFFICE, paused_sha256s, clock.today())
         if file_version is None:
             return
         sha256, suffix = file_version.sha256, f".{get_extension(file_version.filename)}"

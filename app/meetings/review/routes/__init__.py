@@ -28,13 +28,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.meetings.minutes.domain.terms import SIGNER_WORDS
-from app.meetings.minutes.policies import (
-    ATTEST_MINUTES,
-    FREEZE_MINUTES,
-    READ_MINUTES,
-    WRITE_MINUTES,
-    is_signer,
-)
+from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, is_signer
 from app.meetings.review import domain, queries, services
 from app.meetings.review.forms import CommentForm, RefusalForm
 from app.meetings.review.models import ReviewComment
@@ -106,18 +100,14 @@ def _get_paragraph_id(version: MinutesVersion, place: int) -> int | None:
 @requires(JUDGE_MINUTES)
 def ready(day: date, version_id: int) -> ViewResponse:
     """Mark the minutes as read and ready to sign."""
-    return _run_signer_action(
-        day, version_id, services.mark_ready, "Du har klarmarkerat protokollet."
-    )
+    return _run_signer_action(day, version_id, services.mark_ready, "Du har klarmarkerat protokollet.")
 
 
 @pages.post("/<int:version_id>/inte-klar")
 @requires(JUDGE_MINUTES)
 def not_ready(day: date, version_id: int) -> ViewResponse:
     """Remove the user's ready mark."""
-    return _run_signer_action(
-        day, version_id, services.unmark_ready, "Klarmarkeringen är borttagen."
-    )
+    return _run_signer_action(day, version_id, services.unmark_ready, "Klarmarkeringen är borttagen.")
 
 
 @pages.post("/<int:version_id>/paminn/<int:person_id>")
@@ -130,9 +120,7 @@ def remind(day: date, version_id: int, person_id: int) -> ViewResponse:
     return flash_and_redirect(f"Påminnelsen skickas till {email}.", "signing.attestation", day=day)
 
 
-def _run_signer_action(
-    day: date, version_id: int, service: Callable[..., None], success_message: str
-) -> ViewResponse:
+def _run_signer_action(day: date, version_id: int, service: Callable[..., None], success_message: str) -> ViewResponse:
     version = _get_version_or_404(day, version_id, JUDGE_MINUTES)
     form = RefusalForm(formdata=None)
     if form.run_service(service, actor=require_actor(), version_id=version.id):
@@ -155,18 +143,14 @@ def refuse(day: date, version_id: int) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def resolve(day: date, comment_id: int) -> ViewResponse:
     """Mark a review comment as resolved."""
-    return _change_comment_state(
-        day, comment_id, services.resolve_comment, "Kommentaren är avslutad."
-    )
+    return _change_comment_state(day, comment_id, services.resolve_comment, "Kommentaren är avslutad.")
 
 
 @pages.post("/kommentar/<int:comment_id>/oppna")
 @requires(WRITE_MINUTES)
 def reopen(day: date, comment_id: int) -> ViewResponse:
     """Reopen a resolved review comment."""
-    return _change_comment_state(
-        day, comment_id, services.reopen_comment, "Kommentaren är öppen igen."
-    )
+    return _change_comment_state(day, comment_id, services.reopen_comment, "Kommentaren är öppen igen.")
 
 
 def _change_comment_state(
@@ -187,19 +171,13 @@ def _change_comment_state(
     paragraph = facts.paragraph(changed_comment.paragraph_id or 0)
     if facts.writable and paragraph is not None:
         return flash_and_redirect(
-            success_message,
-            "minutes.edit",
-            day=meeting.day,
-            oppen=paragraph.place,
-            _anchor=f"rad-{paragraph.place}",
+            success_message, "minutes.edit", day=meeting.day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}"
         )
     place = paragraph.number if paragraph else domain.FRONT
     if changed_comment.version is not None:
         return _redirect_to_review(changed_comment.version, success_message, place)
     endpoint = "review.draft" if facts.writable else "review.newest"
-    return flash_and_redirect(
-        success_message, endpoint, day=meeting.day, _anchor=f"granska-{place}"
-    )
+    return flash_and_redirect(success_message, endpoint, day=meeting.day, _anchor=f"granska-{place}")
 
 
 def _get_version_or_404(day: date, version_id: int, permission: Permission) -> MinutesVersion:
@@ -216,15 +194,11 @@ def _reload_version(version: MinutesVersion) -> MinutesVersion:
     return minutes.get_version(db.session(), version.id)
 
 
-def _redirect_to_review(
-    version: MinutesVersion, message: str, place: int | None = None
-) -> ViewResponse:
+def _redirect_to_review(version: MinutesVersion, message: str, place: int | None = None) -> ViewResponse:
     """Flash a message and redirect to the version's review, at one § or at the top."""
     anchor = None if place is None else f"granska-{place}"
     day = version.meeting.day
-    return flash_and_redirect(
-        message, "review.review", day=day, version_id=version.id, _anchor=anchor
-    )
+    return flash_and_redirect(message, "review.review", day=day, version_id=version.id, _anchor=anchor)
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,10 +214,7 @@ class Beside:
 
 
 def _render_review_page(
-    version: MinutesVersion,
-    *,
-    comment_form: CommentForm | None = None,
-    refusal_form: RefusalForm | None = None,
+    version: MinutesVersion, *, comment_form: CommentForm | None = None, refusal_form: RefusalForm | None = None
 ) -> ViewResponse:
     session, actor = db.session(), require_actor()
     context = version.data
@@ -252,9 +223,7 @@ def _render_review_page(
     readings = queries.list_readings(session, version)
     last_read = _find_last_read_version(readings, version, actor.person_id) if is_signer else None
     margins = _build_margins(version, last_read, comment_form, open_=open_)
-    invalid_form = next(
-        (form for form in (comment_form, refusal_form) if form and form.summary_errors), None
-    )
+    invalid_form = next((form for form in (comment_form, refusal_form) if form and form.summary_errors), None)
     ready_ids = queries.list_ready_person_ids(session, version.id)
     page = render_template(
         "meetings/review/review.html",
@@ -268,9 +237,7 @@ def _render_review_page(
         beside=margins,
         comment_url=url_for("review.comment", day=version.meeting.day, version_id=version.id),
         changed=[margin for margin in margins.values() if margin.changes],
-        unresolved=[
-            margin for margin in margins.values() if any(row.open for row in margin.comments)
-        ],
+        unresolved=[margin for margin in margins.values() if any(row.open for row in margin.comments)],
         earlier=last_read,
         open=open_,
         signs=is_signer,
@@ -301,22 +268,12 @@ def _find_last_read_version(
     readings: list[domain.ReadingRow], version: MinutesVersion, person_id: int
 ) -> MinutesVersion | None:
     """Return the version that a signer read last before this one, None for the first."""
-    earlier_readings = [
-        row for row in readings if row.person_id == person_id and row.version_id != version.id
-    ]
-    return (
-        minutes.get_version(db.session(), earlier_readings[-1].version_id)
-        if earlier_readings
-        else None
-    )
+    earlier_readings = [row for row in readings if row.person_id == person_id and row.version_id != version.id]
+    return minutes.get_version(db.session(), earlier_readings[-1].version_id) if earlier_readings else None
 
 
 def _build_margins(
-    version: MinutesVersion,
-    last_read: MinutesVersion | None,
-    comment_form: CommentForm | None,
-    *,
-    open_: bool,
+    version: MinutesVersion, last_read: MinutesVersion | None, comment_form: CommentForm | None, *, open_: bool
 ) -> dict[int, Beside]:
     """Build the comments, changes since last read and comment form for each place."""
     context = version.data
@@ -360,8 +317,7 @@ def _build_signer_rows(
             "name": signer.name,
             "role": SIGNER_WORDS[signer.role],
             "reading": last_readings.get(signer.person_id),
-            "current": signer.person_id in last_readings
-            and last_readings[signer.person_id].version_id == version.id,
+            "current": signer.person_id in last_readings and last_readings[signer.person_id].version_id == version.id,
             "since": _describe_changes_since(last_readings.get(signer.person_id), version),
             "ready": signer.person_id in ready_ids,
             "signed": version.signature_of(signer.person_id),
@@ -393,9 +349,7 @@ def link_to_changes(session: Session, version: MinutesVersion, actor: Actor) -> 
     earlier = _find_last_read_version(readings, version, actor.person_id)
     if earlier is None:
         return None
-    changed = domain.describe_changed_places(
-        domain.compute_fingerprints(earlier.data), version.data
-    )
+    changed = domain.describe_changed_places(domain.compute_fingerprints(earlier.data), version.data)
     href = url_for("review.review", day=version.meeting.day, version_id=version.id)
     return PanelLink(f"Du läste version {earlier.number}, och {changed}.", href)
 
@@ -407,23 +361,16 @@ def list_own_comments(session: Session, version: MinutesVersion, actor: Actor) -
     if not own_comments:
         return []
     places = {
-        paragraph_id: number
-        for number, paragraph_id in queries.map_paragraph_ids(session, version.meeting_id).items()
+        paragraph_id: number for number, paragraph_id in queries.map_paragraph_ids(session, version.meeting_id).items()
     }
     labels = {**domain.map_labels_by_place(version.data), domain.FRONT: "första sidan"}
     links = []
     for row in own_comments:
         place = places.get(row.paragraph_id or 0, domain.FRONT)
         later_comments = [
-            other
-            for other in all_comments
-            if other.id > row.id and other.paragraph_id == row.paragraph_id
+            other for other in all_comments if other.id > row.id and other.paragraph_id == row.paragraph_id
         ]
-        answers = [
-            f"{other.written_by}: ”{other.text}”"
-            for other in later_comments
-            if other not in own_comments
-        ]
+        answers = [f"{other.written_by}: ”{other.text}”" for other in later_comments if other not in own_comments]
         url_values: dict[str, Any] = {
             "day": version.meeting.day,
             "version_id": version.id,
@@ -450,12 +397,8 @@ def build_review_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     if status is None or not (is_office or status.signs):
         return Panel()
     href = url_for("review.newest", day=meeting.day)
-    state_label, kind = (
-        ("Pågår", "current") if status.open else ("Återsänt till sekreteraren", "warning")
-    )
-    warning_text = pluralize(
-        status.unresolved, "1 kommentar är inte avslutad", "kommentarer är inte avslutade"
-    )
+    state_label, kind = ("Pågår", "current") if status.open else ("Återsänt till sekreteraren", "warning")
+    warning_text = pluralize(status.unresolved, "1 kommentar är inte avslutad", "kommentarer är inte avslutade")
     lack = PanelLack(warning_text, href, "warning")
     return Panel(
         heading="Granskning",
@@ -474,16 +417,11 @@ def list_review_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     waiting = queries.list_waiting_signers(session)
     charter = organisation.get_charter(session) if waiting else Charter()
     due = {
-        signer.meeting_on: attestation_dates(signer.over_on, charter)
-        for signer in waiting
-        if not signer.paragraph_id
+        signer.meeting_on: attestation_dates(signer.over_on, charter) for signer in waiting if not signer.paragraph_id
     }
     return [
         *(_build_sent_back_task(returned) for returned in queries.list_sent_back(session)),
-        *(
-            _build_comments_task(commented)
-            for commented in queries.list_meetings_with_open_comments(session)
-        ),
+        *(_build_comments_task(commented) for commented in queries.list_meetings_with_open_comments(session)),
         *(_build_late_task(day, dates) for day, dates in due.items() if dates.late(today)),
     ]
 
@@ -501,13 +439,9 @@ def _build_comments_task(commented: queries.Commented) -> Task:
     if commented.version_id is not None:
         href = url_for("review.review", day=commented.held_on, version_id=commented.version_id)
     else:
-        href = url_for(
-            "review.newest" if commented.is_locked else "review.draft", day=commented.held_on
-        )
+        href = url_for("review.newest" if commented.is_locked else "review.draft", day=commented.held_on)
     return Task(
-        f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}",
-        href,
-        rule="avsluta sedan",
+        f"Läs {count_text} till protokollet från den {ui.long_date(commented.held_on)}", href, rule="avsluta sedan"
     )
 
 

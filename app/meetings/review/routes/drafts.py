@@ -150,9 +150,7 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
         writes=may_write,
         requests=requests,
         own_request=next((row for row in requests if row.person_id == actor.person_id), None),
-        send_check=check_before_send(session, chair_ids, with_entry_links=True)
-        if may_send
-        else None,
+        send_check=check_before_send(session, chair_ids, with_entry_links=True) if may_send else None,
         invalid_form=refused,
     )
     return page, 422 if refused else 200

@@ -35,9 +35,7 @@ def is_open(version: MinutesVersion) -> bool:
 
 def notify_earlier_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """E-mail the signers whose signatures were voided when the version was unlocked (UNL)."""
-    signed_ids = {attestation.person_id for attestation in version.attestations} - {
-        actor.person_id if actor else 0
-    }
+    signed_ids = {attestation.person_id for attestation in version.attestations} - {actor.person_id if actor else 0}
     if not signed_ids:
         return
     addresses = queries.map_signer_emails(session, version.id)
@@ -46,9 +44,7 @@ def notify_earlier_signers(session: Session, actor: Actor | None, version: Minut
             notifications.queue_unlocked(session, version, (signer.name, email))
 
 
-def _lock_open_version(
-    session: Session, version_id: int, signer: Actor | None = None
-) -> MinutesVersion:
+def _lock_open_version(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
     """Lock the meeting and return the version; refuse unless it awaits signatures.
 
     If ``signer`` is given, that user must be one of its signers.
@@ -93,22 +89,16 @@ def add_comment(
         text=text.strip(),
     )
     session.add(review_comment)
-    _record_audit(
-        session, actor, review_comment, "commented", f"kommenterade {label} före justeringen"
-    )
+    _record_audit(session, actor, review_comment, "commented", f"kommenterade {label} före justeringen")
     return review_comment
 
 
-def _get_paragraph_label(
-    session: Session, version: MinutesVersion, paragraph_id: int | None
-) -> str:
+def _get_paragraph_label(session: Session, version: MinutesVersion, paragraph_id: int | None) -> str:
     """Return a §'s label; raises DomainError for a § of another meeting or version."""
     if paragraph_id is None:
         return "första sidan"
     labels = map_labels_by_place(version.data)
-    numbers_by_id = {
-        row_id: n for n, row_id in queries.map_paragraph_ids(session, version.meeting_id).items()
-    }
+    numbers_by_id = {row_id: n for n, row_id in queries.map_paragraph_ids(session, version.meeting_id).items()}
     label = labels.get(numbers_by_id.get(paragraph_id, -1))
     if label is None:
         raise DomainError("review.no_such_paragraph")
@@ -121,11 +111,7 @@ def resolve_comment(session: Session, *, actor: Actor, comment_id: int) -> model
     if review_comment.resolved_at is None:
         review_comment.resolved_at, review_comment.resolved_by = clock.now(), actor.name
         _record_audit(
-            session,
-            actor,
-            review_comment,
-            "resolved",
-            f"avslutade en kommentar av {review_comment.written_by}",
+            session, actor, review_comment, "resolved", f"avslutade en kommentar av {review_comment.written_by}"
         )
     return review_comment
 
@@ -136,11 +122,7 @@ def reopen_comment(session: Session, *, actor: Actor, comment_id: int) -> models
     if review_comment.resolved_at is not None:
         review_comment.resolved_at, review_comment.resolved_by = None, ""
         _record_audit(
-            session,
-            actor,
-            review_comment,
-            "reopened",
-            f"öppnade en kommentar av {review_comment.written_by} igen",
+            session, actor, review_comment, "reopened", f"öppnade en kommentar av {review_comment.written_by} igen"
         )
     return review_comment
 
@@ -153,11 +135,7 @@ def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     """
     version = _lock_open_version(session, version_id, actor)
     if queries.find_ready_mark(session, version_id=version.id, person_id=actor.person_id) is None:
-        session.add(
-            models.ReviewMark(
-                minutes_version_id=version.id, person_id=actor.person_id, marked_at=clock.now()
-            )
-        )
+        session.add(models.ReviewMark(minutes_version_id=version.id, person_id=actor.person_id, marked_at=clock.now()))
         _record_audit(session, actor, version.meeting, "ready", "klarmarkerade protokollet")
 
 
@@ -174,9 +152,7 @@ def unmark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
         _record_audit(session, actor, version.meeting, "not_ready", "ångrade sin klarmarkering")
 
 
-def send_back(
-    session: Session, *, actor: Actor, version_id: int, reason: str
-) -> models.ReviewRefusal:
+def send_back(session: Session, *, actor: Actor, version_id: int, reason: str) -> models.ReviewRefusal:
     """Send the version back to the secretary, voiding it and its signatures (rule UNL).
 
     The office gets an e-mail.
@@ -195,9 +171,7 @@ def send_back(
         refused_at=clock.now(),
     )
     session.add(refusal)
-    _unlock_version(
-        session, actor, version, f"{actor.name} skickade tillbaka texten: {refusal.reason}"
-    )
+    _unlock_version(session, actor, version, f"{actor.name} skickade tillbaka texten: {refusal.reason}")
     _notify_office(session, version, refusal)
     return refusal
 
@@ -212,15 +186,11 @@ def _unlock_version(session: Session, actor: Actor, version: MinutesVersion, rea
         )
 
 
-def _notify_office(
-    session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
-) -> None:
+def _notify_office(session: Session, version: MinutesVersion, refusal: models.ReviewRefusal) -> None:
     """E-mail everyone in the office that a signer has sent the minutes back."""
     office = organisation.list_office_seats(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
-        notifications.queue_sent_back(
-            session, version, (name, email), signer=refusal.name, reason=refusal.reason
-        )
+        notifications.queue_sent_back(session, version, (name, email), signer=refusal.name, reason=refusal.reason)
 
 
 def record_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:

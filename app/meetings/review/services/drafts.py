@@ -85,9 +85,7 @@ def comment_on_draft(
     if paragraph_id is not None and paragraph is None:
         raise DomainError("review.no_such_paragraph")
     request = queries.find_draft_request(session, meeting.id, actor.person_id)
-    is_chair = request is not None or actor.person_id in {
-        chair.person_id for chair in list_chairs(facts)
-    }
+    is_chair = request is not None or actor.person_id in {chair.person_id for chair in list_chairs(facts)}
     comment = ReviewComment(
         meeting_id=meeting.id,
         paragraph_id=paragraph_id,
@@ -132,6 +130,4 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
 
 def on_paragraph_removed(session: Session, paragraph_id: int) -> None:
     """Move a removed §'s comments to the front page, where they keep its heading."""
-    session.execute(
-        update(ReviewComment).filter_by(paragraph_id=paragraph_id).values(paragraph_id=None)
-    )
+    session.execute(update(ReviewComment).filter_by(paragraph_id=paragraph_id).values(paragraph_id=None))

@@ -23,14 +23,10 @@ if TYPE_CHECKING:
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
     """List each signature that frozen minutes wait for."""
-    return [
-        _build_awaited(session, signer, today) for signer in queries.list_waiting_signers(session)
-    ]
+    return [_build_awaited(session, signer, today) for signer in queries.list_waiting_signers(session)]
 
 
-def remind_signer(
-    session: Session, *, actor: Actor, version: MinutesVersion, person_id: int
-) -> str:
+def remind_signer(session: Session, *, actor: Actor, version: MinutesVersion, person_id: int) -> str:
     """Remind one signer now, at their current e-mail address, and return that address.
 
     This can be done again the same day, since the first reminder may have gone to a wrong address.
@@ -38,9 +34,7 @@ def remind_signer(
     Raises:
         DomainError: the version does not wait for this person, or there is no address.
     """
-    waiting = {
-        (row.version_id, row.person_id): row for row in queries.list_waiting_signers(session)
-    }
+    waiting = {(row.version_id, row.person_id): row for row in queries.list_waiting_signers(session)}
     signer = waiting.get((version.id, person_id))
     if signer is None:
         raise DomainError("review.not_awaited")
@@ -72,8 +66,4 @@ def _record_reminder(session: Session, signer: WaitingSigner, sent_at: datetime)
     """Store the day under the person, whose extract of personal data lists it."""
     day = clock.local_date(sent_at)
     if signer.reminded_on != day:
-        session.add(
-            ReviewReminder(
-                minutes_version_id=signer.version_id, person_id=signer.person_id, sent_on=day
-            )
-        )
+        session.add(ReviewReminder(minutes_version_id=signer.version_id, person_id=signer.person_id, sent_on=day))

@@ -18,14 +18,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, current_actor, require_actor, requires
 from app.kernel.http.forms import Form
-from app.kernel.http.web import (
-    GET_POST,
-    View,
-    ViewResponse,
-    download_stored,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, View, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
@@ -33,22 +26,10 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, list_signed_spans
-from app.meetings.minutes.policies import (
-    ATTEST_MINUTES,
-    FREEZE_MINUTES,
-    READ_IMMEDIATE,
-    READ_MINUTES,
-)
+from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_IMMEDIATE, READ_MINUTES
 from app.meetings.review import routes as review_routes
 from app.meetings.signing import domain, queries, services
-from app.meetings.signing.forms import (
-    ApproveForm,
-    FirstApproveForm,
-    PaperForm,
-    ReplaceForm,
-    SignedForm,
-    UnlockForm,
-)
+from app.meetings.signing.forms import ApproveForm, FirstApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
 from app.meetings.signing.routes import new_app
 from app.meetings.signing.services import methods
 
@@ -70,9 +51,7 @@ READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
 HANDLE_SIGNING = permission("signing.handle", is_office)
 
 
-def route_for_minutes_and_paragraph(
-    suffix: str = "", *, methods: Sequence[str] = ("GET",)
-) -> Callable[[View], View]:
+def route_for_minutes_and_paragraph(suffix: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
     """Return a decorator that routes a view for both the minutes and a single § (rule IMM)."""
     route_minutes, route_paragraph = (
         pages.route(rule + suffix, methods=methods) for rule in (MINUTES_PATH, PARAGRAPH_PATH)
@@ -101,10 +80,7 @@ def get_readable_version(day: date, number: int | None) -> MinutesVersion:
         authorize(READ_MEETINGS, meeting)
     else:
         immediate_versions = minutes.list_immediate_versions(session, meeting.id)
-        version = next(
-            (candidate for candidate in immediate_versions if candidate.paragraph_number == number),
-            None,
-        )
+        version = next((candidate for candidate in immediate_versions if candidate.paragraph_number == number), None)
         authorize(READ_SIGNING, version)
         allowed = READ_SIGNING.allows(actor, version)
     if version is None or not allowed:
@@ -123,9 +99,7 @@ def _redirect_if_unlocked(meeting: Meeting) -> None:
     """Redirect the signers of unlocked minutes to the review page that says why (rule UNL)."""
     voided = minutes.list_voided_versions(db.session(), meeting.id)
     actor = current_actor()
-    if voided and (
-        HANDLE_SIGNING.allows(actor, voided[0]) or voided[0].is_signer(require_actor().person_id)
-    ):
+    if voided and (HANDLE_SIGNING.allows(actor, voided[0]) or voided[0].is_signer(require_actor().person_id)):
         authorize(READ_SIGNING, voided[0])
         if request.method == "POST":
             flash("Inget är sparat, eftersom protokollet har låsts upp.", "warning")
@@ -137,9 +111,7 @@ def build_url_values(day: date, number: int | None) -> dict[str, Any]:
     return {"day": day} if number is None else {"day": day, "number": number}
 
 
-def redirect_to_signing(
-    message: str, day: date, number: int | None, category: str = "success"
-) -> ViewResponse:
+def redirect_to_signing(message: str, day: date, number: int | None, category: str = "success") -> ViewResponse:
     """Flash a message, and redirect to the signing page."""
     flash(message, category)
     return redirect_to("signing.attestation", **build_url_values(day, number))
@@ -165,9 +137,7 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         rows=(rows := _build_signer_rows(version)),
         own_spans=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
-        send_check=check_before_send(
-            session, (signer.person_id for signer in waiting), with_entry_links=True
-        )
+        send_check=check_before_send(session, (signer.person_id for signer in waiting), with_entry_links=True)
         if may_register
         else None,
         dates=minutes.get_attestation_dates(session, meeting.id),
@@ -175,22 +145,14 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
         **_build_external_context(version, office=is_office),
         signed=version.signature_of(actor.person_id) is not None,
         paper=_build_paper_form(refused, version) if may_register else None,
-        printed=sealing.find_export(session, version.file_version_id, sealed=False)
-        if may_register
-        else None,
+        printed=sealing.find_export(session, version.file_version_id, sealed=False) if may_register else None,
         returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
-        again=UnlockForm.submitted_or_blank(refused, "las-upp-")
-        if may_register and is_whole_minutes
-        else None,
+        again=UnlockForm.submitted_or_blank(refused, "las-upp-") if may_register and is_whole_minutes else None,
         document=document,
         sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
         invalid_form=invalid_form,
-        unsaved=minutes.list_unsaved_texts(session, meeting.id)
-        if is_office and is_whole_minutes
-        else [],
-        voided=minutes.list_voided_versions(session, meeting.id)
-        if is_office and is_whole_minutes
-        else [],
+        unsaved=minutes.list_unsaved_texts(session, meeting.id) if is_office and is_whole_minutes else [],
+        voided=minutes.list_voided_versions(session, meeting.id) if is_office and is_whole_minutes else [],
         **_build_signer_context(version, refused),
     )
     return html, 422 if invalid_form else 200
@@ -199,40 +161,22 @@ def render_signing_page(version: MinutesVersion, refused: Form | None = None) ->
 def _build_external_context(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
     """Build the page context on the signing methods and the requests to external services."""
     options = methods.get_signing_config().offered
-    signing_requests = (
-        queries.list_requests(db.session(), version.id) if options.asks_outside else ()
-    )
-    open_requests = [
-        signing_request
-        for signing_request in signing_requests
-        if signing_request.finished_at is None
-    ]
+    signing_requests = queries.list_requests(db.session(), version.id) if options.asks_outside else ()
+    open_requests = [signing_request for signing_request in signing_requests if signing_request.finished_at is None]
     person_id = require_actor().person_id
     remote, upload = options.remote, options.upload
     return {
-        "explained": {
-            method.value: explanation for method, explanation in domain.METHOD_EXPLAINED.items()
-        },
+        "explained": {method.value: explanation for method, explanation in domain.METHOD_EXPLAINED.items()},
         "offered": options,
         "names": {
             "remote": remote.name if remote else "e-underskriftstjänsten",
             "uploaded": upload.name if upload else "e-underskriftstjänsten",
         },
         "for_all": next(
-            (
-                signing_request
-                for signing_request in open_requests
-                if signing_request.person_id is None
-            ),
-            None,
+            (signing_request for signing_request in open_requests if signing_request.person_id is None), None
         ),
         "my_request": next(
-            (
-                signing_request
-                for signing_request in open_requests
-                if signing_request.person_id == person_id
-            ),
-            None,
+            (signing_request for signing_request in open_requests if signing_request.person_id == person_id), None
         ),
         "requests": signing_requests if office else (),
         "me": str(person_id),
@@ -309,9 +253,7 @@ def approve(day: date, number: int | None = None) -> ViewResponse:
     if form.run_on_submit(services.sign_in_tool, version_id=version.id):
         document_name = "protokollet" if number is None else "paragrafen"
         return flash_and_redirect(
-            f"Du har justerat {document_name}.",
-            _endpoint_after_signing(version),
-            **build_url_values(day, number),
+            f"Du har justerat {document_name}.", _endpoint_after_signing(version), **build_url_values(day, number)
         )
     return render_signing_page(get_readable_version(day, number), form)
 
@@ -369,24 +311,16 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
                 message = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
                 return flash_and_redirect(f"{message}.", "publication.board", day=day)
             return redirect_to_signing(
-                pluralize(
-                    len(attestations),
-                    "Underskriften är registrerad.",
-                    "underskrifter är registrerade.",
-                ),
+                pluralize(len(attestations), "Underskriften är registrerad.", "underskrifter är registrerade."),
                 day,
                 number,
             )
     return render_signing_page(get_readable_version(day, number), form)
 
 
-def _require_check_before_final(
-    form: PaperForm, version: MinutesVersion, number: int | None
-) -> None:
+def _require_check_before_final(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
     """Refuse to register the last paper signatures until the user confirms checking them."""
-    remaining_ids = {signer.person_id for signer in version.waiting} - set(
-        form.person_ids.data or ()
-    )
+    remaining_ids = {signer.person_id for signer in version.waiting} - set(form.person_ids.data or ())
     if not remaining_ids and not form.checked.data:
         document_name = "protokollet" if number is None else "beslutet"
         raise DomainError("signing.last_on_paper", field="checked", what=document_name)
@@ -426,10 +360,7 @@ def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     if signature is not None and signature.scan_id:
         scan_files = services.list_scans(db.session(), version, person_id)
         scan_number = request.args.get("fil", len(scan_files), type=int)
-        file = next(
-            (scan_file for scan_file in scan_files if scan_file.number == scan_number),
-            scan_files[-1],
-        )
+        file = next((scan_file for scan_file in scan_files if scan_file.number == scan_number), scan_files[-1])
     elif signature is not None and signature.evidence_id:
         file = files.get_file_version(db.session(), signature.evidence_id)
     else:

@@ -34,9 +34,7 @@ _CSP = (
 @requires(routes.READ_SIGNING)
 def no_longer_begun(day: date, number: int | None = None) -> ViewResponse:
     """Redirect a form from before an upgrade: this signing method is no longer offered."""
-    return routes.redirect_to_signing(
-        format_error(DomainError("signing.not_offered")), day, number, "warning"
-    )
+    return routes.redirect_to_signing(format_error(DomainError("signing.not_offered")), day, number, "warning")
 
 
 @routes.route_for_minutes_and_paragraph("/underskriftstjanst/<int:request_id>")
@@ -46,14 +44,10 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> ViewR
     version = routes.get_readable_version(day, number)
     authorize(ATTEST_MINUTES, version)
     session = db.session()
-    signing_request = queries.get_own_request(
-        session, version.id, request_id, require_actor().person_id
-    )
+    signing_request = queries.get_own_request(session, version.id, request_id, require_actor().person_id)
     path = url_for("signing.remote_answered", reference=signing_request.reference)
     try:
-        service_redirect = outside.build_remote_form(
-            session, signing_request, return_to=settings.absolute_url(path)
-        )
+        service_redirect = outside.build_remote_form(session, signing_request, return_to=settings.absolute_url(path))
     except DomainError as error:
         return routes.redirect_to_signing(format_error(error), day, number, "warning")
     options = methods.get_signing_config().offered
@@ -79,22 +73,12 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> ViewR
 def remote_answered(reference: str) -> ViewResponse:
     """Receive the signing service's response; it is signed, since no cookie comes with it."""
     with db.transaction() as session:
-        signing_request = outside.handle_remote_response(
-            session, reference=reference, response=request.form
-        )
-        day, number = (
-            signing_request.minutes_version.meeting.day,
-            signing_request.minutes_version.paragraph_number,
-        )
+        signing_request = outside.handle_remote_response(session, reference=reference, response=request.form)
+        day, number = (signing_request.minutes_version.meeting.day, signing_request.minutes_version.paragraph_number)
     if signing_request.state is SigningState.DONE:
-        return routes.redirect_to_signing(
-            "Din underskrift är kontrollerad och sparad.", day, number
-        )
+        return routes.redirect_to_signing("Din underskrift är kontrollerad och sparad.", day, number)
     return routes.redirect_to_signing(
-        signing_request.failed_because or "Begäran om underskrift är avslutad.",
-        day,
-        number,
-        "warning",
+        signing_request.failed_because or "Begäran om underskrift är avslutad.", day, number, "warning"
     )
 
 
@@ -105,9 +89,7 @@ def take_back(day: date, request_id: int, number: int | None = None) -> ViewResp
     version = routes.get_version_for_office(day, number)
     try:
         with db.transaction() as session:
-            services.cancel_request(
-                session, actor=require_actor(), version_id=version.id, request_id=request_id
-            )
+            services.cancel_request(session, actor=require_actor(), version_id=version.id, request_id=request_id)
     except DomainError as error:
         return routes.redirect_to_signing(format_error(error), day, number, "warning")
     return routes.redirect_to_signing("Begäran om underskrift är återkallad.", day, number)
@@ -124,15 +106,10 @@ def receive_signed(day: date, number: int | None = None) -> ViewResponse:
     form = SignedForm(prefix="undertecknad-")
     if form.validate_on_submit() and (
         stored_file := form.run_for_result(
-            returned.receive_signed,
-            actor=require_actor(),
-            version_id=version.id,
-            **form.service_kwargs,
+            returned.receive_signed, actor=require_actor(), version_id=version.id, **form.service_kwargs
         )
     ):
-        return redirect_to(
-            "signing.signed_file", **routes.build_url_values(day, number), file_id=stored_file.id
-        )
+        return redirect_to("signing.signed_file", **routes.build_url_values(day, number), file_id=stored_file.id)
     return routes.render_signing_page(routes.get_readable_version(day, number), form)
 
 
@@ -147,9 +124,7 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> ViewRespo
 @requires(routes.READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> ViewResponse:
     """Download a signed PDF as it was uploaded."""
-    file, _ = returned.get_received_pdf(
-        db.session(), routes.get_readable_version(day, number).id, file_id
-    )
+    file, _ = returned.get_received_pdf(db.session(), routes.get_readable_version(day, number).id, file_id)
     return download_stored(file)
 
 
@@ -164,9 +139,7 @@ def accept_signed(day: date, file_id: int, number: int | None = None) -> ViewRes
     return _render_signed_file_page(routes.get_readable_version(day, number), file_id, form)
 
 
-def _render_signed_file_page(
-    version: MinutesVersion, file_id: int, form: AcceptForm | None = None
-) -> ViewResponse:
+def _render_signed_file_page(version: MinutesVersion, file_id: int, form: AcceptForm | None = None) -> ViewResponse:
     file, report = returned.get_received_pdf(db.session(), version.id, file_id)
     if form is None and version.waiting and require_actor().may(routes.HANDLE_SIGNING, version):
         form = AcceptForm(formdata=None).choose_from(version)

@@ -37,9 +37,7 @@ if TYPE_CHECKING:
 record_audit = audit_log.Recorder("signing")
 
 
-def cancel_request(
-    session: Session, *, actor: Actor | None, version_id: int, request_id: int
-) -> SigningRequest:
+def cancel_request(session: Session, *, actor: Actor | None, version_id: int, request_id: int) -> SigningRequest:
     """Cancel a request to a signing service; a signature that comes later is not accepted.
 
     Raises:
@@ -50,13 +48,8 @@ def cancel_request(
     if signing_request.state not in OPEN_STATES:
         raise DomainError("signing.not_open")
     finish_request(session, signing_request, SigningState.CANCELLED)
-    meeting, sentence = (
-        signing_request.minutes_version.meeting,
-        "återkallade begäran om underskrift",
-    )
-    record_audit(
-        session, actor, meeting, "cancelled", sentence, reference=signing_request.reference
-    )
+    meeting, sentence = (signing_request.minutes_version.meeting, "återkallade begäran om underskrift")
+    record_audit(session, actor, meeting, "cancelled", sentence, reference=signing_request.reference)
     return signing_request
 
 
@@ -66,9 +59,7 @@ def cancel_open_requests(session: Session, _actor: Actor | None, version: Minute
         finish_request(session, signing_request, SigningState.CANCELLED)
 
 
-def finish_request(
-    session: Session, request: SigningRequest, state: SigningState, failure_reason: str = ""
-) -> None:
+def finish_request(session: Session, request: SigningRequest, state: SigningState, failure_reason: str = "") -> None:
     """Finish a signing request; ``failure_reason`` says in Swedish why it failed."""
     request.state = state
     request.failed_because = failure_reason
@@ -129,12 +120,7 @@ def record_signatures(
         )
         attestations.append(
             minutes_services.sign_version(
-                session,
-                actor=actor,
-                version_id=version_id,
-                person_id=person_id,
-                sha256=sha256,
-                proof=proof,
+                session, actor=actor, version_id=version_id, person_id=person_id, sha256=sha256, proof=proof
             )
         )
         for open_request in queries.lock_open_requests(session, version_id):
@@ -160,9 +146,7 @@ def _store_evidence(
     )
 
 
-def sign_in_tool(
-    session: Session, /, *, actor: Actor, version_id: int, sha256: str, **strong: str
-) -> Attestation:
+def sign_in_tool(session: Session, /, *, actor: Actor, version_id: int, sha256: str, **strong: str) -> Attestation:
     """Sign a frozen version in Klubba, after strong re-authentication (rule ATT).
 
     ``sha256`` is what the page showed, ``strong`` what :func:`confirm_strongly` asks for.
@@ -175,9 +159,7 @@ def sign_in_tool(
     version = _get_version_for_signer(session, actor, version_id)
     file_sha256 = version.file_version.sha256
     statement = _build_signing_statement(version)
-    assurance = confirm_strongly(
-        session, actor=actor, bound_to=file_sha256, statement=statement, **strong
-    )
+    assurance = confirm_strongly(session, actor=actor, bound_to=file_sha256, statement=statement, **strong)
     return _record_own_signature(session, actor, version, sha256, assurance)
 
 
@@ -189,23 +171,14 @@ def _build_signing_statement(version: MinutesVersion) -> str:
 
 
 def sign_with_new_app(
-    session: Session,
-    *,
-    actor: Actor,
-    version_id: int,
-    sha256: str,
-    secret: str,
-    code: str,
-    password: str | None = None,
+    session: Session, *, actor: Actor, version_id: int, sha256: str, secret: str, code: str, password: str | None = None
 ) -> list[str]:
     """Add the signer's first authenticator app and sign with its code; both or neither.
 
     Returns the new recovery codes. Raises what :func:`sign_in_tool` and ``enrol_and_confirm`` do.
     """
     version = _get_version_for_signer(session, actor, version_id)
-    assurance, codes = enrol_and_confirm(
-        session, actor=actor, secret=secret, code=code, password=password
-    )
+    assurance, codes = enrol_and_confirm(session, actor=actor, secret=secret, code=code, password=password)
     _record_own_signature(session, actor, version, sha256, assurance)
     return codes
 
@@ -274,22 +247,11 @@ def list_scans(session: Session, version: MinutesVersion, person_id: int) -> lis
     attestation = version.signature_of(person_id)
     if attestation is None or attestation.scan_id is None:
         raise NotFound
-    return list(
-        files.list_versions(
-            session, files.get_file_version(session, attestation.scan_id).document_id
-        )
-    )
+    return list(files.list_versions(session, files.get_file_version(session, attestation.scan_id).document_id))
 
 
 def replace_scan(
-    session: Session,
-    *,
-    actor: Actor,
-    version_id: int,
-    person_id: int,
-    filename: str,
-    content: bytes,
-    reason: str,
+    session: Session, *, actor: Actor, version_id: int, person_id: int, filename: str, content: bytes, reason: str
 ) -> FileVersion:
     """Store a replacement scan, for all the signatures that the first one showed.
 
@@ -315,11 +277,7 @@ def replace_scan(
         after=earlier_scans[0],
     )
     scan_ids = {scan.id for scan in earlier_scans}
-    person_ids = {
-        attestation.person_id
-        for attestation in version.attestations
-        if attestation.scan_id in scan_ids
-    }
+    person_ids = {attestation.person_id for attestation in version.attestations if attestation.scan_id in scan_ids}
     names = ", ".join(signer.name for signer in version.signers if signer.person_id in person_ids)
     sentence = f"bytte den skannade sidan med underskrift av {names}: {reason.strip()}"
     log_details = {"sha256": new_scan.sha256, "before": earlier_scans[-1].sha256}
@@ -327,9 +285,7 @@ def replace_scan(
     return new_scan
 
 
-def make_attested_document(
-    session: Session, actor: Actor | None, attested: AttestedMinutes
-) -> None:
+def make_attested_document(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Render the document with the signatures, and request its sealed PDF (rules ATT, IMM).
 
     Safe to run again: what has been made stays, and its PDF is asked for once.
@@ -339,23 +295,17 @@ def make_attested_document(
     sealing.request_pdf(session, source=document, sealed=True)
 
 
-def _render_attested_document(
-    session: Session, actor: Actor | None, version_id: int
-) -> FileVersion:
+def _render_attested_document(session: Session, actor: Actor | None, version_id: int) -> FileVersion:
     """Render, store and log the document with the signatures filled in."""
     version = minutes.get_version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]
     context = build_attested_context(version)
     last_signed_at = max(attestation.registered_at for attestation in version.attestations)
-    properties = build_attested_properties(
-        context, title=source.document.title, created=last_signed_at
-    )
+    properties = build_attested_properties(context, title=source.document.title, created=last_signed_at)
     source_path = PurePosixPath(source.filename)
     filename = f"{source_path.stem}-justerat{source_path.suffix}"
-    document = file_services.render_and_store(
-        session, kind, context, properties, actor=actor, filename=filename
-    )
+    document = file_services.render_and_store(session, kind, context, properties, actor=actor, filename=filename)
     session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=document.id))
     sentence = "fyllde i underskrifterna i protokollet"
     record_audit(session, None, version, "attested_document", sentence, sha256=document.sha256)

@@ -41,16 +41,12 @@ def sign_detached(content: bytes, *, key: Path, certificate: Path) -> bytes:
     if not isinstance(private_key, (RSAPrivateKey, EllipticCurvePrivateKey)):
         raise TypeError("the key must be RSA or an elliptic curve")
     own_certificate = x509.load_pem_x509_certificate(certificate.read_bytes())
-    builder = (
-        PKCS7SignatureBuilder().set_data(content).add_signer(own_certificate, private_key, SHA256())
-    )
+    builder = PKCS7SignatureBuilder().set_data(content).add_signer(own_certificate, private_key, SHA256())
     options = [PKCS7Options.DetachedSignature, PKCS7Options.Binary]
     return builder.sign(Encoding.DER, options)
 
 
-def check_detached(
-    content: bytes, signature: bytes, *, trust: Path, moment: datetime
-) -> SignatureCheck:
+def check_detached(content: bytes, signature: bytes, *, trust: Path, moment: datetime) -> SignatureCheck:
     """Check a detached signature (CMS, DER) of one signer over the content.
 
     Raises:
@@ -95,9 +91,7 @@ def check_pdf(content: bytes, *, trust: Path | None, moment: datetime) -> list[S
         signatures = PdfFileReader(BytesIO(content)).embedded_regular_signatures
         return [
             _to_signature_check(
-                _validate_pdf_signature(signature, _build_validation_context(trust, moment)),
-                moment,
-                in_pdf=True,
+                _validate_pdf_signature(signature, _build_validation_context(trust, moment)), moment, in_pdf=True
             )
             for signature in signatures
         ]
@@ -113,9 +107,7 @@ def _run_coroutine(coroutine: Coroutine[Any, Any, Any]) -> Any:
 
 def _validate_pdf_signature(embedded: Any, context: ValidationContext) -> Any:
     return _run_coroutine(
-        async_validate_pdf_signature(
-            embedded, signer_validation_context=context, key_usage_settings=_ANY_USE
-        )
+        async_validate_pdf_signature(embedded, signer_validation_context=context, key_usage_settings=_ANY_USE)
     )
 
 
@@ -148,9 +140,7 @@ def _get_subject_name(certificate: asn1_x509.Certificate) -> str:
 
 def _build_validation_context(trust: Path | None, moment: datetime) -> ValidationContext:
     return ValidationContext(
-        trust_roots=list(_load_certificates(trust)) if trust else [],
-        moment=moment,
-        allow_fetching=False,
+        trust_roots=list(_load_certificates(trust)) if trust else [], moment=moment, allow_fetching=False
     )
 
 

@@ -75,10 +75,7 @@ class RemoteSigningClient:
         ).encode()
         from app.meetings.signing.services import cms  # noqa: PLC0415 -- large libraries, seldom used
 
-        credentials = {
-            "key": Path(self.settings.key),
-            "certificate": Path(self.settings.certificate),
-        }
+        credentials = {"key": Path(self.settings.key), "certificate": Path(self.settings.certificate)}
         form = {
             "request": b64encode(request).decode(),
             "signature": b64encode(cms.sign_detached(request, **credentials)).decode(),
@@ -98,22 +95,16 @@ class RemoteSigningClient:
 
         payload = self._verify_response(order, answer)
         if payload.get("status") != "signed":
-            raise self._error(
-                "refused_there", message=str(payload.get("message") or "inget skäl angavs")
-            )
+            raise self._error("refused_there", message=str(payload.get("message") or "inget skäl angavs"))
         if payload.get("digest") != {"algorithm": "SHA-256", "value": order.sha256}:
             raise self._error("other_bytes")
         signature = self._decode_base64(payload.get("signature"))
         try:
-            checked = cms.check_detached(
-                order.content, signature, trust=Path(self.settings.trust), moment=clock.now()
-            )
+            checked = cms.check_detached(order.content, signature, trust=Path(self.settings.trust), moment=clock.now())
         except Unreadable as error:
             raise self._error("unreadable") from error
         [signer] = order.signers
-        domain.require_valid_signature(
-            checked, expected_name=signer.name, service=self.settings.name
-        )
+        domain.require_valid_signature(checked, expected_name=signer.name, service=self.settings.name)
         evidence = Evidence(f"underskrift-{order.reference[:8]}.p7s", CMS, signature)
         return VerifiedSignatures({signer.person_id: clock.today()}, "certificate", evidence)
 
@@ -180,8 +171,7 @@ class UploadSigningClient:
             "content": b64encode(order.content).decode(),
             "returnAddress": order.return_to,
             "signers": [
-                {"id": str(signer.person_id), "name": signer.name, "email": signer.email}
-                for signer in order.signers
+                {"id": str(signer.person_id), "name": signer.name, "email": signer.email} for signer in order.signers
             ],
         }
         payload = self._call_json("PUT", self._path(order), body)
@@ -225,28 +215,20 @@ class UploadSigningClient:
         except Unreadable as error:
             raise self._error("unreadable") from error
         if len(checks) != len(order.signers):
-            raise self._error(
-                "wrong_number", found=str(len(checks)), wanted=str(len(order.signers))
-            )
+            raise self._error("wrong_number", found=str(len(checks)), wanted=str(len(order.signers)))
         days_by_person = dict(self._match_signature(signer, checks) for signer in order.signers)
         evidence = Evidence(_signed_filename(order.filename), PDF, content)
         return VerifiedSignatures(days_by_person, "certificate", evidence)
 
-    def _match_signature(
-        self, signer: domain.ToSign, checks: list[SignatureCheck]
-    ) -> tuple[int, date]:
+    def _match_signature(self, signer: domain.ToSign, checks: list[SignatureCheck]) -> tuple[int, date]:
         """Find and validate a signer's one signature, and return their id and its date."""
-        matching = [
-            check for check in checks if domain.matches_certified_name(signer.name, check.name)
-        ]
+        matching = [check for check in checks if domain.matches_certified_name(signer.name, check.name)]
         if len(matching) != 1:
             raise self._error("missing_person", wanted=signer.name)
         [checked] = matching
         if not checked.whole:
             raise self._error("changed_after")
-        domain.require_valid_signature(
-            checked, expected_name=signer.name, service=self.settings.name
-        )
+        domain.require_valid_signature(checked, expected_name=signer.name, service=self.settings.name)
         return signer.person_id, _signature_day(checked)
 
     def _path(self, order: Order) -> str:
@@ -271,9 +253,7 @@ class UploadSigningClient:
         headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"}
         connection = self._connection(parts.scheme, parts.netloc)
         try:
-            connection.request(
-                method, parts.path.rstrip("/") + path, body=request_body, headers=headers
-            )
+            connection.request(method, parts.path.rstrip("/") + path, body=request_body, headers=headers)
             response = connection.getresponse()
             content, status = response.read(_MAX_RESPONSE_BYTES), response.status
         except (OSError, HTTPException) as error:
@@ -335,9 +315,7 @@ def _load_options_file(path: Path | None) -> SigningOptions:
     try:
         options = domain.parse_signing_options(tomllib.loads(path.read_text("utf-8")))
     except (OSError, ValueError) as error:
-        raise SettingsError(
-            f"KLUBBA_SIGNING={path}: filen går inte att läsa som TOML ({error}). Rätta den."
-        ) from error
+        raise SettingsError(f"KLUBBA_SIGNING={path}: filen går inte att läsa som TOML ({error}). Rätta den.") from error
     if options.faults:
         raise SettingsError(f"KLUBBA_SIGNING={path}: {' '.join(options.faults)}")
     return replace(
@@ -356,7 +334,5 @@ def _resolve_file_paths(section: S, folder: Path) -> S:
     paths = {name: folder / file for name, file in names.items() if file}
     missing = [str(path) for path in paths.values() if not path.is_file()]
     if missing:
-        raise SettingsError(
-            f"KLUBBA_SIGNING anger filer som inte finns: {', '.join(missing)}. Rätta sökvägarna."
-        )
+        raise SettingsError(f"KLUBBA_SIGNING anger filer som inte finns: {', '.join(missing)}. Rätta sökvägarna.")
     return replace(section, **{name: str(path) for name, path in paths.items()})

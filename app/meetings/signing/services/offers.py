@@ -15,9 +15,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def offer_previous_minutes(
-    session: Session, meeting: Meeting, items: Sequence[ItemRow]
-) -> list[AnnexOffer]:
+def offer_previous_minutes(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
     """Offer the last attested minutes as an annex to the item on the previous minutes.
 
     The minutes are not masked, so the annex inherits the secrecy marks of their items.
@@ -27,7 +25,5 @@ def offer_previous_minutes(
     if item is None or attested is None:
         return []
     earlier_meeting, attested_file_id, frozen_file_id = attested
-    secrecy = ", ".join(
-        queries.list_provisions(session, earlier_meeting, attested_file_id, frozen_file_id)
-    )
+    secrecy = ", ".join(queries.list_provisions(session, earlier_meeting, attested_file_id, frozen_file_id))
     return [AnnexOffer(item.id, f"Protokoll {earlier_meeting.day.text}", attested_file_id, secrecy)]

@@ -29,14 +29,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.services import get_signable_version
 from app.meetings.signing import domain, queries
-from app.meetings.signing.domain import (
-    Order,
-    RemoteSettings,
-    ServiceRedirect,
-    SigningState,
-    ToSign,
-    VerifiedSignatures,
-)
+from app.meetings.signing.domain import Order, RemoteSettings, ServiceRedirect, SigningState, ToSign, VerifiedSignatures
 from app.meetings.signing.models import SigningRequest
 from app.meetings.signing.services import finish_request, record_signatures
 from app.meetings.signing.services.methods import (
@@ -51,9 +44,7 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
 
 
-def build_remote_form(
-    session: Session, request: SigningRequest, *, return_to: str
-) -> ServiceRedirect:
+def build_remote_form(session: Session, request: SigningRequest, *, return_to: str) -> ServiceRedirect:
     """Return the form that the person's browser takes to the service.
 
     Raises:
@@ -62,14 +53,10 @@ def build_remote_form(
     if request.state not in domain.OPEN_STATES:
         raise DomainError("signing.not_open")
     version = minutes.get_version(session, request.minutes_version_id)
-    return RemoteSigningClient(_get_remote_settings()).start(
-        _build_order(version, request, return_to=return_to)
-    )
+    return RemoteSigningClient(_get_remote_settings()).start(_build_order(version, request, return_to=return_to))
 
 
-def handle_remote_response(
-    session: Session, *, reference: str, response: Mapping[str, Any]
-) -> SigningRequest:
+def handle_remote_response(session: Session, *, reference: str, response: Mapping[str, Any]) -> SigningRequest:
     """Handle a service's response: record the verified signature, or the failure (rule ATT).
 
     A response to a finished request changes nothing, so it may come twice.
@@ -89,9 +76,7 @@ def handle_remote_response(
     return request
 
 
-def _verify_and_record(
-    session: Session, request: SigningRequest, response: Mapping[str, Any]
-) -> None:
+def _verify_and_record(session: Session, request: SigningRequest, response: Mapping[str, Any]) -> None:
     version = get_signable_version(session, request.minutes_version_id)
     order = _build_order(version, request)
     if not order.signers:
@@ -109,11 +94,7 @@ def _verify_and_record(
 
 
 def _build_order(
-    version: MinutesVersion,
-    request: SigningRequest,
-    *,
-    return_to: str = "",
-    sent: FileVersion | None = None,
+    version: MinutesVersion, request: SigningRequest, *, return_to: str = "", sent: FileVersion | None = None
 ) -> Order:
     """Build the order for a service: the file, and the requested signers yet to sign.
 
@@ -128,10 +109,7 @@ def _build_order(
         sha256=file.sha256,
         content=file_services.read_content(file),
         file_id=file.id,
-        signers=tuple(
-            ToSign(signer.person_id, signer.name, signer.person.email or "")
-            for signer in pending_signers
-        ),
+        signers=tuple(ToSign(signer.person_id, signer.name, signer.person.email or "") for signer in pending_signers),
         return_to=return_to,
     )
 
@@ -148,10 +126,7 @@ log = logging.getLogger(__name__)
 
 requests = LeaseQueue(
     SigningRequest,
-    open=and_(
-        SigningRequest.state.in_(domain.OPEN_STATES),
-        SigningRequest.method == AttestationMethod.UPLOADED,
-    ),
+    open=and_(SigningRequest.state.in_(domain.OPEN_STATES), SigningRequest.method == AttestationMethod.UPLOADED),
     due_at=SigningRequest.next_at,
     number=SigningRequest.claims,
 )
@@ -178,9 +153,7 @@ def _process_and_record_errors(lease: Lease) -> None:
     except DomainError as error:
         _fail(lease, errors.format_error(error))
     except Exception:
-        log.exception(
-            "Underskriften %s hos tjänsten gick inte att hämta och hämtas igen.", lease.row_id
-        )
+        log.exception("Underskriften %s hos tjänsten gick inte att hämta och hämtas igen.", lease.row_id)
         _retry_later(lease, "Något gick fel. Klubba försöker igen om en stund.")
 
 

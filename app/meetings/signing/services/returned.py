@@ -37,9 +37,7 @@ if TYPE_CHECKING:
     from app.meetings.signing.queries import SignatureEvidence
 
 
-def receive_signed(
-    session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes
-) -> FileVersion:
+def receive_signed(session: Session, *, actor: Actor, version_id: int, filename: str, content: bytes) -> FileVersion:
     """Compare an uploaded signed PDF with that of the frozen file, and store it (rule ATT).
 
     This records no signature: a person reads the report, and says whose signatures it shows.
@@ -57,9 +55,7 @@ def receive_signed(
         raise DomainError("signing.returned_kind", field="file")
     comparison = _require_same_pages(file_services.read_content(export.file_version), content)
     names_by_id = {signer.person_id: signer.name for signer in version.waiting}
-    report = assess_returned_file(
-        comparison.pages, comparison.added, _check_seals(content), names_by_id
-    )
+    report = assess_returned_file(comparison.pages, comparison.added, _check_seals(content), names_by_id)
     stored_file = file_services.store(
         session,
         actor=actor,
@@ -71,9 +67,7 @@ def receive_signed(
         data={"minutes_version": version.id, **asdict(report)},
     )
     sentence = "lade in en PDF från en e-underskriftstjänst"
-    services.record_audit(
-        session, actor, version.meeting, "received", sentence, sha256=stored_file.sha256
-    )
+    services.record_audit(session, actor, version.meeting, "received", sentence, sha256=stored_file.sha256)
     return stored_file
 
 
@@ -100,9 +94,7 @@ def _check_seals(content: bytes) -> list[SignatureCheck]:
         return []
 
 
-def get_received_pdf(
-    session: Session, version_id: int, file_id: int
-) -> tuple[FileVersion, ReturnedFileReport]:
+def get_received_pdf(session: Session, version_id: int, file_id: int) -> tuple[FileVersion, ReturnedFileReport]:
     """Return a version's uploaded signed PDF and the report on it; raises NotFound."""
     file = files.get_file_version(session, file_id)
     stored = dict(file.data or {})
@@ -181,11 +173,7 @@ def _check_frozen_file(version: MinutesVersion) -> Iterator[Finding]:
 
 
 def _check_file_intact(file: FileVersion) -> list[str]:
-    return (
-        [f"Filen {file.filename} är ändrad eller borta."]
-        if file_services.describe_file_damage(file.sha256)
-        else []
-    )
+    return [f"Filen {file.filename} är ändrad eller borta."] if file_services.describe_file_damage(file.sha256) else []
 
 
 def _check_evidence(proof: SignatureEvidence) -> Iterator[str]:
@@ -193,15 +181,10 @@ def _check_evidence(proof: SignatureEvidence) -> Iterator[str]:
     if faults := _check_file_intact(proof.file):
         yield from faults
     elif proof.sent is not None:
-        prefix_sha256 = hashlib.sha256(
-            file_services.read_content(proof.file)[: proof.sent.size]
-        ).hexdigest()
+        prefix_sha256 = hashlib.sha256(file_services.read_content(proof.file)[: proof.sent.size]).hexdigest()
         if prefix_sha256 != proof.sent.sha256:
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
-    elif (
-        proof.by_digest
-        and _read_signed_digest(file_services.read_content(proof.file)) != proof.sha256
-    ):
+    elif proof.by_digest and _read_signed_digest(file_services.read_content(proof.file)) != proof.sha256:
         yield "Underskriften gäller en annan fil än den låsta."
 
 

@@ -15,11 +15,7 @@ KIND_LABELS = {
     PaperKind.INTERIM: "Delårsrapport",
     PaperKind.ANNUAL: "Årsredovisning",
 }
-KIND_PATHS = {
-    PaperKind.PLAN: "verksamhetsplan",
-    PaperKind.INTERIM: "delarsrapport",
-    PaperKind.ANNUAL: "arsredovisning",
-}
+KIND_PATHS = {PaperKind.PLAN: "verksamhetsplan", PaperKind.INTERIM: "delarsrapport", PaperKind.ANNUAL: "arsredovisning"}
 KIND_DEFINITE_FORMS = {
     PaperKind.PLAN: "verksamhetsplanen",
     PaperKind.INTERIM: "delårsrapporten",
@@ -56,10 +52,7 @@ STATE_LABELS = {
     DocumentState.AUDITED: "Reviderad",
     DocumentState.CLOSED: "Avslutad",
 }
-STATE_MARKS = dict.fromkeys(DocumentState, "done") | {
-    DocumentState.DRAFTING: "draft",
-    DocumentState.PROPOSED: "locked",
-}
+STATE_MARKS = dict.fromkeys(DocumentState, "done") | {DocumentState.DRAFTING: "draft", DocumentState.PROPOSED: "locked"}
 
 
 def has_reached(state: DocumentState, target_state: DocumentState) -> bool:
@@ -141,19 +134,14 @@ def build_proposed_clauses(kind: PaperKind, year: int) -> tuple[str, ...]:
 def build_agenda_background(kind: PaperKind, year: int) -> str:
     """Return the background text that precedes the proposal on the agenda."""
     kind_text = {
-        PaperKind.PLAN: (
-            "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."
-        ),
+        PaperKind.PLAN: ("Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."),
         PaperKind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
         PaperKind.ANNUAL: (
             "När den är fastställd undertecknar ledamöterna den. Därefter granskar revisorerna "
             "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
         ),
     }[kind]
-    return (
-        f"Kansliet har upprättat ett förslag till {KIND_LABELS[kind].lower()} för {year}. "
-        f"{kind_text}"
-    )
+    return f"Kansliet har upprättat ett förslag till {KIND_LABELS[kind].lower()} för {year}. {kind_text}"
 
 
 def format_decision_reference(paragraph_label: str, day: date) -> str:
@@ -204,9 +192,7 @@ def is_frozen(_actor: Actor | None, obj: object | None) -> bool:
     return getattr(obj, "state", None) is not DocumentState.DRAFTING
 
 
-READ_DOCUMENT = permission(
-    "year_document.read", is_office, (is_board, is_frozen), (is_auditor, is_frozen)
-)
+READ_DOCUMENT = permission("year_document.read", is_office, (is_board, is_frozen), (is_auditor, is_frozen))
 WRITE_DOCUMENT = permission("year_document.write", is_office)
 # The service checks whose signature is awaited (rule F22).
 SIGN_DOCUMENT = permission("year_document.sign", has_role(*REGULARS))
@@ -216,14 +202,12 @@ HAND_IN_AUDIT = permission("year_document.hand_in_audit", is_office, is_auditor)
 SENTENCES = {
     "year_document.too_early": "Det är för tidigt att börja på {title}.",
     "year_document.frozen": (
-        "Dokumentet är låst och kan inte ändras. Det kan låsas upp fram till att styrelsen har "
-        "fastställt det."
+        "Dokumentet är låst och kan inte ändras. Det kan låsas upp fram till att styrelsen har fastställt det."
     ),
     "year_document.has_case": "Dokumentet har varit låst och finns i diariet. Det tas inte bort.",
     "year_document.no_heading": "Skriv en rubrik.",
     "year_document.usual_section": (
-        "Avsnittet är obligatoriskt och kan inte tas bort. Utan text och tabeller skrivs det "
-        "inte ut."
+        "Avsnittet är obligatoriskt och kan inte tas bort. Utan text och tabeller skrivs det inte ut."
     ),
     "year_document.other_order": "Listan har ändrats under tiden. Ladda om sidan.",
     "year_document.no_alt_text": "Beskriv vad bilden visar.",
@@ -240,14 +224,11 @@ SENTENCES = {
     ),
     "year_document.flawed": "Dokumentet kan inte låsas ännu. {flaws}",
     "year_document.holds_number": (
-        "Texten innehåller något som ser ut som ett personnummer. Ta bort det, eller skriv varför "
-        "det får stå kvar."
+        "Texten innehåller något som ser ut som ett personnummer. Ta bort det, eller skriv varför det får stå kvar."
     ),
     "year_document.not_proposed": "Åtgärden kan bara utföras medan dokumentet är ett låst förslag.",
     "year_document.not_adopted": "Dokumentet är inte fastställt, så det kan ändras som det är.",
-    "year_document.answered": (
-        "En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."
-    ),
+    "year_document.answered": ("En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."),
     "year_document.no_cause": "Skriv varför dokumentet rättas.",
     "year_document.replaced": "Dokumentet är ersatt av en rättad version. Ladda om sidan.",
     "year_document.no_meeting": "Välj ett av styrelsens kommande sammanträden.",
@@ -260,8 +241,7 @@ SENTENCES = {
     "year_document.no_reason": "Skriv varför ledamoten inte undertecknar.",
     "year_document.nobody_signs": "Minst en ledamot måste underteckna.",
     "year_document.signature_stays": (
-        "Underskriften kan inte tas bort: ledamoten har lämnat den själv, eller så har alla "
-        "undertecknat."
+        "Underskriften kan inte tas bort: ledamoten har lämnat den själv, eller så har alla undertecknat."
     ),
     "year_document.day_outside": "Ange en dag från och med den {first} till och med i dag.",
     "year_document.not_final": (
@@ -276,9 +256,7 @@ SENTENCES = {
     "year_document.no_auditor": "Skriv vem som har undertecknat berättelsen.",
     "year_document.audit_twice": "Den här filen är redan lämnad, som berättelse från {auditor}.",
     "year_document.only_audit": "Den enda revisionsberättelsen kan bytas ut, men inte tas bort.",
-    "year_document.names_secret": (
-        "Dokumentet nämner en insats med sekretess. Skriv varför det ändå får lämnas ut."
-    ),
+    "year_document.names_secret": ("Dokumentet nämner en insats med sekretess. Skriv varför det ändå får lämnas ut."),
     "year_document.not_published": "Publicera årsredovisningen först.",
     "year_document.audit_sensitive": "Skriv varför filen kan publiceras, eller be om en ny fil.",
     "year_document.answer_came": (

@@ -57,18 +57,13 @@ def collect_texts(
     application: Mapping[str, Mapping[str, Any]], reports: Sequence[AcceptedReport], last_day: date
 ) -> dict[str, str]:
     """Collect the owner's texts from the application and the year's reports to ``last_day``."""
-    reports = [
-        report
-        for report in reports
-        if report.ends_on.year == last_day.year and report.ends_on <= last_day
-    ]
+    reports = [report for report in reports if report.ends_on.year == last_day.year and report.ends_on <= last_day]
     events: dict[str, AcceptedReport] = {}
     for report in reports:
         if happened := (report.answers.get("happened") or "").strip():
             events.setdefault(happened, report)
     paragraphs = [
-        f"**{_describe_months(report)}**\n{text}" if len(events) > 1 else text
-        for text, report in events.items()
+        f"**{_describe_months(report)}**\n{text}" if len(events) > 1 else text for text, report in events.items()
     ]
     outcome = (report.answers.get(name) for report in reports for name in ("learned", "taken_over"))
     texts = {
@@ -134,9 +129,7 @@ class InitiativePage:
             withheld = TEXT_HEADINGS
         elif not self.is_reviewed and self.has_small_groups:
             withheld = _FROM_REPORTS
-        return {
-            name: text for name, text in self.offered_texts.items() if text and name not in withheld
-        }
+        return {name: text for name, text in self.offered_texts.items() if text and name not in withheld}
 
     @property
     def needs_review(self) -> bool:
@@ -170,19 +163,12 @@ def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
     counts = {name: cell.text for name, cell in cells.items() if cell.value}
     if "participants" in counts:
         genders = join_words(
-            f"{counts[name]} {word}"
-            for name, word in (("women", "kvinnor"), ("men", "män"))
-            if name in counts
+            f"{counts[name]} {word}" for name, word in (("women", "kvinnor"), ("men", "män")) if name in counts
         )
         breakdown = f", varav {genders}" if genders else ""
-        yield (
-            f"Under redovisningsperioden hade insatsen {counts['participants']} "
-            f"deltagare{breakdown}."
-        )
+        yield (f"Under redovisningsperioden hade insatsen {counts['participants']} deltagare{breakdown}.")
     if "ended" in counts:
-        breakdown = (
-            f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""
-        )
+        breakdown = f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""
         yield f"Av deltagarna avslutades {counts['ended']}{breakdown}."
     if "volume" in counts:
         yield f"{counts['volume']} deltagare är redovisade bara som antal."
@@ -217,13 +203,9 @@ def _find_participants(table: Table | None, initiative_id: int) -> dict[str, Cel
     return {}
 
 
-def build_annex(
-    heading: str, computed: Sequence[Part], pages: Sequence[InitiativePage]
-) -> tuple[Chapter, ...]:
+def build_annex(heading: str, computed: Sequence[Part], pages: Sequence[InitiativePage]) -> tuple[Chapter, ...]:
     """Build the annex: the overview without its goal tables, then a page per initiative."""
-    overview = tuple(
-        part for part in computed if not (isinstance(part, Table) and part.key.startswith("goals-"))
-    )
+    overview = tuple(part for part in computed if not (isinstance(part, Table) and part.key.startswith("goals-")))
     chapters = [page.chapter for page in pages]
     if chapters and all(isinstance(part, str) for part in overview):  # too little to fill a page
         chapters[0] = replace(chapters[0], starts_page=False)

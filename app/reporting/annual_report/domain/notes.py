@@ -38,8 +38,7 @@ def split_notes(text: str) -> tuple[str, list[OwnNote]]:
             bodies[-1].append(line)
     comment, *texts = ("\n".join(lines).strip("\r\n") for lines in bodies)
     return comment, [
-        OwnNote(heading, (body,) if body.strip() else ())
-        for heading, body in zip(headings, texts, strict=True)
+        OwnNote(heading, (body,) if body.strip() else ()) for heading, body in zip(headings, texts, strict=True)
     ]
 
 
@@ -55,10 +54,7 @@ def _split_blocks(blocks: Iterable[Block]) -> tuple[str, list[OwnNote]]:
         else:
             bodies[-1].append(block)
     comment, *texts = map(RichText.from_blocks, bodies)
-    return comment, [
-        OwnNote(heading, (body,) if body else ())
-        for heading, body in zip(headings, texts, strict=True)
-    ]
+    return comment, [OwnNote(heading, (body,) if body else ()) for heading, body in zip(headings, texts, strict=True)]
 
 
 def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator[Part]:
@@ -81,9 +77,7 @@ def describe_references(text: str, notes: Sequence[Part]) -> Iterator[str]:
     """Yield a reminder of what each note number in a text now refers to; numbers can shift."""
     captions = [table.caption for table in iter_tables([Chapter("", tuple(notes))])]
     captions += [part.text for part in notes if isinstance(part, Caption)]
-    names = {
-        int(label[1]): label.string[label.end() :] for label in map(_LABEL.match, captions) if label
-    }
+    names = {int(label[1]): label.string[label.end() :] for label in map(_LABEL.match, captions) if label}
     lines = (line for line in text.split("\n") if not _HEADING.fullmatch(line))
     for number in dict.fromkeys(map(int, _REFERENCE.findall("\n".join(lines)))):
         description = f"som nu är ”{names[number]}”" if number in names else "som inte finns"

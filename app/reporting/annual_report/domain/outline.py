@@ -9,15 +9,7 @@ from typing import TypeVar
 
 from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements
 from app.funding.figures.domain import prose, secrecy
-from app.funding.figures.domain.exhibits import (
-    Caption,
-    Chapter,
-    Part,
-    Picture,
-    Table,
-    iter_tables,
-    iter_words,
-)
+from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report.domain import initiatives, notes
@@ -48,9 +40,7 @@ def _computed_section(key: str, hint: str = "", level: int = 1) -> SectionTempla
     return SectionTemplate(key, HEADINGS[key], hint, level, (key,))
 
 
-def _required_section(
-    key: str, heading: str, hint: str, *exhibits: str, level: int = 2
-) -> SectionTemplate:
+def _required_section(key: str, heading: str, hint: str, *exhibits: str, level: int = 2) -> SectionTemplate:
     return SectionTemplate(key, heading, hint, level, exhibits, required=True)
 
 
@@ -143,29 +133,17 @@ OUTLINES = {
         _NOTES,
     ),
     PaperKind.PLAN: (
-        _required_section(
-            "purpose", "Förbundets uppdrag", "Medlemmarna, ändamålet och målgrupperna.", level=1
-        ),
+        _required_section("purpose", "Förbundets uppdrag", "Medlemmarna, ändamålet och målgrupperna.", level=1),
         SectionTemplate("needs", "Omvärld och behov", "De behov som medlemmarna ser inför året."),
-        _required_section(
-            "goals", "Mål och inriktning", "Vad förbundet ska uppnå under året.", GOALS, level=1
-        ),
-        _computed_section(
-            "planned", "Vilka insatser som fortsätter, och vad det finns utrymme för."
-        ),
-        SectionTemplate(
-            "followup", "Uppföljning", "Hur och när styrelsen följer målen och ekonomin."
-        ),
+        _required_section("goals", "Mål och inriktning", "Vad förbundet ska uppnå under året.", GOALS, level=1),
+        _computed_section("planned", "Vilka insatser som fortsätter, och vad det finns utrymme för."),
+        SectionTemplate("followup", "Uppföljning", "Hur och när styrelsen följer målen och ekonomin."),
         _computed_section("budget", "Vad budgeten bygger på, och hur det egna kapitalet används."),
         _computed_section("contributions"),
     ),
 }
-CUSTOM_SECTION = SectionTemplate(
-    "", "", "Ett eget avsnitt. Det följer med till nästa års dokument."
-)
-_CUSTOM_ANNEX = SectionTemplate(
-    "", "", "En egen bilaga. Rubriken och texten följer med till nästa års dokument."
-)
+CUSTOM_SECTION = SectionTemplate("", "", "Ett eget avsnitt. Det följer med till nästa års dokument.")
+_CUSTOM_ANNEX = SectionTemplate("", "", "En egen bilaga. Rubriken och texten följer med till nästa års dokument.")
 _ANNEX_PREFIX = "annex-"
 
 # A document cannot be frozen without these tables; no explanation can replace them.
@@ -209,12 +187,7 @@ ANNEX_LABELS = {
     AnnexKind.VIEWS: "Medlemmarnas synpunkter vid samrådet",
 }
 ANNEXES = {  # a first document has the first of them
-    PaperKind.ANNUAL: (
-        AnnexKind.INITIATIVES,
-        AnnexKind.INDICATORS,
-        AnnexKind.SOCIAL,
-        AnnexKind.SCORECARD,
-    ),
+    PaperKind.ANNUAL: (AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL, AnnexKind.SCORECARD),
     PaperKind.INTERIM: (AnnexKind.INITIATIVES, AnnexKind.SCORECARD),
     PaperKind.PLAN: (AnnexKind.VIEWS, AnnexKind.SCORECARD),
 }
@@ -280,9 +253,7 @@ class Draft:
     @property
     def body(self) -> list[DraftSection]:
         """The sections of the main text, excluding annexes and own notes."""
-        return [
-            section for section in self.sections if not (section.is_annex or self.is_note(section))
-        ]
+        return [section for section in self.sections if not (section.is_annex or self.is_note(section))]
 
     def is_note(self, section: DraftSection) -> bool:
         """Tell whether an own section is headed as a note, and so is printed among the notes."""
@@ -301,9 +272,7 @@ class Draft:
     def parts(self, section: DraftSection) -> tuple[Part, ...]:
         """Return what is printed under a heading: the prose, its pictures, then its tables."""
         keys = get_section_template(self.computed.kind, section.key).exhibits
-        tables = self._filter_publishable(
-            [part for key in keys for part in self._get_exhibits(key)]
-        )
+        tables = self._filter_publishable([part for key in keys for part in self._get_exhibits(key)])
         text = prose.fill_fields(section.text, self.computed.fields)
         pictures = [
             replace(picture, caption=prose.fill_fields(picture.caption, self.computed.fields))
@@ -350,17 +319,9 @@ class Draft:
         if explanations := self._filter_publishable(self._list_explanations()):
             keys = [section.key for section in self.body]
             insert_at = keys.index("notes") + 1 if "notes" in keys else len(keys)
-            all_chapters.insert(
-                insert_at, Chapter(EXPLANATIONS_HEADING, explanations, 2 if "notes" in keys else 1)
-            )
-        printed = [
-            chapter
-            for index, chapter in enumerate(all_chapters)
-            if _is_printed(all_chapters, index)
-        ]
-        return tuple(
-            chapter if index else replace(chapter, level=1) for index, chapter in enumerate(printed)
-        )
+            all_chapters.insert(insert_at, Chapter(EXPLANATIONS_HEADING, explanations, 2 if "notes" in keys else 1))
+        printed = [chapter for index, chapter in enumerate(all_chapters) if _is_printed(all_chapters, index)]
+        return tuple(chapter if index else replace(chapter, level=1) for index, chapter in enumerate(printed))
 
     @property
     def numbers(self) -> dict[int, str]:
@@ -369,9 +330,7 @@ class Draft:
         numbers_by_id, chapter, part = {}, 0, 0
         for index, section in enumerate(self.body):
             if _is_printed(all_chapters, index):
-                chapter, part = (
-                    (chapter, part + 1) if chapter and section.level > 1 else (chapter + 1, 0)
-                )
+                chapter, part = (chapter, part + 1) if chapter and section.level > 1 else (chapter + 1, 0)
                 numbers_by_id[section.id] = f"{chapter}.{part}" if part else str(chapter)
         return numbers_by_id
 
@@ -386,9 +345,7 @@ class Draft:
     def chosen_annexes(self) -> dict[str, tuple[Chapter, ...]]:
         """The chapters of each chosen annex in order; none for an empty one."""
         annexes = {
-            key: tuple(
-                replace(chapter, parts=self._filter_publishable(chapter.parts)) for chapter in annex
-            )
+            key: tuple(replace(chapter, parts=self._filter_publishable(chapter.parts)) for chapter in annex)
             for key, annex in self.annexes.items()
         }
         for section in self.sections:
@@ -428,12 +385,7 @@ class Draft:
         if secrecy.find_names([text], self.secret_names):
             remarks.append(prose.Remark(secrecy.NAMED_IN_PROSE, stops=False))
         if notes.has_references(section.text):
-            printed = [
-                part
-                for other in self.sections
-                if other.key == "notes"
-                for part in self.parts(other)
-            ]
+            printed = [part for other in self.sections if other.key == "notes" for part in self.parts(other)]
             references = notes.describe_references(section.text, printed)
             remarks += [prose.Remark(sentence, stops=False) for sentence in references]
         if self.computed.kind is not PaperKind.PLAN and section.key != "notes":
@@ -463,20 +415,9 @@ class Draft:
             if not section.is_annex or section.key in self.annex_order
             for remark in self.remarks(section)
         )
-        names = join_words(
-            self.get_annex_name(key)
-            for key, chapters in self.chosen_annexes.items()
-            if not chapters
-        )
-        empty_annex_flaws = (
-            [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
-        )
-        flaws = [
-            *self._iter_figure_flaws(),
-            *in_sections,
-            *self._list_unreviewed(),
-            *empty_annex_flaws,
-        ]
+        names = join_words(self.get_annex_name(key) for key, chapters in self.chosen_annexes.items() if not chapters)
+        empty_annex_flaws = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
+        flaws = [*self._iter_figure_flaws(), *in_sections, *self._list_unreviewed(), *empty_annex_flaws]
         return sorted(flaws, key=lambda flaw: not flaw.stops)
 
     def _list_unreviewed(self) -> list[Flaw]:
@@ -499,16 +440,12 @@ class Draft:
         if self.missing_essential_headings:
             stopping = (missing for missing in self.computed.lacks if missing.stops)
             lacks = [Flaw(missing.text, stops=True, href=missing.href) for missing in stopping]
-            yield from lacks or [
-                Flaw(f"{self.missing_essential_headings[0]} går inte att räkna fram.", stops=True)
-            ]
+            yield from lacks or [Flaw(f"{self.missing_essential_headings[0]} går inte att räkna fram.", stops=True)]
             return
         for check in self.checks:
             if check.key not in self.explanations:
                 yield Flaw(check.text, check.stops, check=True)
-            for remark in prose.check_prose(
-                self.explanations.get(check.key, ""), self.computed.fields
-            ):
+            for remark in prose.check_prose(self.explanations.get(check.key, ""), self.computed.fields):
                 if remark.stops:
                     yield Flaw(f"{EXPLANATIONS_HEADING}: {remark.text}", stops=True, check=True)
 
@@ -520,15 +457,11 @@ class Draft:
             for chapter in (cover, *self.chapters, *self.annexed)
             for part in (chapter.heading, *chapter.parts)
             for text in iter_words(part)
-            for finding in sensitive.scan_text(
-                text, place=place, where=f"avsnittet {chapter.heading}"
-            )
+            for finding in sensitive.scan_text(text, place=place, where=f"avsnittet {chapter.heading}")
         ]
 
 
 def _is_printed(chapters: Sequence[Chapter], index: int) -> bool:
     """Return whether a chapter or any of its subchapters has content."""
-    subchapters = takewhile(
-        lambda chapter: chapter.level > chapters[index].level, chapters[index + 1 :]
-    )
+    subchapters = takewhile(lambda chapter: chapter.level > chapters[index].level, chapters[index + 1 :])
     return any(chapter.parts for chapter in (chapters[index], *subchapters))

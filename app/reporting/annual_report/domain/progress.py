@@ -50,9 +50,7 @@ class NextStep:
 
 def list_stages(kind: PaperKind) -> list[Stage]:
     """Return the steps that a kind of document takes."""
-    return [
-        stage for stage in Stage if kind is PaperKind.ANNUAL or stage not in _ANNUAL_ONLY_STAGES
-    ]
+    return [stage for stage in Stage if kind is PaperKind.ANNUAL or stage not in _ANNUAL_ONLY_STAGES]
 
 
 def next_step(status: DocumentProgress) -> NextStep:
@@ -85,27 +83,18 @@ def _next_step_before_adoption(status: DocumentProgress) -> NextStep:
 
 def _next_step_after_adoption(status: DocumentProgress) -> NextStep:
     if status.state is DocumentState.ADOPTED:
-        return NextStep(
-            Stage.SIGN, f"Väntar på underskrift av {join_words(status.unsigned) or 'styrelsen'}."
-        )
+        return NextStep(Stage.SIGN, f"Väntar på underskrift av {join_words(status.unsigned) or 'styrelsen'}.")
     if status.state is DocumentState.SIGNED and not status.sent:
         text = "Årsredovisningen är undertecknad."
         return NextStep(Stage.SEND, text, "Skicka till revisorer och medlemmar", "skicka")
     if status.state is DocumentState.SIGNED:
-        text = (
-            "Revisorerna granskar. De kan lämna sin berättelse här, eller skicka den till kansliet."
-        )
+        text = "Revisorerna granskar. De kan lämna sin berättelse här, eller skicka den till kansliet."
         return NextStep(Stage.AUDIT, text, "Lämna revisionsberättelsen", "revisionsberattelse")
     denied_text = f" {join_words(status.denied)} har inte beviljat den." if status.denied else ""
     if status.state is DocumentState.CLOSED:
         return NextStep(None, f"Alla medlemmar har prövat ansvarsfriheten.{denied_text}")
     if status.without_audit:
-        text = (
-            f"{pluralize(status.without_audit, 'En medlem', 'medlemmar')} har inte fått "
-            "berättelsen."
-        )
-        return NextStep(
-            Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka"
-        )
+        text = f"{pluralize(status.without_audit, 'En medlem', 'medlemmar')} har inte fått berättelsen."
+        return NextStep(Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka")
     text = f"Väntar på beslut från {join_words(status.unanswered)}."
     return NextStep(Stage.DISCHARGE, text, "Registrera medlemmarnas beslut", "ansvarsfrihet")

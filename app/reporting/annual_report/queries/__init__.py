@@ -24,20 +24,8 @@ from app.kernel.database import audit_log, db, editing
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import (
-    DocumentState,
-    PaperKind,
-    Signatory,
-    SignatureAnswer,
-    progress,
-)
-from app.reporting.annual_report.models import (
-    AuditReport,
-    Discharge,
-    YearDocument,
-    YearSection,
-    YearSending,
-)
+from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory, SignatureAnswer, progress
+from app.reporting.annual_report.models import AuditReport, Discharge, YearDocument, YearSection, YearSending
 
 
 def _select_current() -> Select[YearDocument]:
@@ -64,9 +52,7 @@ def get_document(session: Session, document_id: int, *, locked: bool = False) ->
     """
     if locked:
         session.flush()
-    year_document = session.get(
-        YearDocument, document_id, with_for_update=locked, populate_existing=locked
-    )
+    year_document = session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked)
     if db.or_404(year_document).replaced_on:
         raise DomainError("year_document.replaced")
     return db.or_404(year_document)
@@ -76,10 +62,7 @@ def map_documents_by_kind(session: Session, year: int) -> dict[PaperKind, YearDo
     """Return a year's existing documents by kind."""
 
     def load() -> dict[PaperKind, YearDocument]:
-        return {
-            document.kind: document
-            for document in db.execute(session, _select_for_year(year=year)).scalars()
-        }
+        return {document.kind: document for document in db.execute(session, _select_for_year(year=year)).scalars()}
 
     return db.memoize(session, f"documents of {year}", load)
 
@@ -117,8 +100,7 @@ def list_board_regulars(session: Session, day: date) -> list[Signatory]:
     seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
     regular_seats = sorted((seat for seat in seats if seat.role in domain.REGULARS), key=_role_rank)
     return [
-        Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "")
-        for seat in regular_seats
+        Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "") for seat in regular_seats
     ]
 
 
@@ -171,9 +153,7 @@ def list_discharge_rows(session: Session, year: int) -> list[DischargeRow]:
             Discharge.remark,
             Discharge.extract_id,
         )
-        .outerjoin(
-            Discharge, (Discharge.member_id == member.id) & (Discharge.document_id == document_id)
-        )
+        .outerjoin(Discharge, (Discharge.member_id == member.id) & (Discharge.document_id == document_id))
         .where(or_(member.left_on.is_(None), member.left_on > date(year, 1, 1)))
         .where(or_(member.joined_on.is_(None), member.joined_on <= date(year, 12, 31)))
         .order_by(member.position, member.id)
@@ -238,11 +218,7 @@ def list_adopted_documents(session: Session) -> Sequence[YearDocument]:
 
 def get_referral_text(session: Session, document: YearDocument | None) -> str:
     """Return the board's wording if it referred the document back to draft, otherwise ""."""
-    if (
-        document is None
-        or document.state is not DocumentState.DRAFTING
-        or document.frozen_id is None
-    ):
+    if document is None or document.state is not DocumentState.DRAFTING or document.frozen_id is None:
         return ""
     return _get_audit_detail(session, document, "reopen", "sent_back")
 
@@ -258,18 +234,14 @@ def describe_correction(session: Session, document: YearDocument | None) -> str:
 def _get_audit_detail(session: Session, document: YearDocument, action: str, detail: str) -> str:
     """Return a detail from the document's latest audit entry for an action, or ""."""
     entries = (
-        entry
-        for entry in audit_log.list_entries(session, document)
-        if entry.action == f"year_document.{action}"
+        entry for entry in audit_log.list_entries(session, document) if entry.action == f"year_document.{action}"
     )
     return str(next((entry.details.get(detail, "") for entry in entries), ""))
 
 
 def get_section(document: YearDocument, section_id: int) -> YearSection:
     """Return a section of the given document; raises NotFound."""
-    return db.or_404(
-        next((candidate for candidate in document.sections if candidate.id == section_id), None)
-    )
+    return db.or_404(next((candidate for candidate in document.sections if candidate.id == section_id), None))
 
 
 def load_frozen_paper(document: YearDocument) -> exhibits.WholeDocument:
@@ -290,11 +262,7 @@ def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen |
     document = find_document(session, kind, year)
     if document is None or not domain.must_match_books(kind, document.state):
         return None
-    return Frozen(
-        document.title,
-        document.path,
-        tuple(exhibits.iter_tables(load_frozen_paper(document).chapters)),
-    )
+    return Frozen(document.title, document.path, tuple(exhibits.iter_tables(load_frozen_paper(document).chapters)))
 
 
 def find_locked_document_title(session: Session, ends_on: date) -> str:
@@ -307,9 +275,7 @@ def find_locked_document_title(session: Session, ends_on: date) -> str:
 
 def find_sealed_export(session: Session, document: YearDocument) -> PdfExport | None:
     """Return the export job of a final document's sealed PDF, or None."""
-    return (
-        sealing.find_export(session, document.final_id, sealed=True) if document.final_id else None
-    )
+    return sealing.find_export(session, document.final_id, sealed=True) if document.final_id else None
 
 
 def get_document_file(session: Session, document: YearDocument, file_id: int) -> FileVersion:
@@ -367,9 +333,7 @@ def find_deciding_meeting(session: Session, document: YearDocument) -> Meeting |
     if document.meeting_on is None:
         return None
     meetings = agenda_queries.list_meetings_about_case(session, db.or_404(document.case_id))
-    return next(
-        (candidate for candidate in meetings if candidate.held_on == document.meeting_on), None
-    )
+    return next((candidate for candidate in meetings if candidate.held_on == document.meeting_on), None)
 
 
 def publication_version(session: Session, document: YearDocument) -> int:

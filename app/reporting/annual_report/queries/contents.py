@@ -27,9 +27,7 @@ from app.reporting.annual_report.models import YearDocument, YearPicture
 
 def get_picture(document: YearDocument, picture_id: int) -> YearPicture:
     """Return a picture of the given document; raises NotFound."""
-    return db.or_404(
-        next((picture for picture in document.pictures if picture.id == picture_id), None)
-    )
+    return db.or_404(next((picture for picture in document.pictures if picture.id == picture_id), None))
 
 
 def list_pictures(document: YearDocument, section_id: int | None) -> list[YearPicture]:
@@ -61,9 +59,7 @@ def list_member_names(session: Session, year: int) -> tuple[str, ...]:
 
 def build_board_table(session: Session, year: int) -> Table | None:
     boards = (body for body in organisation.list_bodies(session) if body.kind is BodyKind.BOARD)
-    seats = [
-        seat for body in boards for seat in organisation.list_body_seats(session, body_id=body.id)
-    ]
+    seats = [seat for body in boards for seat in organisation.list_body_seats(session, body_id=body.id)]
     others = organisation.list_seats_outside_bodies(session)
     auditors = (seat for seat in others if seat.role is Role.AUDITOR)
     return board.build_board_table(year, map(_to_term, seats), map(_to_term, auditors))
@@ -95,17 +91,13 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
         return []
     open_ids = {row.id for row in initiative_queries.map_public_initiatives(session).values()}
     marked_ids = _list_marked_applications(session)
-    answers = _load_answers(
-        session, (_find_describing_application(row, last_day).id for row in running_initiatives)
-    )
+    answers = _load_answers(session, (_find_describing_application(row, last_day).id for row in running_initiatives))
     facts = []
     for schedule in report_queries.load_schedules(session, running_initiatives):
         initiative = schedule.initiative
         is_marked = not marked_ids.isdisjoint(initiative_queries.list_application_ids(initiative))
         texts = initiatives.collect_texts(
-            answers[_find_describing_application(initiative, last_day).id],
-            _list_accepted_reports(schedule),
-            last_day,
+            answers[_find_describing_application(initiative, last_day).id], _list_accepted_reports(schedule), last_day
         )
         facts.append(
             initiatives.InitiativeFacts(
@@ -152,12 +144,8 @@ def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, d
     return answers
 
 
-def _list_accepted_reports(
-    schedule: report_queries.Schedule,
-) -> Sequence[initiatives.AcceptedReport]:
+def _list_accepted_reports(schedule: report_queries.Schedule) -> Sequence[initiatives.AcceptedReport]:
     return [
-        initiatives.AcceptedReport(
-            schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers
-        )
+        initiatives.AcceptedReport(schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers)
         for number, version in schedule.accepted.items()
     ]

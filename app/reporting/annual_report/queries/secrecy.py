@@ -19,9 +19,7 @@ class Outlet(StrEnum):
     MAIL = "mail"
 
 
-def list_findings(
-    session: Session, document: YearDocument, outlet: Outlet
-) -> list[SensitiveFinding]:
+def list_findings(session: Session, document: YearDocument, outlet: Outlet) -> list[SensitiveFinding]:
     """List the secret names in a final document not approved for release (rule O3)."""
     names = list_secret_names(session) if document.final_id else ()
     if not names:
@@ -44,9 +42,7 @@ def is_public(session: Session, document: YearDocument) -> bool:
 
 def list_public_documents(session: Session) -> list[YearDocument]:
     """Return the publicly readable documents, latest year first."""
-    return [
-        document for document in queries.list_documents(session) if is_public(session, document)
-    ]
+    return [document for document in queries.list_documents(session) if is_public(session, document)]
 
 
 def list_withheld_documents(session: Session, case_id: int) -> list[YearDocument]:

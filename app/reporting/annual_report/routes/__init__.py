@@ -22,24 +22,12 @@ from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui, web
 from app.kernel.http.authz import authorize, require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_xlsx,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.queries.by_link import list_person_ids_with_login
 from app.reporting.annual_report import documents, domain, queries, services
-from app.reporting.annual_report.domain import (
-    READ_DOCUMENT,
-    DocumentState,
-    PaperKind,
-    outline,
-    progress,
-)
+from app.reporting.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, outline, progress
 from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
@@ -77,11 +65,7 @@ def get_draft_for_editing(year: int, slug: str) -> YearDocument:
     A POST goes through, so that the service rejects it and the form is shown again.
     """
     year_document = get_document_or_404(year, slug, domain.WRITE_DOCUMENT)
-    return (
-        year_document
-        if request.method == "POST"
-        else redirect_unless_state(year_document, DocumentState.DRAFTING)
-    )
+    return year_document if request.method == "POST" else redirect_unless_state(year_document, DocumentState.DRAFTING)
 
 
 def _url_args(year_document: YearDocument) -> dict[str, Any]:
@@ -94,9 +78,7 @@ def address(year_document: YearDocument, page: str = "document", **more: Any) ->
     return url_for(f"annual_report.{page}", **_url_args(year_document), **more)
 
 
-def run_document_service(
-    service: Callable[..., object], year_document: YearDocument, **service_kwargs: Any
-) -> None:
+def run_document_service(service: Callable[..., object], year_document: YearDocument, **service_kwargs: Any) -> None:
     """Run a service on a document in a transaction; a domain error becomes an error page."""
     with db.transaction() as session:
         service(session, actor=require_actor(), document_id=year_document.id, **service_kwargs)
@@ -106,17 +88,12 @@ def redirect_with_message(
     message: str, year_document: YearDocument, page: str = "document", **url_args: Any
 ) -> ViewResponse:
     """Flash a message and redirect to one of a document's pages."""
-    return flash_and_redirect(
-        message, f"annual_report.{page}", **_url_args(year_document), **url_args
-    )
+    return flash_and_redirect(message, f"annual_report.{page}", **_url_args(year_document), **url_args)
 
 
 def state_tag(year_document: YearDocument) -> dict[str, str]:
     """Return the label and style of a document's state tag."""
-    return {
-        "state": domain.STATE_LABELS[year_document.state],
-        "kind": domain.STATE_MARKS[year_document.state],
-    }
+    return {"state": domain.STATE_LABELS[year_document.state], "kind": domain.STATE_MARKS[year_document.state]}
 
 
 @pages.get("/aret/dokument")
@@ -135,11 +112,7 @@ def index() -> ViewResponse:
             (this_year, PaperKind.ANNUAL),
             (this_year + 1, PaperKind.PLAN),
         ]
-        due_keys += (
-            [(this_year, PaperKind.INTERIM)]
-            if organisation.get_charter(session).interim_report
-            else []
-        )
+        due_keys += [(this_year, PaperKind.INTERIM)] if organisation.get_charter(session).interim_report else []
         rows = {key: {"state": "Inte påbörjad"} for key in due_keys} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
@@ -184,9 +157,7 @@ def document(year: int, name: str) -> ViewResponse:
     )
 
 
-def _build_stepper(
-    year_document: YearDocument, current: progress.Stage | None
-) -> list[dict[str, str]]:
+def _build_stepper(year_document: YearDocument, current: progress.Stage | None) -> list[dict[str, str]]:
     stages = progress.list_stages(year_document.kind)
     current_index = stages.index(current) if current else len(stages)
     days = {
@@ -194,9 +165,7 @@ def _build_stepper(
         progress.Stage.SIGN: year_document.signed_on,
         progress.Stage.AUDIT: year_document.audited_on,
     }
-    return ui.stepper(
-        {stage.value: ui.day_and_month(days.get(stage)) for stage in stages}, current_index
-    )
+    return ui.stepper({stage.value: ui.day_and_month(days.get(stage)) for stage in stages}, current_index)
 
 
 def build_flaw_rows(year_document: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
@@ -210,18 +179,14 @@ def build_flaw_rows(year_document: YearDocument, flaws: list[outline.Flaw]) -> l
         return address(year_document, "checks") if flaw.check else flaw.href
 
     return [
-        {"text": flaw.text, "href": flaw_url(flaw), "kind": "missing" if flaw.stops else "warning"}
-        for flaw in flaws
+        {"text": flaw.text, "href": flaw_url(flaw), "kind": "missing" if flaw.stops else "warning"} for flaw in flaws
     ]
 
 
 def section_state(draft: outline.Draft, section: outline.DraftSection) -> tuple[str, str]:
     """Return the style and label of a section's status tag."""
     if section.text and any(remark.stops for remark in draft.remarks(section)):
-        return (
-            "missing",
-            f"Från {section.from_year}, se fälten" if section.from_year else "Rätta ett fält",
-        )
+        return ("missing", f"Från {section.from_year}, se fälten" if section.from_year else "Rätta ett fält")
     if section.from_year:
         return "warning", f"Från {section.from_year}"
     if section.text or section.id in draft.pictures:
@@ -239,29 +204,20 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
         kind, state = section_state(draft, body_section)
         href = address(year_document, "section", section_id=body_section.id)
         rows.append(
-            {
-                "id": body_section.id,
-                "anchor": f"avsnitt-{body_section.id}",
-                "text": body_section.heading,
-                "href": href,
-            }
+            {"id": body_section.id, "anchor": f"avsnitt-{body_section.id}", "text": body_section.heading, "href": href}
             | {"kind": kind, "state": state, "number": numbers.get(body_section.id, "")}
             | {"note": "Skrivs ut bland noterna" if draft.is_note(body_section) else ""}
         )
     # The section list already shows the warnings about sections.
     flaws = [flaw for flaw in draft.flaws if flaw.stops or not flaw.section_id]
     period_ends = (
-        list_part_year_end_dates(session, year_document.year)
-        if year_document.kind is PaperKind.INTERIM
-        else []
+        list_part_year_end_dates(session, year_document.year) if year_document.kind is PaperKind.INTERIM else []
     )
     return {
         "rows": rows,
         "periods": period_ends,
         "sent_back": queries.get_referral_text(session, year_document),
-        "until": year_document.until
-        if year_document.until in period_ends
-        else max(period_ends, default=None),
+        "until": year_document.until if year_document.until in period_ends else max(period_ends, default=None),
         "flaws": build_flaw_rows(year_document, flaws),
         "annexes": _list_annex_rows(year_document, draft),
         "initiatives": [_build_initiative_row(year_document, page) for page in draft.pages],
@@ -303,19 +259,13 @@ def _build_initiative_row(document: YearDocument, page: InitiativePage) -> dict[
 def _build_frozen_context(session: Session, year_document: YearDocument) -> dict[str, Any]:
     actor, awaited = require_actor(), queries.list_awaited_signers(session, year_document)
     ids_with_login = list_person_ids_with_login(session) if awaited else ()
-    cited = (
-        [DecisionCited(year_document.record_id, year_document.paragraph_label)]
-        if year_document.record_id
-        else []
-    )
+    cited = [DecisionCited(year_document.record_id, year_document.paragraph_label)] if year_document.record_id else []
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),
         "is_public": secrecy.is_public(session, year_document),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
-        "no_login": join_words(
-            signer.name for signer in awaited if signer.person_id not in ids_with_login
-        ),
+        "no_login": join_words(signer.name for signer in awaited if signer.person_id not in ids_with_login),
         "may_sign": any(signer.person_id == actor.person_id for signer in awaited),
         "describe_signature": documents.describe_signature,
         "letter_of": outbox.get_status,
@@ -323,9 +273,7 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
         "export": queries.find_sealed_export(session, year_document),
         "decision_href": next(iter(map_decision_urls(session, actor, cited).values()), ""),
         "meeting": queries.find_deciding_meeting(session, year_document),
-        "answers": queries.list_member_answers(session, year_document)
-        if year_document.audit_id
-        else [],
+        "answers": queries.list_member_answers(session, year_document) if year_document.audit_id else [],
     }
 
 
@@ -388,17 +336,9 @@ def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
 def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> Task | None:
     """Return the user's next task for a document: to sign, to audit, or the office's."""
     if year_document.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
-        if any(
-            signer.person_id == actor.person_id
-            for signer in queries.list_awaited_signers(session, year_document)
-        ):
-            text, due = (
-                f"Underteckna {year_document.title.lower()}",
-                date(year_document.year + 1, 3, 31),
-            )
-            return Task(
-                text, address(year_document, "sign"), due, mine=True, act="Läs och underteckna"
-            )
+        if any(signer.person_id == actor.person_id for signer in queries.list_awaited_signers(session, year_document)):
+            text, due = (f"Underteckna {year_document.title.lower()}", date(year_document.year + 1, 3, 31))
+            return Task(text, address(year_document, "sign"), due, mine=True, act="Läs och underteckna")
     elif year_document.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {year_document.year}"
         return Task(text, address(year_document, "audit"), mine=True)
@@ -410,9 +350,7 @@ def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> T
     if not step.page or step.stage is progress.Stage.AUDIT:
         return None
     href = f"{year_document.path}/{step.page}"
-    return Task(
-        f"{year_document.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet"
-    )
+    return Task(f"{year_document.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
@@ -421,9 +359,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if year_document is None or not actor.may(READ_DOCUMENT, year_document):
         return CasePanel()
     state_label = (
-        "Ersatt av en rättad version"
-        if year_document.replaced_on
-        else domain.STATE_LABELS[year_document.state]
+        "Ersatt av en rättad version" if year_document.replaced_on else domain.STATE_LABELS[year_document.state]
     )
     link = PanelLink(year_document.title, address(year_document), note=state_label)
     return CasePanel("Årets dokument", (link,))

@@ -33,12 +33,8 @@ def audit(year: int, name: str) -> ViewResponse:
     document = redirect_unless_state(get_document_or_404(year, name, HAND_IN_AUDIT), *states)
     replaces_id = coerce_id(request.args["ersatter"]) if "ersatter" in request.args else None
     replaced = queries.find_audit_report(document, replaces_id)
-    form = forms.AuditForm(
-        data={"auditor": replaced.auditor if replaced else _guess_auditor(document)}
-    )
-    if form.run_on_submit(
-        audits.register_audit_report, document_id=document.id, replaces_id=replaces_id
-    ):
+    form = forms.AuditForm(data={"auditor": replaced.auditor if replaced else _guess_auditor(document)})
+    if form.run_on_submit(audits.register_audit_report, document_id=document.id, replaces_id=replaces_id):
         return redirect_with_message("Revisionsberättelsen är lämnad och registrerad.", document)
     return form.render("reporting/annual_report/audit.html", document=document, replaced=replaced)
 

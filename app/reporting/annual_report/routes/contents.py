@@ -12,26 +12,17 @@ from app.reporting.annual_report import forms, queries, routes, services
 from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
-from app.reporting.annual_report.routes import (
-    DOCUMENT_PATH,
-    get_draft_for_editing,
-    pages,
-    redirect_with_message,
-)
+from app.reporting.annual_report.routes import DOCUMENT_PATH, get_draft_for_editing, pages, redirect_with_message
 from app.reporting.annual_report.services import contents
 
 _PICTURE_PATH = f"{DOCUMENT_PATH}/bilder/<int:picture_id>"
 
 
-def _redirect_to_picture_owner(
-    message: str, document: YearDocument, section_id: int | None
-) -> ViewResponse:
+def _redirect_to_picture_owner(message: str, document: YearDocument, section_id: int | None) -> ViewResponse:
     """Redirect to the picture's section, or to the cover page if it has none."""
     if section_id is None:
         return redirect_with_message(message, document, "cover")
-    return redirect_with_message(
-        message, document, "section", section_id=section_id, _anchor="bilder"
-    )
+    return redirect_with_message(message, document, "section", section_id=section_id, _anchor="bilder")
 
 
 def _handle_picture_upload(document: YearDocument, section_id: int | None) -> ViewResponse:
@@ -44,8 +35,7 @@ def _handle_picture_upload(document: YearDocument, section_id: int | None) -> Vi
         document=document,
         written=section,
         pictures=[] if section else content_queries.list_pictures(document, None),
-        lacks_field=not section
-        and files.is_field_omitted(db.session(), RAPPORT, "omslag.beskrivning"),
+        lacks_field=not section and files.is_field_omitted(db.session(), RAPPORT, "omslag.beskrivning"),
     )
 
 
@@ -77,9 +67,7 @@ def picture(year: int, name: str, picture_id: int) -> ViewResponse:
         routes.run_document_service(contents.move_picture_up, document, picture_id=picture_id)
         return _redirect_to_picture_owner("Bilden är flyttad.", document, section_id)
     form = forms.PictureForm(data={"alt_text": row.alt_text, "caption": row.caption})
-    if form.run_on_submit(
-        contents.update_picture_texts, document_id=document.id, picture_id=picture_id
-    ):
+    if form.run_on_submit(contents.update_picture_texts, document_id=document.id, picture_id=picture_id):
         return _redirect_to_picture_owner("Bildens texter är sparade.", document, section_id)
     return form.render("reporting/annual_report/picture.html", document=document, picture=row)
 
@@ -91,9 +79,7 @@ def annexes(year: int, name: str) -> ViewResponse:
     document = get_draft_for_editing(year, name)
     form = forms.AnnexForm(data={"annexes": document.annexes})
     form.annexes.choices = contents.list_annex_names(document)
-    if form.run_on_submit(
-        contents.choose_annexes, document_id=document.id, annexes=form.annexes.data or ()
-    ):
+    if form.run_on_submit(contents.choose_annexes, document_id=document.id, annexes=form.annexes.data or ()):
         return redirect_with_message("Bilagorna är valda.", document)
     return form.render("reporting/annual_report/annexes.html", document=document)
 
@@ -105,15 +91,10 @@ def new_annex(year: int, name: str) -> ViewResponse:
     document, form = get_draft_for_editing(year, name), forms.NewAnnexForm()
     if form.validate_on_submit() and (
         annex := form.run_for_result(
-            contents.add_annex,
-            actor=require_actor(),
-            document_id=document.id,
-            **form.service_kwargs,
+            contents.add_annex, actor=require_actor(), document_id=document.id, **form.service_kwargs
         )
     ):
-        return redirect_with_message(
-            "Bilagan är tillagd.", document, "section", section_id=annex.id
-        )
+        return redirect_with_message("Bilagan är tillagd.", document, "section", section_id=annex.id)
     return form.render("reporting/annual_report/new_annex.html", document=document)
 
 
@@ -138,9 +119,7 @@ def order_annexes(year: int, name: str) -> ViewResponse:
 def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
     """Review and edit the initiative owner's texts that the document will print."""
     document = get_draft_for_editing(year, name)
-    pages_by_id = {
-        page.facts.id: page for page in services.build_draft(db.session(), document).pages
-    }
+    pages_by_id = {page.facts.id: page for page in services.build_draft(db.session(), document).pages}
     page = db.or_404(pages_by_id.get(initiative_id))
     form = forms.InitiativeForm(data=page.offered_texts)
     if form.run_on_submit(
@@ -150,17 +129,10 @@ def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
         checksum=request.args.get("underlag", ""),
     ):
         message = f"Texten om {page.facts.name} är granskad."
-        unreviewed_ids = [
-            key for key, other in pages_by_id.items() if other.needs_review and other is not page
-        ]
+        unreviewed_ids = [key for key, other in pages_by_id.items() if other.needs_review and other is not page]
         if unreviewed_ids:
-            return redirect_with_message(
-                message, document, "initiative", initiative_id=unreviewed_ids[0]
-            )
+            return redirect_with_message(message, document, "initiative", initiative_id=unreviewed_ids[0])
         return redirect_with_message(message, document, _anchor="insatser")
     return form.render(
-        "reporting/annual_report/initiative.html",
-        document=document,
-        page=page,
-        names=initiatives.TEXT_HEADINGS,
+        "reporting/annual_report/initiative.html", document=document, page=page, names=initiatives.TEXT_HEADINGS
     )

@@ -13,12 +13,7 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
 from app.reporting.annual_report import domain, forms, queries, routes, services
-from app.reporting.annual_report.domain import (
-    SIGN_DOCUMENT,
-    WRITE_DOCUMENT,
-    DocumentState,
-    PaperKind,
-)
+from app.reporting.annual_report.domain import SIGN_DOCUMENT, WRITE_DOCUMENT, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import (
@@ -33,8 +28,7 @@ from app.reporting.annual_report.services import adopting, sending, signing, wri
 from app.reporting.annual_report.services.sending import Recipient
 
 _ANNEX_REPLACED_MESSAGE = (
-    " Bilagan på dagordningen är utbytt. Har kallelsen skickats får styrelsen ett e-postmeddelande "
-    "om det."
+    " Bilagan på dagordningen är utbytt. Har kallelsen skickats får styrelsen ett e-postmeddelande om det."
 )
 
 
@@ -59,9 +53,7 @@ def freeze(year: int, name: str) -> ViewResponse:
         document=document,
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
-        findings=screening.list_unapproved_findings(
-            db.session(), draft.scan_for_personal_numbers(document.path)
-        ),
+        findings=screening.list_unapproved_findings(db.session(), draft.scan_for_personal_numbers(document.path)),
     )
 
 
@@ -85,20 +77,12 @@ def place(year: int, name: str) -> ViewResponse:
         budget.list_open_board_meetings(db.session()),
     )
     form = forms.PlaceForm(data={"meeting_id": meetings[0].meeting_id if meetings else None})
-    form.meeting_id.choices = {
-        str(meeting.meeting_id): ui.full_date(meeting.held_on) for meeting in meetings
-    }
+    form.meeting_id.choices = {str(meeting.meeting_id): ui.full_date(meeting.held_on) for meeting in meetings}
     if form.run_on_submit(adopting.place_on_agenda, document_id=document.id):
-        return redirect_with_message(
-            f"Ärendet står på dagordningen den {ui.long_date(document.meeting_on)}.", document
-        )
+        return redirect_with_message(f"Ärendet står på dagordningen den {ui.long_date(document.meeting_on)}.", document)
     summoned_hint = "Kallelsen är skickad. Ledamöterna ser ärendet när du skickar en ny."
-    hints_by_meeting = {
-        str(meeting.meeting_id): summoned_hint for meeting in meetings if meeting.summoned
-    }
-    return form.render(
-        "reporting/annual_report/place.html", document=document, summoned=hints_by_meeting
-    )
+    hints_by_meeting = {str(meeting.meeting_id): summoned_hint for meeting in meetings if meeting.summoned}
+    return form.render("reporting/annual_report/place.html", document=document, summoned=hints_by_meeting)
 
 
 @pages.route(f"{DOCUMENT_PATH}/beslut", methods=GET_POST)
@@ -110,9 +94,7 @@ def decision(year: int, name: str) -> ViewResponse:
 
 
 def _redirect_after_signing(document: YearDocument, message: str) -> ViewResponse:
-    completion_note = (
-        " Nu är årsredovisningen undertecknad och förseglas." if document.signed_on else ""
-    )
+    completion_note = " Nu är årsredovisningen undertecknad och förseglas." if document.signed_on else ""
     return redirect_with_message(message + completion_note, document)
 
 
@@ -120,15 +102,9 @@ def _redirect_after_signing(document: YearDocument, message: str) -> ViewRespons
 @requires(SIGN_DOCUMENT)
 def sign(year: int, name: str) -> ViewResponse:
     """Sign the adopted årsredovisning after strong login."""
-    session, actor, document = (
-        db.session(),
-        require_actor(),
-        get_document_or_404(year, name, SIGN_DOCUMENT),
-    )
+    session, actor, document = (db.session(), require_actor(), get_document_or_404(year, name, SIGN_DOCUMENT))
     own_entries = [
-        signer
-        for signer in queries.list_awaited_signers(session, document)
-        if signer.person_id == actor.person_id
+        signer for signer in queries.list_awaited_signers(session, document) if signer.person_id == actor.person_id
     ]
     if not own_entries:
         return web.redirect_to("annual_report.document", year=year, name=name)
@@ -178,12 +154,8 @@ def excuse(year: int, name: str) -> ViewResponse:
 def take_back(year: int, name: str, signature_id: int) -> ViewResponse:
     """Remove a paper signature or an excuse that the office recorded."""
     document = get_document_or_404(year, name, WRITE_DOCUMENT)
-    routes.run_document_service(
-        signing.remove_recorded_signature, document, signature_id=signature_id
-    )
-    return redirect_with_message(
-        "Anteckningen är borttagen, och underskriften väntas igen.", document
-    )
+    routes.run_document_service(signing.remove_recorded_signature, document, signature_id=signature_id)
+    return redirect_with_message("Anteckningen är borttagen, och underskriften väntas igen.", document)
 
 
 @pages.route(f"{DOCUMENT_PATH}/ratta", methods=GET_POST)
@@ -205,9 +177,7 @@ def _build_send_form(document: YearDocument) -> forms.SendForm:
     session = db.session()
     addresses = budget.map_emails_by_member(session) | queries.map_last_emails_by_member(session)
     members = {
-        f"m{member.member_id}": Recipient(
-            member.name, addresses.get(member.member_id, ""), member.member_id
-        )
+        f"m{member.member_id}": Recipient(member.name, addresses.get(member.member_id, ""), member.member_id)
         for member in queries.list_discharge_rows(session, document.year)
     }
     auditors = {
@@ -215,18 +185,10 @@ def _build_send_form(document: YearDocument) -> forms.SendForm:
         for auditor in queries.list_current_auditors(session)
     }
     already_sent_names = {
-        earlier_sending.name
-        for earlier_sending in document.sendings
-        if earlier_sending.audit_id == document.audit_id
+        earlier_sending.name for earlier_sending in document.sendings if earlier_sending.audit_id == document.audit_id
     }
-    default_recipients = (
-        members if document.audit_id or document.kind is PaperKind.PLAN else members | auditors
-    )
-    ticked = [
-        key
-        for key, recipient in default_recipients.items()
-        if recipient.name not in already_sent_names
-    ]
+    default_recipients = members if document.audit_id or document.kind is PaperKind.PLAN else members | auditors
+    ticked = [key for key, recipient in default_recipients.items() if recipient.name not in already_sent_names]
     version = editing.content_version((document.final_id, document.audit_id))
     return forms.build_send_form(members | auditors, ticked, version)
 
@@ -253,18 +215,12 @@ def send(year: int, name: str) -> ViewResponse:
                 f"{pluralize(email_count, 'Ett meddelande', 'meddelanden')} skickas nu.", document
             )
         if email_count == 0:
-            return redirect_with_message(
-                "Mottagarna har redan fått samma handlingar i dag.", document
-            )
+            return redirect_with_message("Mottagarna har redan fått samma handlingar i dag.", document)
     file = queries.get_final_file(db.session(), document)
     changed = services.find_changes_since_freeze(db.session(), document)
     findings = secrecy.list_findings(db.session(), document, secrecy.Outlet.MAIL)
     return form.render(
-        "reporting/annual_report/send.html",
-        document=document,
-        file=file,
-        changed=changed,
-        findings=findings,
+        "reporting/annual_report/send.html", document=document, file=file, changed=changed, findings=findings
     )
 
 
@@ -272,9 +228,7 @@ def send(year: int, name: str) -> ViewResponse:
 @requires(domain.READ_DOCUMENT)
 def discharges(year: int, name: str) -> ViewResponse:
     """Show each member's decision on ansvarsfrihet."""
-    document = redirect_unless_state(
-        get_document_or_404(year, name, domain.READ_DOCUMENT), *_AUDITED_STATES
-    )
+    document = redirect_unless_state(get_document_or_404(year, name, domain.READ_DOCUMENT), *_AUDITED_STATES)
     return render_template(
         "reporting/annual_report/discharges.html",
         document=document,
@@ -289,9 +243,7 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
     """Record, correct or remove one member's decision on ansvarsfrihet."""
     document = _get_document_in_state(year, name, *_AUDITED_STATES)
     rows = queries.list_discharge_rows(db.session(), year)
-    row = db.or_404(
-        next((candidate for candidate in rows if candidate.member_id == member_id), None)
-    )
+    row = db.or_404(next((candidate for candidate in rows if candidate.member_id == member_id), None))
     granted = {True: "yes", False: "no", None: None}[row.granted]
     initial_values = {"granted": granted, "day": row.decided_on, "remark": row.remark}
     form = forms.DischargeForm(data=initial_values, version=sending.discharge_version(row))
@@ -301,13 +253,9 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
             return web.redirect_to(".discharge", year=year, name=name, member_id=member_id)
         with db.transaction() as session:
             sending.remove_discharge(session, actor=require_actor(), **service_args)
-        return redirect_with_message(
-            f"Beslutet från {row.name} är borttaget.", document, "discharges"
-        )
+        return redirect_with_message(f"Beslutet från {row.name} är borttaget.", document, "discharges")
     if form.run_on_submit(sending.record_discharge, **service_args):
-        return redirect_with_message(
-            f"Beslutet från {row.name} är registrerat.", document, "discharges"
-        )
+        return redirect_with_message(f"Beslutet från {row.name} är registrerat.", document, "discharges")
     form.version.data = sending.discharge_version(row)
     return form.render("reporting/annual_report/discharge.html", document=document, row=row)
 
@@ -316,22 +264,15 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
 @requires(WRITE_DOCUMENT)
 def publish(year: int, name: str) -> ViewResponse:
     """Publish or unpublish the document, asking first if it names a secret initiative."""
-    document, make_public = (
-        get_document_or_404(year, name, WRITE_DOCUMENT),
-        request.form.get("public") == "yes",
-    )
+    document, make_public = (get_document_or_404(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes")
     form = forms.PublishForm(version=queries.publication_version(db.session(), document))
     if make_public and not document.published_on and form.is_stale():
         return web.redirect_to("annual_report.document", year=year, name=name)
-    if make_public and (
-        findings := secrecy.list_findings(db.session(), document, secrecy.Outlet.WEB)
-    ):
+    if make_public and (findings := secrecy.list_findings(db.session(), document, secrecy.Outlet.WEB)):
         is_answer = form.release_reason.name in request.form
         service_args = {"document_id": document.id, "public": True}
         if not (is_answer and form.run_on_submit(sending.set_published, **service_args)):
-            return form.render(
-                "reporting/annual_report/publish.html", document=document, findings=findings
-            )
+            return form.render("reporting/annual_report/publish.html", document=document, findings=findings)
     else:
         routes.run_document_service(sending.set_published, document, public=make_public)
     if make_public and not all(report.published_on for report in document.audits):
@@ -346,9 +287,7 @@ def publish(year: int, name: str) -> ViewResponse:
 @requires(PUBLIC)
 def public() -> ViewResponse:
     """List the association's published documents, without a login."""
-    return render_template(
-        "reporting/annual_report/public.html", published=secrecy.list_public_documents(db.session())
-    )
+    return render_template("reporting/annual_report/public.html", published=secrecy.list_public_documents(db.session()))
 
 
 @pages.get(f"/arsredovisningar/{routes.YEAR_SEGMENT}/{routes.KIND_SEGMENT}")

@@ -23,9 +23,7 @@ from app.reporting.annual_report.services import writing
 _SECTION_PATH = f"{DOCUMENT_PATH}/avsnitt/<int:section_id>"
 
 
-def _load_draft_section(
-    document: YearDocument, section_id: int
-) -> tuple[outline.Draft, outline.DraftSection]:
+def _load_draft_section(document: YearDocument, section_id: int) -> tuple[outline.Draft, outline.DraftSection]:
     draft = services.build_draft(db.session(), document, annexes=False)
     return draft, next(candidate for candidate in draft.sections if candidate.id == section_id)
 
@@ -48,16 +46,11 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
     form = forms.SectionForm(obj=row)
     go_to_next = request.form.get("do") == "next"
     if form.run_on_submit(
-        writing.save_section,
-        document_id=document.id,
-        section_id=section_id,
-        read_through=go_to_next,
+        writing.save_section, document_id=document.id, section_id=section_id, read_through=go_to_next
     ):
         if web.wants_json():
             return web.autosave_ok(
-                form,
-                version=row.version_id,
-                told=_format_remarks(*_load_draft_section(document, section_id)),
+                form, version=row.version_id, told=_format_remarks(*_load_draft_section(document, section_id))
             )
         return _redirect_after_save(document, section_id, go_to_next=go_to_next)
     if form.summary_errors and web.wants_json():
@@ -79,15 +72,11 @@ def section(year: int, name: str, section_id: int) -> ViewResponse:
     )
 
 
-def _redirect_after_save(
-    document: YearDocument, section_id: int, *, go_to_next: bool
-) -> ViewResponse:
+def _redirect_after_save(document: YearDocument, section_id: int, *, go_to_next: bool) -> ViewResponse:
     section_ids = [stored_section.id for stored_section in document.sections]
     message = f"Avsnittet ”{queries.get_section(document, section_id).heading}” är sparat."
     if not go_to_next:
-        return redirect_with_message(
-            message, document, "section", section_id=section_id, _anchor="utskrift"
-        )
+        return redirect_with_message(message, document, "section", section_id=section_id, _anchor="utskrift")
     if following_ids := section_ids[section_ids.index(section_id) + 1 :]:
         return redirect_with_message(message, document, "section", section_id=following_ids[0])
     return redirect_with_message(message, document)
@@ -99,20 +88,13 @@ def new_section(year: int, name: str) -> ViewResponse:
     """Add a custom section to a draft."""
     document = get_draft_for_editing(year, name)
     form = forms.NewSectionForm(data={"after_id": document.body_sections[-1].id})
-    form.after_id.choices = {
-        str(body_section.id): body_section.heading for body_section in document.body_sections
-    }
+    form.after_id.choices = {str(body_section.id): body_section.heading for body_section in document.body_sections}
     if form.validate_on_submit() and (
         added := form.run_for_result(
-            writing.add_section,
-            actor=require_actor(),
-            document_id=document.id,
-            **form.service_kwargs,
+            writing.add_section, actor=require_actor(), document_id=document.id, **form.service_kwargs
         )
     ):
-        return redirect_with_message(
-            "Avsnittet är tillagt.", document, "section", section_id=added.id
-        )
+        return redirect_with_message("Avsnittet är tillagt.", document, "section", section_id=added.id)
     return form.render("reporting/annual_report/new_section.html", document=document)
 
 
@@ -124,9 +106,7 @@ def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
     heading = queries.get_section(document, section_id).heading
     if request.method != "POST":
         consequence = "Texten går att läsa under Händelser efteråt."
-        return _render_confirmation(
-            document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet"
-        )
+        return _render_confirmation(document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet")
     routes.run_document_service(writing.remove_section, document, section_id=section_id)
     return redirect_with_message(f"Avsnittet ”{heading}” är borttaget.", document)
 
@@ -137,17 +117,13 @@ def discard(year: int, name: str) -> ViewResponse:
     """Ask for confirmation, then delete a draft that was started by mistake."""
     document = get_draft_for_editing(year, name)
     if request.method != "POST":
-        consequence = (
-            "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
-        )
+        consequence = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
         return _render_confirmation(document, "Ta bort utkastet?", consequence, "Ta bort utkastet")
     routes.run_document_service(writing.discard_draft, document)
     return web.flash_and_redirect("Utkastet är borttaget.", "annual_report.index")
 
 
-def _render_confirmation(
-    document: YearDocument, question: str, consequence: str, label: str
-) -> ViewResponse:
+def _render_confirmation(document: YearDocument, question: str, consequence: str, label: str) -> ViewResponse:
     texts = {"question": question, "consequence": consequence, "label": label}
     return render_template("reporting/annual_report/confirm.html", document=document, **texts)
 
@@ -166,9 +142,7 @@ def order(year: int, name: str) -> ViewResponse:
     routes.run_document_service(writing.order_sections, document, order=new_order)
     if web.wants_json():
         numbers = services.build_draft(db.session(), document, annexes=False).numbers
-        return jsonify(
-            rows={section_id: {"number": numbers.get(section_id, "")} for section_id in new_order}
-        )
+        return jsonify(rows={section_id: {"number": numbers.get(section_id, "")} for section_id in new_order})
     anchor = f"avsnitt-{id_text}" if id_text else None
     return web.redirect_to("annual_report.document", year=year, name=name, _anchor=anchor)
 
@@ -179,9 +153,7 @@ def period(year: int, name: str) -> ViewResponse:
     """Choose which part of the year a delårsrapport is about."""
     document, until = get_draft_for_editing(year, name), request.form.get("until", "")
     routes.run_document_service(writing.choose_period, document, until=until)
-    return redirect_with_message(
-        "Perioden är ändrad. Kontrollera att texten stämmer med de nya siffrorna.", document
-    )
+    return redirect_with_message("Perioden är ändrad. Kontrollera att texten stämmer med de nya siffrorna.", document)
 
 
 @pages.post(f"{DOCUMENT_PATH}/enhet")
@@ -190,9 +162,7 @@ def unit(year: int, name: str) -> ViewResponse:
     """Choose between kronor and tkr in the tables."""
     document, in_thousands = get_draft_for_editing(year, name), request.form.get("unit") == "tkr"
     routes.run_document_service(writing.choose_unit, document, in_thousands=in_thousands)
-    return redirect_with_message(
-        f"Tabellerna visar nu belopp i {'tkr' if in_thousands else 'kronor'}.", document
-    )
+    return redirect_with_message(f"Tabellerna visar nu belopp i {'tkr' if in_thousands else 'kronor'}.", document)
 
 
 @pages.route(f"{DOCUMENT_PATH}/avvikelser", methods=GET_POST)
@@ -200,24 +170,14 @@ def unit(year: int, name: str) -> ViewResponse:
 def checks(year: int, name: str) -> ViewResponse:
     """List the failed checks with links to fix them, and save an explanation for one."""
     document = get_draft_for_editing(year, name)
-    form = forms.ExplainForm(
-        data={"text": document.explanations.get(request.form.get("key", ""), "")}
-    )
+    form = forms.ExplainForm(data={"text": document.explanations.get(request.form.get("key", ""), "")})
     if form.run_on_submit(writing.explain_check, document_id=document.id):
-        message = (
-            "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
-        )
+        message = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
         return redirect_with_message(message, document, "checks")
     rows = []
-    for number, check in enumerate(
-        services.build_draft(db.session(), document, annexes=False).checks
-    ):
+    for number, check in enumerate(services.build_draft(db.session(), document, annexes=False).checks):
         initial_values = {"key": check.key, "text": document.explanations.get(check.key, "")}
-        check_form = (
-            form
-            if form.key.data == check.key
-            else forms.ExplainForm(formdata=None, data=initial_values)
-        )
+        check_form = form if form.key.data == check.key else forms.ExplainForm(formdata=None, data=initial_values)
         check_form.key.id, check_form.text.id = f"key-{number}", f"text-{number}"
         check_form.text.label.field_id = check_form.text.id
         rows.append((check, check_form, bool(initial_values["text"])))

@@ -25,12 +25,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
 from app.reporting.annual_report import documents, domain, queries
 from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
-from app.reporting.annual_report.domain.outline import (
-    ANNEXES,
-    AnnexKind,
-    Draft,
-    DraftSection,
-)
+from app.reporting.annual_report.domain.outline import ANNEXES, AnnexKind, Draft, DraftSection
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
@@ -43,9 +38,7 @@ record_audit = audit_log.Recorder("year_document")
 transition = audit_log.Transitioner(DOCUMENT_MACHINE)
 
 
-def lock_document_in_state(
-    session: Session, document_id: int, state: DocumentState
-) -> YearDocument:
+def lock_document_in_state(session: Session, document_id: int, state: DocumentState) -> YearDocument:
     """Lock and return a document, requiring it to be in the given state.
 
     Raises:
@@ -78,13 +71,7 @@ class Upload:
 
 
 def register_incoming_file(
-    session: Session,
-    actor: Actor | None,
-    document: YearDocument,
-    file: Upload,
-    *,
-    title: str,
-    sender: str,
+    session: Session, actor: Actor | None, document: YearDocument, file: Upload, *, title: str, sender: str
 ) -> FileVersion:
     """Store an upload and register it as incoming in the document's case (rule O1).
 
@@ -118,29 +105,21 @@ _UNADOPTED_STATES = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 def build_draft(session: Session, document: YearDocument, *, annexes: bool = True) -> Draft:
     """Build a document's draft with today's figures; ``annexes=False`` skips the annexes."""
     signed_tables = queries.list_signed_tables(session, document.year - 1)
-    computed = build_statements(
-        session, document.kind, document.year, signed=signed_tables, until=document.until
-    )
+    computed = build_statements(session, document.kind, document.year, signed=signed_tables, until=document.until)
     computed = thousands.convert_statements(computed) if document.in_thousands else computed
     goals = goal_queries.build_goals_table(
         session, document.year, results=document.kind is not PaperKind.PLAN, as_of=computed.as_of
     )
     last_day = computed.as_of or date(document.year, 12, 31)
     has_annual_goals = goals and document.kind is PaperKind.ANNUAL
-    if has_annual_goals and (
-        text := _describe_goals_problem(session, document, check_outdated=annexes)
-    ):
+    if has_annual_goals and (text := _describe_goals_problem(session, document, check_outdated=annexes)):
         open_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
     has_period = document.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
     if has_period and (text := domain.check_interim_period(last_day)):
         period = MissingInput(text, "/bokforing", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, period))
-    chosen_annexes = [
-        annex_kind
-        for annex_kind in ANNEXES[document.kind]
-        if annexes and annex_kind in document.annexes
-    ]
+    chosen_annexes = [annex_kind for annex_kind in ANNEXES[document.kind] if annexes and annex_kind in document.annexes]
     pages = []
     if AnnexKind.INITIATIVES in chosen_annexes:
         pages = build_initiative_pages(session, document, computed, last_day)
@@ -153,9 +132,7 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
         computed,
         goals,
         {
-            annex: build_annex(
-                session, document, annex, computed=computed, goals=goals, pages=pages
-            )
+            annex: build_annex(session, document, annex, computed=computed, goals=goals, pages=pages)
             for annex in chosen_annexes
         },
         document.explanations,
@@ -167,18 +144,12 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
     )
 
 
-def _describe_goals_problem(
-    session: Session, document: YearDocument, *, check_outdated: bool
-) -> str:
+def _describe_goals_problem(session: Session, document: YearDocument, *, check_outdated: bool) -> str:
     """Return a warning if the year's goal results are not final or are outdated, else ""."""
     final_year = goal_queries.find_final_year(session, document.year)
     if final_year is None:
         return f"Resultaten av förbundets mål för {document.year} är inte fastställda."
-    if (
-        check_outdated
-        and document.state is DocumentState.DRAFTING
-        and goal_queries.is_outdated(session, final_year)
-    ):
+    if check_outdated and document.state is DocumentState.DRAFTING and goal_queries.is_outdated(session, final_year):
         return (
             f"Underlaget för målen {document.year} har ändrats sedan de fastställdes, och "
             "dokumentet "
@@ -187,9 +158,7 @@ def _describe_goals_problem(
     return ""
 
 
-def build_paper(
-    session: Session, document: YearDocument, draft: Draft, state: str = ""
-) -> WholeDocument:
+def build_paper(session: Session, document: YearDocument, draft: Draft, state: str = "") -> WholeDocument:
     """Build the printable form of a draft, dated today."""
     today = clock.today()
     members = content_queries.list_member_names(session, document.year)
@@ -211,16 +180,11 @@ def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | N
         return None
     if document.state is DocumentState.DRAFTING:
         draft = build_draft(session, document)
-        if draft.scan_for_personal_numbers(document.path) or any(
-            flaw.stops for flaw in draft.flaws
-        ):
+        if draft.scan_for_personal_numbers(document.path) or any(flaw.stops for flaw in draft.flaws):
             return None
     if document.state not in _UNADOPTED_STATES:
         return None
-    paper, secret_names = (
-        load_paper(session, document),
-        initiative_queries.list_secret_names(session),
-    )
+    paper, secret_names = (load_paper(session, document), initiative_queries.list_secret_names(session))
     return None if secrecy.find_names_in_paper(paper, secret_names) else paper
 
 
@@ -241,18 +205,12 @@ def find_changes_since_freeze(session: Session, document: YearDocument) -> Figur
     frozen = queries.load_frozen_paper(document)
     frozen_tables = [*iter_tables((*frozen.chapters, *frozen.annexes))]
     if frozen.edition < documents.EDITION:  # a table that came or went says nothing of the figures
-        shared_keys = {table.key for table in frozen_tables} & {
-            table.key for table in current_tables
-        }
+        shared_keys = {table.key for table in frozen_tables} & {table.key for table in current_tables}
         frozen_tables = [table for table in frozen_tables if table.key in shared_keys]
         current_tables = tuple(table for table in current_tables if table.key in shared_keys)
-    captions = snapshots.list_changed_tables(
-        frozen_tables, checks.drop_newer_tables(current_tables, frozen_tables)
-    )
+    captions = snapshots.list_changed_tables(frozen_tables, checks.drop_newer_tables(current_tables, frozen_tables))
     return (
-        FigureChanges(
-            captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)]
-        )
+        FigureChanges(captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)])
         if captions
         else None
     )

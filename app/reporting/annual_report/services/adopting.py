@@ -42,9 +42,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
 
 
-def freeze_document(
-    session: Session, *, actor: Actor, document_id: int, release_reason: str = ""
-) -> None:
+def freeze_document(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
     """Freeze a draft as a Word file, hold a plan's budget, and update open agendas.
 
     Raises:
@@ -63,9 +61,7 @@ def freeze_document(
     if document.kind is PaperKind.PLAN:
         document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
         draft = build_draft(session, document)  # the budget is no longer called a draft
-    document.case = document.case or register.open_case(
-        session, actor=actor, heading=document.title
-    )
+    document.case = document.case or register.open_case(session, actor=actor, heading=document.title)
     paper = build_paper(session, document, draft)
     document.frozen = store_as_word(
         session, paper, actor=actor, filename=f"{document.title}.docx", after=document.frozen
@@ -85,9 +81,7 @@ def _update_agenda_items(session: Session, actor: Actor, document: YearDocument)
         item_filter = {"meeting_id": meeting.meeting_id, "case_id": db.or_404(document.case_id)}
         if item := agenda_queries.find_item_about_case(session, **item_filter):
             _replace_agenda_annex(session, actor, document, item, summoned=meeting.summoned)
-            agenda_services.replace_ruling(
-                session, actor, item, build_ruling(document, Verdict.ADOPT)
-            )
+            agenda_services.replace_ruling(session, actor, item, build_ruling(document, Verdict.ADOPT))
             set_meeting_date(document, meeting.held_on)
 
 
@@ -96,24 +90,11 @@ def _replace_agenda_annex(
 ) -> None:
     """Replace an item's annex; after the kallelse, retitle it and notify the board."""
     frozen = db.or_404(document.frozen)
-    annex = agenda_queries.find_annex_of_document(
-        session, item_id=item.id, file_version_id=frozen.id
-    )
+    annex = agenda_queries.find_annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
-        title = (
-            f"{document.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
-        )
-        edit_annex(
-            session,
-            actor=actor,
-            title=title,
-            meeting=item.meeting,
-            number=annex.number,
-            secrecy=annex.secrecy,
-        )
-        email = notifications.build_new_version_notice(
-            session, document, item.meeting.body_id, item.meeting.held_on
-        )
+        title = f"{document.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
+        edit_annex(session, actor=actor, title=title, meeting=item.meeting, number=annex.number, secrecy=annex.secrecy)
+        email = notifications.build_new_version_notice(session, document, item.meeting.body_id, item.meeting.held_on)
         queue_reminder_email(session, email, document)
     papers = [(document.title, frozen.id, "")]
     attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
@@ -147,12 +128,7 @@ def place_on_agenda(session: Session, *, actor: Actor, document_id: int, meeting
     """
     document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
     meeting = next(
-        (
-            candidate
-            for candidate in list_open_board_meetings(session)
-            if candidate.meeting_id == meeting_id
-        ),
-        None,
+        (candidate for candidate in list_open_board_meetings(session) if candidate.meeting_id == meeting_id), None
     )
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
@@ -183,9 +159,7 @@ def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
     if verdict is Verdict.REJECT:
         clauses = (f"inte {clauses[0]}",)
     elif document.replaces:
-        clauses += (
-            f"låta den rättade versionen ersätta den som fastställdes i {document.replaces}",
-        )
+        clauses += (f"låta den rättade versionen ersätta den som fastställdes i {document.replaces}",)
     return MatterRuling(verdict, {}, clauses, document.frozen.sha256 if document.frozen else "")
 
 
@@ -201,41 +175,24 @@ def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatt
 
 
 def _is_awaiting_agenda(document: YearDocument) -> bool:
-    return document.state is DocumentState.PROPOSED and not (
-        document.meeting_on or document.record_id
-    )
+    return document.state is DocumentState.PROPOSED and not (document.meeting_on or document.record_id)
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed documents that are on no agenda."""
     proposed = queries.list_documents_in_state(session, DocumentState.PROPOSED)
-    return tuple(
-        _build_agenda_matter(session, document)
-        for document in proposed
-        if _is_awaiting_agenda(document)
-    )
+    return tuple(_build_agenda_matter(session, document) for document in proposed if _is_awaiting_agenda(document))
 
 
-def refer_back(
-    session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded
-) -> None:
+def refer_back(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
     """Turn a proposal that the board did not adopt back into a draft."""
     decision_text = domain.format_decision_reference(decision.paragraph_label, decision.meeting_on)
-    reason = (
-        f"Styrelsen beslutade i {decision_text} att {' och att '.join(decision.clauses)}".rstrip(
-            "."
-        )
-        + "."
-    )
+    reason = f"Styrelsen beslutade i {decision_text} att {' och att '.join(decision.clauses)}".rstrip(".") + "."
     message = f"låste upp dokumentet, som inte fastställdes i {decision_text}"
-    _return_to_draft(
-        session, actor, document, message, sent_back=reason if decision.clauses else ""
-    )
+    _return_to_draft(session, actor, document, message, sent_back=reason if decision.clauses else "")
 
 
-def adopt_document(
-    session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded
-) -> None:
+def adopt_document(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
     """Adopt a document and any held budget; then request signatures, or finalize."""
     day = decision.meeting_on
     decision_text = domain.format_decision_reference(decision.paragraph_label, day)
@@ -243,13 +200,9 @@ def adopt_document(
     message = f"registrerade att styrelsen fastställde dokumentet i {decision_text}"
     transition(session, actor, document, DocumentEvent.ADOPT, message)
     if document.budget_id is not None:
-        budget.adopt_with_plan(
-            session, actor=actor, budget_id=document.budget_id, decision=decision
-        )
+        budget.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
     if document.kind is PaperKind.ANNUAL:
         signers = queries.list_awaited_signers(session, document)
-        queue_reminder_email(
-            session, notifications.build_signature_request(session, document, signers), document
-        )
+        queue_reminder_email(session, notifications.build_signature_request(session, document, signers), document)
     else:
         signing.make_final(session, actor, document)

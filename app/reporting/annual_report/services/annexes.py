@@ -32,10 +32,7 @@ def build_initiative_pages(
             table = operations.build_initiative_amounts_table(ledger, document.year, activity)
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
-        initiative_facts,
-        computed.exhibits.get("initiatives", ()),
-        document.initiative_reviews,
-        amounts,
+        initiative_facts, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
     )
 
 

@@ -56,9 +56,7 @@ def register_audit_report(
     report = duplicate or (_get_report(document, replaces_id) if replaces_id else None)
     if report and document.discharges:
         raise DomainError("year_document.audit_stays")
-    if duplicate and (
-        duplicate.file_id != replaces_id if replaces_id else duplicate.auditor != auditor
-    ):
+    if duplicate and (duplicate.file_id != replaces_id if replaces_id else duplicate.auditor != auditor):
         raise DomainError("year_document.audit_twice", field="file", auditor=duplicate.auditor)
     require_day_in_range(day, db.or_404(document.adopted_on))
     title = f"Revisionsberättelse för {document.year}"
@@ -79,9 +77,7 @@ def register_audit_report(
         transition(session, actor, document, DocumentEvent.AUDIT, message)
     else:
         record_audit(session, actor, document, action, message)
-    record_arrival(
-        session, actor=actor, text=f"{title} har kommit från {auditor}.", path=document.path
-    )
+    record_arrival(session, actor=actor, text=f"{title} har kommit från {auditor}.", path=document.path)
 
 
 def _get_report(document: YearDocument, file_id: int) -> AuditReport:
@@ -124,9 +120,7 @@ def list_findings(session: Session, report: AuditReport) -> list[SensitiveFindin
     return screening_queries.list_unapproved_findings(session, findings)
 
 
-def publish_audit(
-    session: Session, *, actor: Actor, document_id: int, file_id: int, release_reason: str = ""
-) -> None:
+def publish_audit(session: Session, *, actor: Actor, document_id: int, file_id: int, release_reason: str = "") -> None:
     """Publish a report beside an årsredovisning that is already on the web (rule GDPR).
 
     Raises:

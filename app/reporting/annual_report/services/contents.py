@@ -17,12 +17,7 @@ from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, initiatives, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.queries import contents
-from app.reporting.annual_report.services import (
-    Upload,
-    build_draft,
-    lock_document_in_state,
-    record_audit,
-)
+from app.reporting.annual_report.services import Upload, build_draft, lock_document_in_state, record_audit
 
 
 def add_picture(
@@ -47,9 +42,7 @@ def add_picture(
     if section_id is None and cleaned.width < domain.MIN_COVER_WIDTH:
         raise DomainError("year_document.small_cover", field="file", width=cleaned.width)
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
-    section_text = (
-        f"avsnittet ”{queries.get_section(document, section_id).heading}”" if section_id else ""
-    )
+    section_text = f"avsnittet ”{queries.get_section(document, section_id).heading}”" if section_id else ""
     extension = cleaned.media_type.removeprefix("image/")
     stored = files.store(
         session,
@@ -68,12 +61,7 @@ def add_picture(
     position = max((row.position for row in document.pictures), default=0) + 1
     document.pictures.append(
         YearPicture(
-            section_id=section_id,
-            position=position,
-            file=stored,
-            width=cleaned.width,
-            height=cleaned.height,
-            **texts,
+            section_id=section_id, position=position, file=stored, width=cleaned.width, height=cleaned.height, **texts
         )
     )
     message = f"lade till en bild i {section_text}" if section_text else "valde omslagsbild"
@@ -87,19 +75,10 @@ def _clean_picture_texts(alt_text: str, caption: str) -> dict[str, str]:
 
 
 def update_picture_texts(
-    session: Session,
-    *,
-    actor: Actor,
-    document_id: int,
-    picture_id: int,
-    alt_text: str,
-    caption: str,
+    session: Session, *, actor: Actor, document_id: int, picture_id: int, alt_text: str, caption: str
 ) -> None:
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
-    picture, texts = (
-        contents.get_picture(document, picture_id),
-        _clean_picture_texts(alt_text, caption),
-    )
+    picture, texts = (contents.get_picture(document, picture_id), _clean_picture_texts(alt_text, caption))
     replaced = [("Alternativtext", picture.alt_text), ("Bildtext", picture.caption)]
     picture.alt_text, picture.caption = texts["alt_text"], texts["caption"]
     message = "ändrade texten till en bild"
@@ -121,9 +100,7 @@ def remove_picture(session: Session, *, actor: Actor, document_id: int, picture_
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     picture = contents.get_picture(document, picture_id)
     document.pictures.remove(picture)
-    record_audit(
-        session, actor, document, "picture_removed", f"tog bort bilden {picture.file.filename}"
-    )
+    record_audit(session, actor, document, "picture_removed", f"tog bort bilden {picture.file.filename}")
 
 
 def list_annex_names(document: YearDocument) -> dict[str, str]:
@@ -133,9 +110,7 @@ def list_annex_names(document: YearDocument) -> dict[str, str]:
     return {key: names[key] for key in (*document.annexes, *names) if key in names}
 
 
-def choose_annexes(
-    session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
-) -> None:
+def choose_annexes(session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]) -> None:
     """Set a document's annexes; those already chosen keep their order.
 
     Raises:
@@ -148,9 +123,7 @@ def choose_annexes(
     record_audit(session, actor, document, "annexes_chosen", f"valde bilagor: {names}")
 
 
-def order_annexes(
-    session: Session, *, actor: Actor, document_id: int, order: Sequence[str]
-) -> None:
+def order_annexes(session: Session, *, actor: Actor, document_id: int, order: Sequence[str]) -> None:
     """Put the chosen annexes in another order.
 
     Raises:
@@ -201,20 +174,14 @@ def review_initiative(
     pages = build_draft(session, document).pages
     facts = db.or_404({page.facts.id: page.facts for page in pages}.get(initiative_id))
     submitted = {name: initiatives.normalise_text(text) for name, text in texts.items()}
-    edits = {
-        name: text
-        for name, text in submitted.items()
-        if text != RichText.from_text(facts.texts.get(name, ""))
-    }
+    edits = {name: text for name, text in submitted.items() if text != RichText.from_text(facts.texts.get(name, ""))}
     previous_edits = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
     review: dict[str, Any] = {"checksum": checksum or facts.checksum, "edits": edits}
     if blocks := {name: text.blocks for name, text in edits.items() if has_own_blocks(text)}:
         review["blocks"] = blocks
     document.initiative_reviews = {**document.initiative_reviews, str(initiative_id): review}
     replaced = [
-        (initiatives.TEXT_HEADINGS[name], text)
-        for name, text in previous_edits.items()
-        if text != edits.get(name)
+        (initiatives.TEXT_HEADINGS[name], text) for name, text in previous_edits.items() if text != edits.get(name)
     ]
     message = f"granskade texten om {facts.name}"
     record_audit(session, actor, document, "initiative_reviewed", message, replaced=replaced)

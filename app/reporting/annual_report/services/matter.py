@@ -79,22 +79,16 @@ class DocumentMatter(Matter):
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Put the proposed document on a meeting's agenda."""
-        adopting.place_on_agenda(
-            self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id
-        )
+        adopting.place_on_agenda(self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
         adopting.set_meeting_date(self.document, held_on)
 
     def on_left(self, actor: Actor | None) -> None:
         self.document.meeting_on = None
-        record_audit(
-            self.session, actor, self.document, "left_agenda", "tog ärendet från dagordningen"
-        )
+        record_audit(self.session, actor, self.document, "left_agenda", "tog ärendet från dagordningen")
 
-    def on_adopted(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the document, or reopen it if rejected."""
         if ruling.verdict is Verdict.REJECT:
             self.await_ruling(None)
@@ -103,9 +97,7 @@ class DocumentMatter(Matter):
         self.await_ruling(signed)
         adopting.adopt_document(self.session, actor, self.document, signed)
 
-    def on_returned(
-        self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
-    ) -> None:
+    def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Reopen the document if it was referred back; else audit the postponement."""
         self.await_ruling(None)
         if ruling.verdict is Verdict.REFER_BACK:

@@ -82,31 +82,18 @@ def send_document(
     Raises:
         DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``.
     """
-    document, all_recipients, today = (
-        _lock_final_document(session, document_id),
-        list(recipients),
-        clock.today(),
-    )
+    document, all_recipients, today = (_lock_final_document(session, document_id), list(recipients), clock.today())
     if not all_recipients:
         raise DomainError("year_document.no_recipient")
     _approve_secret_names(session, actor, document, secrecy.Outlet.MAIL, release_reason)
     sent_today = [
-        sending
-        for sending in document.sendings
-        if (sending.sent_on, sending.audit_id) == (today, document.audit_id)
+        sending for sending in document.sendings if (sending.sent_on, sending.audit_id) == (today, document.audit_id)
     ]
-    already_sent = {
-        Recipient(sending.name, sending.address, sending.member_id) for sending in sent_today
-    }
-    new_recipients = [
-        recipient for recipient in dict.fromkeys(all_recipients) if recipient not in already_sent
-    ]
+    already_sent = {Recipient(sending.name, sending.address, sending.member_id) for sending in sent_today}
+    new_recipients = [recipient for recipient in dict.fromkeys(all_recipients) if recipient not in already_sent]
     if not new_recipients:
         return 0
-    files = [
-        queries.get_final_file(session, document),
-        *(report.file for report in document.audits),
-    ]
+    files = [queries.get_final_file(session, document), *(report.file for report in document.audits)]
     for recipient in new_recipients:
         document.sendings.append(_queue_email(session, document, recipient, files, message))
     papers_name = notifications.format_title_with_audits(document, document.title)
@@ -119,10 +106,7 @@ def send_document(
         counterpart="; ".join(recipient.name for recipient in new_recipients),
         file_version_ids=[file.id for file in files],
     )
-    audit_message = (
-        f"skickade {papers_name.lower()} till "
-        f"{join_words(recipient.name for recipient in new_recipients)}"
-    )
+    audit_message = f"skickade {papers_name.lower()} till {join_words(recipient.name for recipient in new_recipients)}"
     record_audit(session, actor, document, "sent", audit_message)
     return len(new_recipients)
 
@@ -137,11 +121,7 @@ def _name_attachments(files: list[FileVersion]) -> Iterator[str]:
 
 
 def _queue_email(
-    session: Session,
-    document: YearDocument,
-    recipient: Recipient,
-    files: list[FileVersion],
-    message: str,
+    session: Session, document: YearDocument, recipient: Recipient, files: list[FileVersion], message: str
 ) -> YearSending:
     """Queue the e-mail with its files, and return a ``YearSending`` row to be added."""
     email = notifications.render_cover_note(
@@ -175,9 +155,7 @@ def _queue_email(
     )
 
 
-def set_published(
-    session: Session, *, actor: Actor, document_id: int, public: bool, release_reason: str = ""
-) -> None:
+def set_published(session: Session, *, actor: Actor, document_id: int, public: bool, release_reason: str = "") -> None:
     """Publish or unpublish a final document.
 
     A revisionsberättelse goes with it, unless the screening finds something in the file.
@@ -207,9 +185,7 @@ class DischargeAnswer:
     extract: Upload | None = None
 
 
-def _lock_document_and_get_member_name(
-    session: Session, document_id: int, member_id: int
-) -> tuple[YearDocument, str]:
+def _lock_document_and_get_member_name(session: Session, document_id: int, member_id: int) -> tuple[YearDocument, str]:
     """Lock a document, require it to be audited, and return it with a member's name."""
     document = queries.get_document(session, document_id, locked=True)
     if document.audit_id is None:
@@ -219,9 +195,7 @@ def _lock_document_and_get_member_name(
 
 
 def _find_discharge(document: YearDocument, member_id: int) -> Discharge | None:
-    return next(
-        (discharge for discharge in document.discharges if discharge.member_id == member_id), None
-    )
+    return next((discharge for discharge in document.discharges if discharge.member_id == member_id), None)
 
 
 def discharge_version(row: Discharge | queries.DischargeRow | DischargeAnswer | None) -> int:
@@ -233,13 +207,7 @@ def discharge_version(row: Discharge | queries.DischargeRow | DischargeAnswer | 
 
 
 def record_discharge(
-    session: Session,
-    *,
-    actor: Actor,
-    document_id: int,
-    member_id: int,
-    answer: DischargeAnswer,
-    version: int = 0,
+    session: Session, *, actor: Actor, document_id: int, member_id: int, answer: DischargeAnswer, version: int = 0
 ) -> None:
     """Record or correct a member's decision; close the year once all have answered (F25).
 
@@ -255,17 +223,13 @@ def record_discharge(
     discharge = _find_discharge(document, member_id)
     if discharge and discharge_version(discharge) not in {version, discharge_version(answer)}:
         existing_text = "beviljad" if discharge.granted else "inte beviljad"
-        raise DomainError(
-            "year_document.answer_came", said=existing_text, day=format_day(discharge.decided_on)
-        )
+        raise DomainError("year_document.answer_came", said=existing_text, day=format_day(discharge.decided_on))
     replaced = [("Anmärkning", discharge.remark)] if discharge and discharge.remark else []
     extract = discharge.extract if discharge else None
     file = answer.extract
     if file and not (extract and extract.sha256 == sha256(file.content).hexdigest()):
         title = f"Beslut om ansvarsfrihet för {document.year}"
-        extract = register_incoming_file(
-            session, actor, document, file, title=title, sender=member_name
-        )
+        extract = register_incoming_file(session, actor, document, file, title=title, sender=member_name)
     if discharge is None:
         discharge = Discharge(member_id=member_id)
         document.discharges.append(discharge)
@@ -307,8 +271,6 @@ def remove_discharge(session: Session, *, actor: Actor, document_id: int, member
     if discharge is None:
         return
     document.discharges.remove(discharge)
-    record_audit(
-        session, actor, document, "discharge_removed", f"tog bort beslutet från {member_name}"
-    )
+    record_audit(session, actor, document, "discharge_removed", f"tog bort beslutet från {member_name}")
     if document.state is DocumentState.CLOSED:
         transition(session, actor, document, DocumentEvent.UNCLOSE, "öppnade året igen")

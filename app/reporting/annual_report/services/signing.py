@@ -21,12 +21,7 @@ from app.kernel.text.swedish import join_words
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
 from app.reporting.annual_report import documents, domain, notifications, queries
-from app.reporting.annual_report.domain import (
-    DocumentEvent,
-    DocumentState,
-    Signatory,
-    SignatureAnswer,
-)
+from app.reporting.annual_report.domain import DocumentEvent, DocumentState, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
 from app.reporting.annual_report.services import (
     Upload,
@@ -44,11 +39,7 @@ def _lock_with_awaited_signers(
 ) -> tuple[YearDocument, list[Signatory]]:
     """Lock a document and return it with the given signers, who must all be awaited."""
     document = queries.get_document(session, document_id, locked=True)
-    signers = [
-        signer
-        for signer in queries.list_awaited_signers(session, document)
-        if signer.person_id in person_ids
-    ]
+    signers = [signer for signer in queries.list_awaited_signers(session, document) if signer.person_id in person_ids]
     if not signers or len(signers) != len(set(person_ids)):
         raise DomainError("year_document.not_awaited")
     return document, signers
@@ -78,9 +69,7 @@ def _add_signature(
     )
 
 
-def sign_document(
-    session: Session, /, *, actor: Actor, document_id: int, sha256: str, **credentials: str
-) -> None:
+def sign_document(session: Session, /, *, actor: Actor, document_id: int, sha256: str, **credentials: str) -> None:
     """Sign the adopted file after strong login, in the signer's board role (rule F22).
 
     Raises:
@@ -90,24 +79,14 @@ def sign_document(
     if sha256 != db.or_404(document.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     statement = f"Jag undertecknar årsredovisningen för {document.year}"
-    assurance = confirm_strongly(
-        session, actor=actor, bound_to=sha256, statement=statement, **credentials
-    )
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
     _add_signature(document, signer, SignatureAnswer.LOGIN, assurance, clock.today())
-    record_audit(
-        session, actor, document, "signed", f"undertecknade som {signer.function}", sha256=sha256
-    )
+    record_audit(session, actor, document, "signed", f"undertecknade som {signer.function}", sha256=sha256)
     _finalize_if_fully_signed(session, actor, document)
 
 
 def sign_on_paper(
-    session: Session,
-    *,
-    actor: Actor,
-    document_id: int,
-    person_ids: Collection[int],
-    day: date,
-    file: Upload,
+    session: Session, *, actor: Actor, document_id: int, person_ids: Collection[int], day: date, file: Upload
 ) -> None:
     """Record paper signatures, register the scanned page, and notify each signer.
 
@@ -123,21 +102,13 @@ def sign_on_paper(
     stored = register_incoming_file(session, actor, document, file, title=title, sender=names)
     for signer in signers:
         _add_signature(document, signer, SignatureAnswer.PAPER, actor.name, day, stored.id)
-    record_audit(
-        session,
-        actor,
-        document,
-        "signed_on_paper",
-        f"registrerade underskrift på papper av {names}",
-    )
+    record_audit(session, actor, document, "signed_on_paper", f"registrerade underskrift på papper av {names}")
     notice = notifications.build_paper_signature_notice(session, document, signers, day, actor.name)
     queue_reminder_email(session, notice, document)
     _finalize_if_fully_signed(session, actor, document)
 
 
-def excuse_signer(
-    session: Session, *, actor: Actor, document_id: int, person_id: int, reason: str
-) -> None:
+def excuse_signer(session: Session, *, actor: Actor, document_id: int, person_id: int, reason: str) -> None:
     """Record that a regular does not sign; the reason is printed in place of the signature.
 
     Raises:
@@ -154,59 +125,41 @@ def excuse_signer(
     _finalize_if_fully_signed(session, actor, document)
 
 
-def remove_recorded_signature(
-    session: Session, *, actor: Actor, document_id: int, signature_id: int
-) -> None:
+def remove_recorded_signature(session: Session, *, actor: Actor, document_id: int, signature_id: int) -> None:
     """Remove a paper signature or an excuse, as long as signing is not complete.
 
     Raises:
         DomainError: ``year_document.signature_stays``.
     """
     document = queries.get_document(session, document_id, locked=True)
-    signature = db.or_404(
-        next((candidate for candidate in document.signatures if candidate.id == signature_id), None)
-    )
+    signature = db.or_404(next((candidate for candidate in document.signatures if candidate.id == signature_id), None))
     if signature.way is SignatureAnswer.LOGIN or document.state is not DocumentState.ADOPTED:
         raise DomainError("year_document.signature_stays")
     session.delete(signature)
-    record_audit(
-        session, actor, document, "taken_back", f"ångrade registreringen om {signature.name}"
-    )
+    record_audit(session, actor, document, "taken_back", f"ångrade registreringen om {signature.name}")
     session.expire(document, ["signatures"])
 
 
 def _list_signing_dates(document: YearDocument) -> list[date]:
-    return [
-        signature.signed_on
-        for signature in document.signatures
-        if signature.way is not SignatureAnswer.EXCUSED
-    ]
+    return [signature.signed_on for signature in document.signatures if signature.way is not SignatureAnswer.EXCUSED]
 
 
-def _finalize_if_fully_signed(
-    session: Session, actor: Actor | None, document: YearDocument
-) -> None:
+def _finalize_if_fully_signed(session: Session, actor: Actor | None, document: YearDocument) -> None:
     """Finalize the årsredovisning if no signer is awaited, and mark the duty done (rule F20)."""
     if not _list_signing_dates(document) or queries.list_awaited_signers(session, document):
         return
     document.signed_on = max(_list_signing_dates(document))
     make_final(session, actor, document)
-    transition(
-        session, None, document, DocumentEvent.SIGN, "gjorde den undertecknade årsredovisningen"
-    )
+    transition(session, None, document, DocumentEvent.SIGN, "gjorde den undertecknade årsredovisningen")
     mark_duty(
         session,
         actor=None,
         year=document.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=document.signed_on,
-        reference=domain.format_decision_reference(
-            document.paragraph_label, db.or_404(document.adopted_on)
-        ),
+        reference=domain.format_decision_reference(document.paragraph_label, db.or_404(document.adopted_on)),
     )
-    record_arrival(
-        session, actor=actor, text=f"{document.title} är undertecknad.", path=document.path
-    )
+    record_arrival(session, actor=actor, text=f"{document.title} är undertecknad.", path=document.path)
 
 
 def finish_after_ended_terms(session: Session) -> None:
@@ -222,12 +175,8 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
     """Render the final file with decision and signatures, register it, and request its seal."""
     frozen = db.or_404(document.frozen)
     adopted_on = db.or_404(document.adopted_on)
-    paper = documents.build_final_paper(
-        document, queries.load_frozen_paper(document), adopted_on, frozen.sha256
-    )
-    document.final = store_as_word(
-        session, paper, actor=actor, filename=frozen.filename, after=frozen
-    )
+    paper = documents.build_final_paper(document, queries.load_frozen_paper(document), adopted_on, frozen.sha256)
+    document.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
     register.register_record(
         session,
         actor=actor,
@@ -247,11 +196,7 @@ def verify_signatures(session: Session) -> list[Verification]:
         for document in adopted_documents
         for problem in _list_integrity_problems(document)
     )
-    return [
-        Verification(
-            f"{len(adopted_documents)} årsredovisningar och andra fastställda dokument", findings
-        )
-    ]
+    return [Verification(f"{len(adopted_documents)} årsredovisningar och andra fastställda dokument", findings)]
 
 
 def _list_integrity_problems(document: YearDocument) -> Iterator[str]:

@@ -56,9 +56,7 @@ def create_document(session: Session, *, actor: Actor, kind: PaperKind, year: in
         return create_document(session, actor=actor, kind=kind, year=year)
     _pin_period(session, document)
     source_note = f", med texten från {previous.year}" if previous else ""
-    record_audit(
-        session, actor, document, "begun", f"började på {document.title.lower()}{source_note}"
-    )
+    record_audit(session, actor, document, "begun", f"började på {document.title.lower()}{source_note}")
     return document
 
 
@@ -76,17 +74,9 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
         NotFound: when there are no such books.
     """
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
-    period_ends = (
-        list_part_year_end_dates(session, document.year)
-        if document.kind is PaperKind.INTERIM
-        else []
-    )
-    document.until = day = db.or_404(
-        {str(end_date): end_date for end_date in period_ends}.get(until)
-    )
-    record_audit(
-        session, actor, document, "period_chosen", f"valde perioden till den {format_day(day)}"
-    )
+    period_ends = list_part_year_end_dates(session, document.year) if document.kind is PaperKind.INTERIM else []
+    document.until = day = db.or_404({str(end_date): end_date for end_date in period_ends}.get(until))
+    record_audit(session, actor, document, "period_chosen", f"valde perioden till den {format_day(day)}")
 
 
 def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousands: bool) -> None:
@@ -101,9 +91,7 @@ def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousand
     record_audit(session, actor, document, "unit_chosen", f"valde belopp i {unit}")
 
 
-def _copy_section_headings(
-    sources: Iterable[outline.SectionTemplate | YearSection],
-) -> list[YearSection]:
+def _copy_section_headings(sources: Iterable[outline.SectionTemplate | YearSection]) -> list[YearSection]:
     """Create empty sections with the keys and headings of templates or other sections."""
     return [
         YearSection(position=position, key=source.key, heading=source.heading, level=source.level)
@@ -132,9 +120,7 @@ def discard_draft(session: Session, *, actor: Actor, document_id: int) -> None:
         raise DomainError("year_document.has_case")
     for section in document.sections:
         _record_section_removal(session, actor, section)
-    record_audit(
-        session, actor, document, "discarded", f"tog bort utkastet {document.title}", gone=True
-    )
+    record_audit(session, actor, document, "discarded", f"tog bort utkastet {document.title}", gone=True)
     session.delete(document)
 
 
@@ -166,9 +152,7 @@ def save_section(
     section.from_year = None
     if changes is None:
         record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
-    elif not _is_same_edit_session(session, actor, section) or _removes_over_half(
-        changes["before"], section.text
-    ):
+    elif not _is_same_edit_session(session, actor, section) or _removes_over_half(changes["before"], section.text):
         message = f"skrev i avsnittet ”{section.heading}”"
         record_audit(session, actor, section, "written", message, replaced=changes["replaced"])
     session.flush()
@@ -208,16 +192,12 @@ def add_section(
     position = order.index(queries.get_section(document, after_id).id) + 1
     section = YearSection(position=position, heading=_clean_heading(heading), level=level)
     document.sections.append(section)
-    record_audit(
-        session, actor, document, "section_added", f"lade till avsnittet ”{section.heading}”"
-    )
+    record_audit(session, actor, document, "section_added", f"lade till avsnittet ”{section.heading}”")
     _set_positions(session, document, [*order[:position], section.id, *order[position:]])
     return section
 
 
-def order_sections(
-    session: Session, *, actor: Actor, document_id: int, order: Sequence[int]
-) -> None:
+def order_sections(session: Session, *, actor: Actor, document_id: int, order: Sequence[int]) -> None:
     """Put the sections in another order.
 
     Raises:
@@ -249,13 +229,9 @@ def remove_section(session: Session, *, actor: Actor, document_id: int, section_
     if section.key and not outline.is_own_annex(section.key):
         raise DomainError("year_document.usual_section")
     message = _record_section_removal(session, actor, section)
-    record_audit(
-        session, actor, document, "section_removed", message, replaced=[("Text", section.text)]
-    )
+    record_audit(session, actor, document, "section_removed", message, replaced=[("Text", section.text)])
     document.annexes = [key for key in document.annexes if key != section.key]
-    document.pictures = [
-        picture for picture in document.pictures if picture.section_id != section.id
-    ]
+    document.pictures = [picture for picture in document.pictures if picture.section_id != section.id]
     document.sections.remove(section)
 
 
@@ -273,25 +249,19 @@ def explain_check(session: Session, *, actor: Actor, document_id: int, key: str,
             another amount.
     """
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
-    failed_checks = {
-        check.key: check for check in build_draft(session, document, annexes=False).checks
-    }
+    failed_checks = {check.key: check for check in build_draft(session, document, annexes=False).checks}
     if key not in failed_checks:
         raise DomainError("year_document.check_gone")
     previous = document.explanations.get(key, "")
     explanations = {**document.explanations, key: text.strip()}
-    document.explanations = {
-        check_key: explanation for check_key, explanation in explanations.items() if explanation
-    }
+    document.explanations = {check_key: explanation for check_key, explanation in explanations.items() if explanation}
     verb = "förklarade" if text.strip() else "tog bort förklaringen till"
     replaced = [("Förklaring", previous)] if previous else []
     message = f"{verb} avvikelsen: {failed_checks[key].text}"
     record_audit(session, actor, document, "explained", message, replaced=replaced)
 
 
-def begin_correction(
-    session: Session, *, actor: Actor, document_id: int, reason: str
-) -> YearDocument:
+def begin_correction(session: Session, *, actor: Actor, document_id: int, reason: str) -> YearDocument:
     """Replace and unpublish an adopted document, start a new draft, notify recipients.
 
     Raises:
@@ -305,9 +275,7 @@ def begin_correction(
     if not reason.strip():
         raise DomainError("year_document.no_cause", field="reason")
     original.replaced_on, original.published_on = clock.today(), None
-    record_audit(
-        session, actor, original, "replaced", f"började rätta dokumentet: {reason.strip()}"
-    )
+    record_audit(session, actor, original, "replaced", f"började rätta dokumentet: {reason.strip()}")
     session.flush()
     correction = YearDocument(
         kind=original.kind,
@@ -327,9 +295,7 @@ def begin_correction(
     record_audit(session, actor, correction, "begun", message, reason=reason.strip())
     queue_reminder_email(
         session,
-        notifications.build_correction_notice(
-            original, queries.describe_correction(session, correction)
-        ),
+        notifications.build_correction_notice(original, queries.describe_correction(session, correction)),
         original,
     )
     if original.kind is PaperKind.ANNUAL and original.signed_on:
@@ -339,9 +305,7 @@ def begin_correction(
 
 def _copy_pictures(original: YearDocument, correction: YearDocument) -> list[YearPicture]:
     """Copy the pictures to a correction. They belong to their year, so next year gets none."""
-    sections = dict(
-        zip((section.id for section in original.sections), correction.sections, strict=True)
-    )
+    sections = dict(zip((section.id for section in original.sections), correction.sections, strict=True))
     return [
         YearPicture(
             section=sections[picture.section_id] if picture.section_id else None,

@@ -24,13 +24,7 @@ DOCUMENT_LABELS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "S
 # The default goal areas that a first year can start from.
 DEFAULT_AREAS = {
     "styrkort": ("Individen i centrum", "Arbetsprocesser", "Utveckling", "Ekonomi"),
-    "bokslut": (
-        "Samhälls- och medlemsnytta",
-        "Samordning",
-        "Deltagarnytta",
-        "Medarbetarnöjdhet",
-        "Jämlik samverkan",
-    ),
+    "bokslut": ("Samhälls- och medlemsnytta", "Samordning", "Deltagarnytta", "Medarbetarnöjdhet", "Jämlik samverkan"),
 }
 
 SENTENCES = {
@@ -47,8 +41,7 @@ SENTENCES = {
     "social.no_target": "Skriv målvärdet som ett heltal, noll eller större.",
     "social.over_hundred": "En andel är högst 100 procent.",
     "social.no_share": (
-        "Skriv delen, helheten och vad som räknas, till exempel ”28 av 92 svarande”. Procenten "
-        "räknas fram."
+        "Skriv delen, helheten och vad som räknas, till exempel ”28 av 92 svarande”. Procenten räknas fram."
     ),
     "social.no_number": "Skriv ett antal med siffror, till exempel 5.",
     "social.no_comment": "Målet är inte uppnått. Skriv en kommentar om varför.",
@@ -58,13 +51,11 @@ SENTENCES = {
     "social.other_share": "{part} av {whole} är {right} %, men i texten står det {said} %.",
     "example.own": "Du har själv skrivit i exemplet. Någon annan måste läsa det.",
     "example.nobody": (
-        "Det finns ingen som kan läsa exemplet. Lägg först in en ordförande eller en kollega under "
-        "Förbundet."
+        "Det finns ingen som kan läsa exemplet. Lägg först in en ordförande eller en kollega under Förbundet."
     ),
     "example.changed": "Exemplet har ändrats sedan du öppnade det. Läs det igen.",
     "example.say_what": "Skriv vad som gör att någon kan kännas igen.",
-    "example.say_why": "Exemplet innehåller ord som kan peka ut någon. Skriv varför ingen kan "
-    "kännas igen ändå.",
+    "example.say_why": "Exemplet innehåller ord som kan peka ut någon. Skriv varför ingen kan kännas igen ändå.",
     "equivalents.no_table": (
         "Klubba hittar ingen tabell med månader i filen. Spara SCB:s tabell över "
         "helårsekvivalenter per månad som Excel eller csv, med både kod och text."
@@ -78,8 +69,7 @@ SENTENCES = {
     "equivalents.twice": "{what} står två gånger med olika tal, andra gången på rad {row}.",
     "equivalents.over_whole": "{what}: {count} helårsekvivalenter, men bara {whole} invånare.",
     "equivalents.too_many": (
-        "Filen har fler än {most} kommuner, och ingen av dem är medlem i förbundet. Välj bara "
-        "era kommuner och riket."
+        "Filen har fler än {most} kommuner, och ingen av dem är medlem i förbundet. Välj bara era kommuner och riket."
     ),
     "equivalents.too_large": "Filen är större än 5 MB. Välj bara era kommuner och riket.",
     "equivalents.not_read": "{why}",
@@ -102,6 +92,4 @@ def require_valid_texts(**texts: str) -> None:
         for match in (share_match for pattern in _SHARES for share_match in pattern.finditer(text)):
             correct_percent = compute_percent(int(match["part"]), int(match["whole"]))
             if correct_percent != int(match["said"]):
-                raise DomainError(
-                    "social.other_share", field=field, right=correct_percent, **match.groupdict()
-                )
+                raise DomainError("social.other_share", field=field, right=correct_percent, **match.groupdict())

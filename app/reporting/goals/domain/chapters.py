@@ -46,9 +46,7 @@ def _build_result_row(key: str, goal: JudgedGoal) -> Row:
 
 
 def _build_planned_row(key: str, goal: JudgedGoal) -> Row:
-    return Row(
-        key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target))
-    )
+    return Row(key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target)))
 
 
 def build_goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
@@ -57,17 +55,12 @@ def build_goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Tab
     for area_number, area in enumerate((candidate for candidate in areas if candidate.goals), 1):
         rows.append(Row(str(area_number), area.name, weight=RowWeight.HEADING))
         build_row = _build_result_row if results else _build_planned_row
-        rows += [
-            build_row(f"{area_number}.{goal_number}", goal)
-            for goal_number, goal in enumerate(area.goals, 1)
-        ]
+        rows += [build_row(f"{area_number}.{goal_number}", goal) for goal_number, goal in enumerate(area.goals, 1)]
     columns = ("Målvärde", "Resultat", "Status") if results else ("Mäts med", "Målvärde")
     return Table("goals", f"Förbundets mål {year}", ("Mål", *columns), tuple(rows))
 
 
-def format_comments(
-    goals: Sequence[JudgedGoal], *, include_reached: bool = False
-) -> tuple[str, ...]:
+def format_comments(goals: Sequence[JudgedGoal], *, include_reached: bool = False) -> tuple[str, ...]:
     """Format the comments on unreached goals, or on all goals, as a Markdown list."""
     lines = [
         f"- **{goal.text.rstrip('.').replace('*', '')}:** {' '.join(goal.comment.split())}"
@@ -81,11 +74,7 @@ def build_scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
     """Return the styrkort: one chapter with one table."""
     goals = flatten_goals(areas)
     table = build_goals_table(areas, year, results=True)
-    return (
-        [Chapter(table.caption, (summarize_goals(goals), table, *format_comments(goals)))]
-        if goals
-        else []
-    )
+    return [Chapter(table.caption, (summarize_goals(goals), table, *format_comments(goals)))] if goals else []
 
 
 def _goal_identity(goal: JudgedGoal) -> tuple[str, str]:
@@ -103,18 +92,9 @@ def _build_area_table(area: Area, previous_goals: Sequence[JudgedGoal], year: in
     rows = [_build_result_row(str(index), goal) for index, goal in enumerate(area.goals)]
     if any(_goal_identity(area_goal) in previous_results for area_goal in area.goals):
         columns.append(f"Resultat {year - 1}")
-        previous_cells = (
-            Cell(previous_results.get(_goal_identity(area_goal), "–")) for area_goal in area.goals
-        )
-        rows = [
-            replace(row, cells=(*row.cells, cell))
-            for row, cell in zip(rows, previous_cells, strict=True)
-        ]
-    questions = [
-        area_goal.indicator
-        for area_goal in area.goals
-        if area_goal.measure.startswith(SURVEY_PREFIX)
-    ]
+        previous_cells = (Cell(previous_results.get(_goal_identity(area_goal), "–")) for area_goal in area.goals)
+        rows = [replace(row, cells=(*row.cells, cell)) for row, cell in zip(rows, previous_cells, strict=True)]
+    questions = [area_goal.indicator for area_goal in area.goals if area_goal.measure.startswith(SURVEY_PREFIX)]
     remark = f"Andel höga svar i enkät. {' '.join(questions)}" if questions else ""
     return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
 
@@ -122,16 +102,12 @@ def _build_area_table(area: Area, previous_goals: Sequence[JudgedGoal], year: in
 def _build_area_chapter(area: Area, previous_goals: Sequence[JudgedGoal], year: int) -> Chapter:
     text = [area.text] if area.text else []
     table = [_build_area_table(area, previous_goals, year)] if area.goals else []
-    return Chapter(
-        area.name, (*text, *table, *format_comments(area.goals, include_reached=True)), level=2
-    )
+    return Chapter(area.name, (*text, *table, *format_comments(area.goals, include_reached=True)), level=2)
 
 
 def build_example_chapter(texts: Mapping[str, str]) -> Chapter:
     """Return a good example as it is printed."""
-    paragraphs = (
-        f"**{label}.** {texts[name]}" for name, label in PARTS.items() if name != "heading"
-    )
+    paragraphs = (f"**{label}.** {texts[name]}" for name, label in PARTS.items() if name != "heading")
     return Chapter(texts["heading"], tuple(paragraphs), level=2)
 
 
@@ -155,18 +131,12 @@ def build_social_accounts(
         yield Chapter("Helårsekvivalenter", (_EQUIVALENTS, *equivalents))
     yield Chapter(_RESULTS, (summarize_goals(flatten_goals(areas)),))
     yield from (
-        _build_area_chapter(area, flatten_goals(previous_areas), year)
-        for area in areas
-        if area.goals or area.text
+        _build_area_chapter(area, flatten_goals(previous_areas), year) for area in areas if area.goals or area.text
     )
     if measures:
         index = gender.compute_index(measures)
-        index_text = (
-            f"Årets index är {index.words}." if index.value is not None else "Index saknas."
-        )
-        index_paragraph = (
-            f"{index_text} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
-        )
+        index_text = f"Årets index är {index.words}." if index.value is not None else "Index saknas."
+        index_paragraph = f"{index_text} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
         yield Chapter("Jämställdhetsindex", (index_paragraph, gender.build_gender_table(measures)))
     if examples:
         yield Chapter("Goda exempel")
@@ -181,9 +151,7 @@ def without_repeats(chapters: Sequence[Chapter], *, has_initiatives: bool) -> li
     remaining = []
     for chapter in chapters:
         repeated = {chapter.heading, *["initiatives"] * has_initiatives}
-        parts = [
-            part for part in chapter.parts if not (isinstance(part, Table) and part.key in repeated)
-        ]
+        parts = [part for part in chapter.parts if not (isinstance(part, Table) and part.key in repeated)]
         if has_initiatives and chapter.heading == _PARTICIPANTS:
             parts = [part for part in parts if not isinstance(part, str)]
         if chapter.heading == _RESULTS:
@@ -215,13 +183,9 @@ def build_prose_fields(
         yield ProseField("ar", "Året", str(year))
         for name, (cell, explanation) in _COUNT_FIELDS.items():
             count = participants.published[cell] if participants else None
-            yield ProseField(
-                name, explanation, None if count is None else display.format_count(count)
-            )
+            yield ProseField(name, explanation, None if count is None else display.format_count(count))
         index = gender.compute_index(measures)
-        yield ProseField(
-            "index", "Jämställdhetsindex", None if index is NO_READING else index.words
-        )
+        yield ProseField("index", "Jämställdhetsindex", None if index is NO_READING else index.words)
         yield ProseField("mal", "Hur många mål som är uppnådda", summarize_goals([*goals.values()]))
         for goal_id, goal in goals.items():
             result = None if goal.result == NO_READING.words else goal.result

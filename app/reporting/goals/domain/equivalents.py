@@ -6,15 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.funding.figures.domain import Gender, display
-from app.funding.figures.domain.exhibits import (
-    Cell,
-    Chart,
-    Row,
-    RowWeight,
-    Table,
-    Unit,
-    build_count_cell,
-)
+from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, build_count_cell
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day, join_words
 from app.reporting.goals.domain.goals import NO_READING, Reading
@@ -40,9 +32,7 @@ def extract_place_name(member: str) -> str:
 def filter_member_regions(regions: Iterable[str], places: Collection[str]) -> list[str]:
     """Return the regions that are members: Boden matches "Bodens kommun", Falun "Falu kommun"."""
     member_names = {place.casefold() + suffix for place in places for suffix in ("", "n")}
-    return [
-        region for region in regions if {region.casefold(), f"{region.casefold()}s"} & member_names
-    ]
+    return [region for region in regions if {region.casefold(), f"{region.casefold()}s"} & member_names]
 
 
 def list_regions(figures: Figures) -> list[str]:
@@ -84,17 +74,11 @@ def _find_month_figures(figures: Figures, key: Key) -> tuple[int, int] | None:
 
 
 def compute_mean(
-    figures: Figures,
-    regions: Sequence[str],
-    year: int,
-    months: Sequence[int],
-    gender: Gender = Gender.ALL,
+    figures: Figures, regions: Sequence[str], year: int, months: Sequence[int], gender: Gender = Gender.ALL
 ) -> Mean | None:
     """Add up some regions over some months; None if any figure is missing."""
     monthly_figures = [
-        _find_month_figures(figures, (region, gender, year, month))
-        for region in regions
-        for month in months
+        _find_month_figures(figures, (region, gender, year, month)) for region in regions for month in months
     ]
     available = [pair for pair in monthly_figures if pair]
     if not available or len(available) < len(monthly_figures):
@@ -111,9 +95,7 @@ def _list_complete_months(figures: Figures, places: Collection[str], year: int) 
     """Return the months that all the kommuner have, so that one ".." does not empty the year."""
     regions, months = list_regions(figures), list_months(figures, year)
     member_regions = filter_member_regions(regions, places) or regions
-    return [
-        month for month in months if compute_mean(figures, member_regions, year, [month])
-    ] or months
+    return [month for month in months if compute_mean(figures, member_regions, year, [month])] or months
 
 
 def _list_comparable_months(figures: Figures, places: Collection[str], year: int) -> list[int]:
@@ -160,9 +142,7 @@ def _group_regions_by_label(figures: Figures, places: Collection[str]) -> dict[s
     groups = {region: [region] for region in member_regions}
     groups |= {OWN_KOMMUNER_LABEL: member_regions} if len(member_regions) == len(places) > 1 else {}
     others = (region for region in regions if region not in {*member_regions, NATION})
-    groups |= {
-        f"{region} (till jämförelse)" if member_regions else region: [region] for region in others
-    }
+    groups |= {f"{region} (till jämförelse)" if member_regions else region: [region] for region in others}
     return groups | ({NATION: [NATION]} if NATION in regions else {})
 
 
@@ -177,36 +157,23 @@ def build_exhibits(
     share_rows, count_rows = [], []
     for name, regions in _group_regions_by_label(figures, places).items():
         current, previous = (
-            compute_mean(figures, regions, each_year, comparable_months)
-            for each_year in (year, year - 1)
+            compute_mean(figures, regions, each_year, comparable_months) for each_year in (year, year - 1)
         )
-        genders = [
-            compute_mean(figures, regions, year, months, gender) for gender in _WOMEN_AND_MEN
-        ]
+        genders = [compute_mean(figures, regions, year, months, gender) for gender in _WOMEN_AND_MEN]
         share_rows.append(
-            Row(
-                name,
-                name,
-                (_share_cell(current), _share_cell(previous), _change_cell(current, previous)),
-            )
+            Row(name, name, (_share_cell(current), _share_cell(previous), _change_cell(current, previous)))
         )
         current = compute_mean(figures, regions, year, months)
         weight = RowWeight.SUM if name == OWN_KOMMUNER_LABEL else RowWeight.PLAIN
         count_rows.append(
-            Row(
-                name,
-                name,
-                (*_count_cells(current), _share_cell(current), *map(_share_cell, genders)),
-                weight,
-            )
+            Row(name, name, (*_count_cells(current), _share_cell(current), *map(_share_cell, genders)), weight)
         )
     period_text = format_months(year, months)
     return (
         Chart(
             Table(
                 "equivalents",
-                f"Helårsekvivalenter som andel av invånarna {ages} år, "
-                f"{format_months(year, comparable_months)}",
+                f"Helårsekvivalenter som andel av invånarna {ages} år, {format_months(year, comparable_months)}",
                 ("Kommun", str(year), str(year - 1), "Ändring i procentenheter"),
                 tuple(share_rows),
                 f"Samma månader jämförs båda åren. {_SOURCE}",
@@ -230,17 +197,10 @@ def build_monthly_tables(figures: Figures, year: int, ages: str) -> list[Table]:
     for region in list_regions(figures):
         rows = []
         for month in list_months(figures, year):
-            means = [
-                compute_mean(figures, [region], year, [month], gender)
-                for gender in (Gender.ALL, *_WOMEN_AND_MEN)
-            ]
+            means = [compute_mean(figures, [region], year, [month], gender) for gender in (Gender.ALL, *_WOMEN_AND_MEN)]
             label = format_months(year, [month]).capitalize()
             rows.append(Row(str(month), label, (*_count_cells(means[0]), *map(_share_cell, means))))
-        tables += (
-            [Table(region, region, ("Månad", *_build_column_headings(ages)), tuple(rows))]
-            if rows
-            else []
-        )
+        tables += [Table(region, region, ("Månad", *_build_column_headings(ages)), tuple(rows))] if rows else []
     return tables
 
 
@@ -252,9 +212,7 @@ def build_contents_table(figures: Figures) -> Table:
         months = sorted({(year, month) for _, _, year, month in region_keys})
         span = (format_months(year, [month]) for year, month in (months[0], months[-1]))
         genders = {whom for _, whom, _, _ in region_keys}
-        whom = join_words(
-            label for gender, label in _GENDER_LABELS.items() if gender in genders
-        ).capitalize()
+        whom = join_words(label for gender, label in _GENDER_LABELS.items() if gender in genders).capitalize()
         cells = (*map(Cell, span), Cell(str(len(months)), len(months)), Cell(whom))
         rows.append(Row(region, region, cells))
     columns = ("Kommun", "Från", "Till och med", "Månader", "Kön")
@@ -267,9 +225,7 @@ def compute_trend_reading(figures: Figures, places: Collection[str], year: int) 
         _list_comparable_months(figures, places, year),
         filter_member_regions(list_regions(figures), places),
     )
-    current, previous = (
-        compute_mean(figures, member_regions, each_year, months) for each_year in (year, year - 1)
-    )
+    current, previous = (compute_mean(figures, member_regions, each_year, months) for each_year in (year, year - 1))
     if not (current and previous):
         return NO_READING
     count, inhabitants = map(display.format_count, current.monthly)

@@ -85,11 +85,7 @@ def describe_task(actor: Actor, access: Access) -> str:
     if access.state is _S.RETURNED:
         return "Skriv om ett gott exempel där någon kan kännas igen" if is_writer else ""
     is_reader = is_chair if access.asks_chair else is_office
-    return (
-        "Läs ett gott exempel: kan någon kännas igen?"
-        if is_reader(actor, None) and not is_writer
-        else ""
-    )
+    return "Läs ett gott exempel: kan någon kännas igen?" if is_reader(actor, None) and not is_writer else ""
 
 
 _TENS = "tjugo|trettio|fyrtio|femtio|sextio|tretton|fjorton|femton|sexton|sjutton|arton|nitton"
@@ -128,14 +124,10 @@ def find_identifying_words(texts: Mapping[str, str], places: Iterable[str]) -> d
     """Return, by kind, the words that may identify a person, including the given places."""
     text = "\n".join(texts.values())
     words_by_kind = {kind: pattern.findall(text) for kind, pattern in _IDENTIFYING_PATTERNS.items()}
-    place_matches = [
-        re.findall(rf"\b{re.escape(place)}\w*", text, re.IGNORECASE) for place in places
-    ]
+    place_matches = [re.findall(rf"\b{re.escape(place)}\w*", text, re.IGNORECASE) for place in places]
     capitals = [*_NAME.findall(text), *_OTHER_NAME.findall(text)]
     names = [
-        name
-        for name in capitals
-        if not _COMMON_NAMES.match(name.lower()) and name not in words_by_kind["Diagnos"]
+        name for name in capitals if not _COMMON_NAMES.match(name.lower()) and name not in words_by_kind["Diagnos"]
     ]
     words_by_kind["Ort eller namn"] = [*(word for words in place_matches for word in words), *names]
     return {kind: list(dict.fromkeys(words)) for kind, words in words_by_kind.items() if words}

@@ -70,22 +70,16 @@ def parse_entered_pair(source: str, numbers: Mapping[str, int | None]) -> Pair |
     return Pair(counts["women"], counts["men"], counts.get("women_whole"), counts.get("men_whole"))
 
 
-def compare_genders(
-    name: str, source: str, pair: Pair | None, min_group_size: int
-) -> GenderComparison:
+def compare_genders(name: str, source: str, pair: Pair | None, min_group_size: int) -> GenderComparison:
     """Judge a measure by its printed percentages: 40–60, or at most 20 apart (rule EVEN)."""
     compares_shares = is_difference(source)
-    rule = (
-        f"Högst {MAX_POINTS_APART} procentenheters skillnad" if compares_shares else f"40–60{NBSP}%"
-    )
+    rule = f"Högst {MAX_POINTS_APART} procentenheters skillnad" if compares_shares else f"40–60{NBSP}%"
     if pair is None:
         return GenderComparison(name, "–", "–", rule, None)
     total = pair.women + pair.men
     wholes = (pair.women_whole or 0, pair.men_whole or 0) if compares_shares else (total, total)
     # Seat holders are public, and a survey's small groups are already hidden.
-    min_group_size = (
-        1 if source == "seats" or source.startswith(goals.SURVEY_PREFIX) else max(min_group_size, 1)
-    )
+    min_group_size = 1 if source == "seats" or source.startswith(goals.SURVEY_PREFIX) else max(min_group_size, 1)
     if min(wholes) < min_group_size:
         placeholder = HIDDEN if max(wholes) or pair.hidden else "–"
         return GenderComparison(name, placeholder, placeholder, rule, None)
@@ -94,8 +88,7 @@ def compare_genders(
     even = abs(women - men) <= MAX_POINTS_APART if compares_shares else max(women, men) <= MAX_SHARE
     unit = "svarande" if compares_shares else "personer"
     readings = [
-        goals.build_persons_reading(GoalResult(format_share(*part, unit), *part), min_group_size)
-        for part in parts
+        goals.build_persons_reading(GoalResult(format_share(*part, unit), *part), min_group_size) for part in parts
     ]
     if pair.hidden or (not compares_shares and any(reading.hidden for reading in readings)):
         # Of seven persons only three and four are even, so the verdict would reveal both groups.
@@ -126,12 +119,7 @@ def build_gender_table(measures: Sequence[GenderComparison]) -> Table:
         Row(
             str(row_number),
             measure.name,
-            (
-                Cell(measure.women),
-                Cell(measure.men),
-                Cell(measure.rule),
-                _VERDICT_CELLS[measure.even],
-            ),
+            (Cell(measure.women), Cell(measure.men), Cell(measure.rule), _VERDICT_CELLS[measure.even]),
         )
         for row_number, measure in enumerate(measures)
     )
@@ -141,7 +129,5 @@ def build_gender_table(measures: Sequence[GenderComparison]) -> Table:
         "Kvinnor och män",
         ("Mått", "Kvinnor", "Män", "Gräns", "Status"),
         tuple(rows),
-        "Mått som saknar uppgifter eller gäller för få räknas inte i indexet."
-        if has_unjudged
-        else "",
+        "Mått som saknar uppgifter eller gäller för få räknas inte i indexet." if has_unjudged else "",
     )

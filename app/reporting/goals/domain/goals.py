@@ -135,9 +135,7 @@ def build_aim(text: str, yardstick: Yardstick, bound: Bound, target: int | None)
     return Aim(text, yardstick.key, name, bound, target)
 
 
-def build_persons_reading(
-    goal_result: GoalResult, min_group_size: int, *, hidden: bool = False
-) -> Reading:
+def build_persons_reading(goal_result: GoalResult, min_group_size: int, *, hidden: bool = False) -> Reading:
     """Build the reading for a share of persons, masking small groups (rule SMALL).
 
     "59 av 60" would reveal the remaining one.
@@ -150,12 +148,7 @@ def build_persons_reading(
     if reveals and part < min_group_size:
         return Reading(f"Färre än {min_group_size} av {whole_text}", part, whole, hidden=True)
     if reveals:
-        return Reading(
-            f"Fler än {format_count(whole - min_group_size)} av {whole_text}",
-            part,
-            whole,
-            hidden=True,
-        )
+        return Reading(f"Fler än {format_count(whole - min_group_size)} av {whole_text}", part, whole, hidden=True)
     words = "Dolt, för att inte röja en liten grupp" if hidden else goal_result.words
     return Reading(words, part, whole, hidden)
 
@@ -191,11 +184,7 @@ def _parse_count(text: str) -> Reading:
 def judge_goal(goal: Aim, readings: Mapping[str, Reading], min_group_size: int) -> JudgedGoal:
     """Compare a goal's result with its target, as both are printed."""
     is_manual = goal.yardstick.origin == TYPED
-    reading = (
-        parse_entered_result(goal, min_group_size)
-        if is_manual
-        else readings.get(goal.measure, NO_READING)
-    )
+    reading = parse_entered_result(goal, min_group_size) if is_manual else readings.get(goal.measure, NO_READING)
     is_early = reading.early and reading.value is not None
     if reading.value is None or is_early:
         is_met = None
@@ -212,9 +201,7 @@ def judge_goal(goal: Aim, readings: Mapping[str, Reading], min_group_size: int) 
         result=f"Hittills: {reading.words}" if is_early else reading.words,
         value=printable.value,
         whole=printable.whole,
-        verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[
-            is_met
-        ],
+        verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[is_met],
         comment=goal.comment,
     )
 

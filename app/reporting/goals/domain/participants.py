@@ -25,10 +25,7 @@ _ROWS = {
     "new": "varav nya",
     "ended": "Avslutade",
     **{reason.value: f"varav {label.lower()}" for reason, label in domain.COMMON_WORDS.items()},
-    **{
-        reason.value: f"varav till {domain.COMMON_WORDS[reason].lower()}"
-        for reason in domain.WORK_OR_STUDIES
-    },
+    **{reason.value: f"varav till {domain.COMMON_WORDS[reason].lower()}" for reason in domain.WORK_OR_STUDIES},
 }
 _END_REASONS_BY_MEASURE = {
     "work": domain.WORK_OR_STUDIES,
@@ -81,9 +78,7 @@ class Participants:
 
     def _build_count_reading(self, row: str) -> goals.Reading:
         exact_count, printable = self.exact[row, Gender.ALL], self.published[row, Gender.ALL]
-        return goals.Reading(
-            format_count(printable).capitalize(), exact_count, hidden=printable is None
-        )
+        return goals.Reading(format_count(printable).capitalize(), exact_count, hidden=printable is None)
 
     def pair(self, row: str) -> Pair:
         """Return the women and men of a row."""
@@ -101,49 +96,31 @@ class Participants:
         # Even an empty row for a reason would reveal why a small group ended.
         shows_reasons = any(self.published[reason, Gender.ALL] for reason in Common)
         total_rows = [
-            Row(
-                key,
-                label,
-                tuple(build_count_cell(self.published[key, gender]) for gender in genders),
-            )
+            Row(key, label, tuple(build_count_cell(self.published[key, gender]) for gender in genders))
             for key, label in _ROWS.items()
             if key not in domain.COMMON_WORDS or (shows_reasons and self.exact[key, Gender.ALL])
         ]
         initiative_rows = [
-            Row(
-                str(key),
-                names[key],
-                tuple(build_count_cell(line[column]) for column in _INITIATIVE_COLUMNS),
-            )
+            Row(str(key), names[key], tuple(build_count_cell(line[column]) for column in _INITIATIVE_COLUMNS))
             for key, line in self.results.lines.items()
         ]
         sums = tuple(build_count_cell(self.results.whole[column]) for column in _INITIATIVE_COLUMNS)
         initiative_rows.append(Row("all", "Totalt", sums, RowWeight.SUM))
         return (
+            self._build_table("participants", "Alla insatser", ("Grupp", *genders.values()), total_rows),
             self._build_table(
-                "participants", "Alla insatser", ("Grupp", *genders.values()), total_rows
-            ),
-            self._build_table(
-                "initiatives",
-                "Varje insats",
-                ("Insats", *_INITIATIVE_COLUMNS.values()),
-                initiative_rows,
+                "initiatives", "Varje insats", ("Insats", *_INITIATIVE_COLUMNS.values()), initiative_rows
             ),
         )
 
-    def _build_table(
-        self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]
-    ) -> Table:
+    def _build_table(self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]) -> Table:
         note = describe_hidden_groups(self.results.least)
         has_hidden = any(cell.value is None for row in rows for cell in row.cells)
         return Table(key, caption, columns, tuple(rows), note if has_hidden else "")
 
 
 def _count_rows_for_gender(
-    counts: Sequence[FigureCount],
-    choices: Sequence[BreakdownChoice],
-    year: int,
-    gender: Gender | None,
+    counts: Sequence[FigureCount], choices: Sequence[BreakdownChoice], year: int, gender: Gender | None
 ) -> dict[str, int]:
     """Count a year's participants, new, ended and end reasons; None is all genders."""
     year_counts = [count for count in counts if count.ends_on.year == year]
@@ -152,17 +129,13 @@ def _count_rows_for_gender(
     new = domain.sum_figures(year_counts, Measure.NEW, gender=gender)
     ended_by_reason = {
         reason.value: domain.sum_figures(
-            year_counts,
-            Measure.ENDED,
-            gender=gender,
-            breakdowns=domain.get_keys_in_classes(choices, {reason}),
+            year_counts, Measure.ENDED, gender=gender, breakdowns=domain.get_keys_in_classes(choices, {reason})
         )
         for reason in Common
     }
     ended = sum(ended_by_reason.values())
     to_work, lasting = (
-        sum(ended_by_reason[reason] for reason in _END_REASONS_BY_MEASURE[key])
-        for key in ("work", "lasting")
+        sum(ended_by_reason[reason] for reason in _END_REASONS_BY_MEASURE[key]) for key in ("work", "lasting")
     )
     return ended_by_reason | {
         "participants": earlier + new,
@@ -178,27 +151,15 @@ def _count_rows_for_gender(
 
 
 def aggregate_participants(
-    counts: Mapping[int, Sequence[FigureCount]],
-    choices: Sequence[BreakdownChoice],
-    *,
-    year: int,
-    min_group_size: int,
+    counts: Mapping[int, Sequence[FigureCount]], choices: Sequence[BreakdownChoice], *, year: int, min_group_size: int
 ) -> Participants:
     """Add up a year's reports, hiding what Läget i insatserna hides (rule SMALL)."""
     all_counts = [count for initiative_counts in counts.values() for count in initiative_counts]
-    columns = {
-        gender: _count_rows_for_gender(all_counts, choices, year, gender)
-        for gender in domain.GENDERS
-    }
+    columns = {gender: _count_rows_for_gender(all_counts, choices, year, gender) for gender in domain.GENDERS}
     columns[Gender.ALL] = _count_rows_for_gender(all_counts, choices, year, None)
-    cells = {
-        (row, gender): value
-        for gender, column_counts in columns.items()
-        for row, value in column_counts.items()
-    }
+    cells = {(row, gender): value for gender, column_counts in columns.items() for row, value in column_counts.items()}
     sums: list[tuple[_Key, Sequence[_Key]]] = [
-        ((row, Gender.ALL), [(row, gender) for gender in domain.GENDERS])
-        for row in columns[Gender.ALL]
+        ((row, Gender.ALL), [(row, gender) for gender in domain.GENDERS]) for row in columns[Gender.ALL]
     ]
     sums += [
         ((whole, gender), [(str(row), gender) for row in sorted(parts)])
@@ -218,13 +179,10 @@ def aggregate_participants(
     revealing_keys += [
         (choice.common.value, Gender.ALL)
         for choice in choices
-        if choice.name not in shown_reasons
-        and domain.sum_figures(year_counts, Measure.ENDED, breakdowns={choice.key})
+        if choice.name not in shown_reasons and domain.sum_figures(year_counts, Measure.ENDED, breakdowns={choice.key})
     ]
     # In a small group, even a zero reveals the outcome for each person.
-    small_columns = [
-        column for column in columns if is_small(cells["ended", column], min_group_size)
-    ]
+    small_columns = [column for column in columns if is_small(cells["ended", column], min_group_size)]
     revealing_keys += [(row.value, column) for column in small_columns for row in Common]
     revealing_keys += [
         (row, column)
@@ -232,6 +190,4 @@ def aggregate_participants(
         if is_unanimous(cells["to_work", column], cells["ended", column], min_group_size)
         for row in ("to_work", *(reason.value for reason in domain.WORK_OR_STUDIES))
     ]
-    return Participants(
-        cells, hide_small_groups(cells, sums, min_group_size, revealing_keys), year_results
-    )
+    return Participants(cells, hide_small_groups(cells, sums, min_group_size, revealing_keys), year_results)

@@ -16,13 +16,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import unread
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.reporting.goals.domain import equivalents
-from app.reporting.goals.domain.equivalents import (
-    DEFAULT_AGES,
-    NATION,
-    Figures,
-    Key,
-    filter_member_regions,
-)
+from app.reporting.goals.domain.equivalents import DEFAULT_AGES, NATION, Figures, Key, filter_member_regions
 
 MAX_REGIONS = 30
 _SUM, _INHABITANTS, _ASSISTANCE = "sum", "inhabitants", "assistance"
@@ -54,9 +48,7 @@ _LABEL_PATTERNS = [
     for value, pattern in patterns.items()
 ]
 _AGE = re.compile(r"\b(\d\d) ?- ?(\d\d) år", re.IGNORECASE)
-_MONTH = re.compile(
-    r"(?<!\w)(20\d\d) ?[m-](0[1-9]|1[0-2])(?:-01(?: 00:00(?::00)?)?)?(?![\w-])", re.IGNORECASE
-)
+_MONTH = re.compile(r"(?<!\w)(20\d\d) ?[m-](0[1-9]|1[0-2])(?:-01(?: 00:00(?::00)?)?)?(?![\w-])", re.IGNORECASE)
 _VARIABLE = re.compile("region|kommun|kön|ålder(?:sgrupp)?|månad|tid|tabellinnehåll", re.IGNORECASE)
 _TOTAL = re.compile("total|summa|s:a", re.IGNORECASE)  # a row that somebody has added
 _NOT_A_NAME = re.compile(r"^[\d+ -]+|[ ,]*(?:\(?\d\)|\*+)?[ ,]*$")  # codes, marks of footnotes
@@ -113,11 +105,7 @@ def _flatten_stepped_labels(rows: _Rows) -> _Rows:
     steps: dict[int, list[str]] = {}  # by the column of the row's only cell
     for row in flattened:
         filled_columns = [column for column, cell in enumerate(row) if cell]
-        steps = {
-            column: step_row
-            for column, step_row in steps.items()
-            if column < min(filled_columns, default=0)
-        }
+        steps = {column: step_row for column, step_row in steps.items() if column < min(filled_columns, default=0)}
         if len(filled_columns) == 1 and _is_text(row[filled_columns[0]]):
             steps[filled_columns[0]] = row
             continue
@@ -133,9 +121,7 @@ def _find_first_data_row(rows: _Rows) -> int | None:
     for index, row in enumerate(rows[:_HEAD_ROWS]):
         if has_headings and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
             return index
-        has_headings = has_headings or any(
-            _names_variable_value(cell) or _VARIABLE.fullmatch(cell) for cell in row[1:]
-        )
+        has_headings = has_headings or any(_names_variable_value(cell) or _VARIABLE.fullmatch(cell) for cell in row[1:])
     return None
 
 
@@ -167,8 +153,7 @@ def _detect_layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layou
     other_text_columns = [
         column
         for column in text_columns
-        if column not in label_columns
-        and not any(_names_variable_value(heading_row[column]) for heading_row in above)
+        if column not in label_columns and not any(_names_variable_value(heading_row[column]) for heading_row in above)
     ]
 
     def has_known_regions(column: int) -> bool:
@@ -178,12 +163,7 @@ def _detect_layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layou
     # Beside the regions there may be somebody's own column of remarks, and SCB's codes.
     region = max(other_text_columns, key=has_known_regions, default=None)
     heads = _map_column_labels(
-        above,
-        (
-            column
-            for column in range(len(first_row))
-            if column not in {*label_columns, *other_text_columns}
-        ),
+        above, (column for column in range(len(first_row)) if column not in {*label_columns, *other_text_columns})
     )
     number_columns = {column: head for column, head in heads.items() if head.keys() - {"region"}}
     if region is None or not number_columns:
@@ -217,29 +197,20 @@ def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[
         if layout.region is not None and row[layout.region]:
             carried_labels["region"] = _parse_labels(row[layout.region]).get("region", "")
         cells = {column: row[column] for column in layout.heads if row[column]}
-        is_fully_labelled = len(row_labels) > 1 and all(
-            _names_variable_value(row[column]) for column in layout.names
-        )
+        is_fully_labelled = len(row_labels) > 1 and all(_names_variable_value(row[column]) for column in layout.names)
         if not (is_fully_labelled or any(map(_VALUE.fullmatch, cells.values()))):
             continue  # a heading or a footnote
         labelled = {column: layout.heads[column] | carried_labels for column in cells}
         body += [(row_number, labelled[column], cell) for column, cell in cells.items()]
         if unplaced_cells := [
-            cells[column]
-            for column in cells
-            if not (_has_month_and_region(labelled[column]) or column in code_columns)
+            cells[column] for column in cells if not (_has_month_and_region(labelled[column]) or column in code_columns)
         ]:
-            unread_rows.append(
-                unread.describe_row(row_number, [*filter(_is_text, row), *unplaced_cells])
-            )
+            unread_rows.append(unread.describe_row(row_number, [*filter(_is_text, row), *unplaced_cells]))
         for column, cell in enumerate(row):
             if cell and column not in used_columns:
                 unused_cells.setdefault(column, []).append(cell)
     headings = dict(enumerate(rows[start - 1]))
-    columns = [
-        unread.describe_column(headings.get(column, ""), cells)
-        for column, cells in unused_cells.items()
-    ]
+    columns = [unread.describe_column(headings.get(column, ""), cells) for column, cells in unused_cells.items()]
     return body, [*unread_rows, *columns]
 
 
@@ -288,9 +259,7 @@ def _group_by_month(cells: Sequence[_Cell], ages: str) -> _Months:
         counts = months.setdefault(key, {})
         count = None if content == "share" else _parse_count(row_number, cell)
         if counts.setdefault(content, count) != count:
-            raise DomainError(
-                "equivalents.twice", field="file", what=_describe_key(key), row=row_number
-            )
+            raise DomainError("equivalents.twice", field="file", what=_describe_key(key), row=row_number)
     if "month" not in seen_variables:
         raise DomainError("equivalents.no_table", field="file")
     if not months:
@@ -312,9 +281,7 @@ def _find_unreported(months: _Months) -> list[Key]:
     """
     reported = {(key[0], *key[2:]) for key, counts in months.items() if counts.get(_ASSISTANCE)}
     return [
-        key
-        for key, counts in months.items()
-        if counts.get(_ASSISTANCE) == 0 and (key[0], *key[2:]) not in reported
+        key for key, counts in months.items() if counts.get(_ASSISTANCE) == 0 and (key[0], *key[2:]) not in reported
     ]
 
 
@@ -340,9 +307,7 @@ def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key])
         )
 
 
-def parse_scb_table(
-    rows: _Rows, places: Collection[str], preferred_ages: str = DEFAULT_AGES
-) -> ParsedScbFile:
+def parse_scb_table(rows: _Rows, places: Collection[str], preferred_ages: str = DEFAULT_AGES) -> ParsedScbFile:
     """Parse the rows of an SCB file; ``places`` are the association's kommuner.
 
     Of several age spans, ``preferred_ages`` is read if it is among them.
@@ -360,29 +325,18 @@ def parse_scb_table(
     if len(regions) > MAX_REGIONS:
         if not member_regions:
             raise DomainError("equivalents.too_many", field="file", most=MAX_REGIONS)
-        months = {
-            key: counts for key, counts in months.items() if key[0] in {*member_regions, NATION}
-        }
+        months = {key: counts for key, counts in months.items() if key[0] in {*member_regions, NATION}}
         remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
-    pairs = {
-        key: (_total_equivalents(counts), counts.get(_INHABITANTS))
-        for key, counts in months.items()
-    }
+    pairs = {key: (_total_equivalents(counts), counts.get(_INHABITANTS)) for key, counts in months.items()}
     figures = {
-        key: (equivalent_count, whole)
-        for key, (equivalent_count, whole) in pairs.items()
-        if equivalent_count and whole
+        key: (equivalent_count, whole) for key, (equivalent_count, whole) in pairs.items() if equivalent_count and whole
     }
     if not figures:
         has_counts = any(equivalent_count for equivalent_count, _ in pairs.values())
         raise _missing_data_error("”Folkmängd”" if has_counts else "”Summa helårsekvivalenter”")
     for key, (count, whole) in figures.items():
         if count > whole:
-            message_params = {
-                "what": _describe_key(key),
-                "count": format_count(count),
-                "whole": format_count(whole),
-            }
+            message_params = {"what": _describe_key(key), "count": format_count(count), "whole": format_count(whole)}
             raise DomainError("equivalents.over_whole", field="file", **message_params)
     unreported = _find_unreported(months)
     for key in unreported:
@@ -394,8 +348,6 @@ def parse_scb_table(
         cause = "har flera åldersgrupper" if spans else "anger ingen åldersgrupp"
         remarks.append(f"Filen {cause}. Den läses som {ages} år.")
     remarks += [
-        f"{place} kommun finns inte i filen."
-        for place in places
-        if not filter_member_regions(regions, [place])
+        f"{place} kommun finns inte i filen." for place in places if not filter_member_regions(regions, [place])
     ]
     return ParsedScbFile(figures, tuple(remarks), ages, tuple(unread_content))

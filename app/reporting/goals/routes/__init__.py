@@ -49,9 +49,7 @@ def get_row_or_404(rows: Iterable[R], row_id: int) -> R:
 def build_year_context(year: int, plan: GoalYear | None) -> dict[str, Any]:
     """Build the template context shared by the year's tabs."""
     view_args = request.view_args or {}
-    tabs = year_tabs(
-        queries.list_years(db.session(), year), year, str(request.endpoint), **view_args
-    )
+    tabs = year_tabs(queries.list_years(db.session(), year), year, str(request.endpoint), **view_args)
     is_office = require_actor().may(EDIT_GOALS)
     may_edit = is_office and not (plan and plan.final_at)
     return {"year": year, "years": tabs, "plan": plan, "office": is_office, "may_edit": may_edit}
@@ -73,10 +71,7 @@ def _list_start_options(year: int) -> dict[str, tuple[str, str]]:
     if previous_year is None:
         return options
     copy_hint = "Målområden, mål och jämställdhetsmått följer med, men inte resultat och texter"
-    return {
-        services.START_FROM_LAST_YEAR: (f"Målen för {previous_year.year}", copy_hint),
-        **options,
-    }
+    return {services.START_FROM_LAST_YEAR: (f"Målen för {previous_year.year}", copy_hint), **options}
 
 
 def _list_missing_inputs(plan: GoalYear, areas: list[goals.Area]) -> Iterator[dict[str, str]]:
@@ -112,14 +107,9 @@ def _list_finalize_warnings(sources: queries.Sources) -> Iterator[str]:
         yield f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
     if unjudged := sum(measure.even is None for measure in sources.measures):
         yield f"{pluralize(unjudged, 'Ett mått', 'mått')} räknas inte i jämställdhetsindexet."
-    if unapproved := len(queries.list_examples(sources.session, sources.year)) - len(
-        sources.examples
-    ):
+    if unapproved := len(queries.list_examples(sources.session, sources.year)) - len(sources.examples):
         plural_text = "goda exempel är inte godkända"
-        yield (
-            f"{pluralize(unapproved, 'Ett gott exempel är inte godkänt', plural_text)} och kommer "
-            "inte med."
-        )
+        yield (f"{pluralize(unapproved, 'Ett gott exempel är inte godkänt', plural_text)} och kommer inte med.")
 
 
 @pages.get(YEAR_PATH)
@@ -133,9 +123,7 @@ def year(year: int) -> ViewResponse:
         form = forms.StartForm(start=next(iter(starts)))
         form.start.choices = {key: name for key, (name, _) in starts.items()}
         helps = {key: f"{text}." for key, (_, text) in starts.items()}
-        return form.render(
-            "reporting/goals/begin.html", helps=helps, **build_year_context(year, None)
-        )
+        return form.render("reporting/goals/begin.html", helps=helps, **build_year_context(year, None))
     areas, context = queries.load_areas(session, year), build_year_context(year, plan)
     return render_template(
         "reporting/goals/year.html",
@@ -157,9 +145,7 @@ def year(year: int) -> ViewResponse:
 def begin(year: int) -> ViewResponse:
     """Start a year's goals from default areas or from an earlier year."""
     with db.transaction() as session:
-        services.start_goal_year(
-            session, actor=require_actor(), year=year, start=request.form.get("start", "")
-        )
+        services.start_goal_year(session, actor=require_actor(), year=year, start=request.form.get("start", ""))
     return flash_and_redirect(f"Målen för {year} är påbörjade.", ".year", year=year)
 
 
@@ -173,9 +159,7 @@ def area(year: int, area_id: int | None = None) -> ViewResponse:
     form = forms.AreaForm.for_row(plan.areas, row)
     if form.run_on_submit(services.save_area, plan=plan, area=row):
         return flash_and_redirect("Målområdet är sparat.", ".year", year=year)
-    return form.render(
-        "reporting/goals/area.html", year=year, area=row, fields=_list_prose_fields(plan)
-    )
+    return form.render("reporting/goals/area.html", year=year, area=row, fields=_list_prose_fields(plan))
 
 
 @pages.post(f"{YEAR_PATH}/omraden/<int:area_id>/ta-bort")
@@ -184,9 +168,7 @@ def remove_area(year: int, area_id: int) -> ViewResponse:
     """Remove an area without goals."""
     with db.transaction() as session:
         plan = get_goal_year_or_404(year)
-        services.remove_area(
-            session, actor=require_actor(), plan=plan, area=get_row_or_404(plan.areas, area_id)
-        )
+        services.remove_area(session, actor=require_actor(), plan=plan, area=get_row_or_404(plan.areas, area_id))
     return flash_and_redirect("Målområdet är borttaget.", ".year", year=year)
 
 
@@ -198,15 +180,11 @@ def goal(year: int, goal_id: int | None = None) -> ViewResponse:
     plan = get_goal_year_or_404(year)
     row = None if goal_id is None else get_row_or_404(plan.goals, goal_id)
     area_id = row.area_id if row else coerce_id(request.args.get("omrade"))
-    form = forms.GoalForm.for_row(
-        get_row_or_404(plan.areas, area_id).goals if row else [], row, area_id=area_id
-    )
+    form = forms.GoalForm.for_row(get_row_or_404(plan.areas, area_id).goals if row else [], row, area_id=area_id)
     form.area_id.choices = {str(goal_area.id): goal_area.name for goal_area in plan.areas}
     current_yardstick = {row.measure: row.aim.yardstick} if row else {}
     offered = goals.YARDSTICKS | queries.map_survey_yardsticks(db.session(), year)
-    form.offer(
-        offered if current_yardstick.keys() <= offered.keys() else offered | current_yardstick
-    )
+    form.offer(offered if current_yardstick.keys() <= offered.keys() else offered | current_yardstick)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
             services.save_goal(
@@ -230,9 +208,7 @@ def remove_goal(year: int, goal_id: int) -> ViewResponse:
     """Remove a goal."""
     with db.transaction() as session:
         plan = get_goal_year_or_404(year)
-        services.remove_goal(
-            session, actor=require_actor(), plan=plan, goal=get_row_or_404(plan.goals, goal_id)
-        )
+        services.remove_goal(session, actor=require_actor(), plan=plan, goal=get_row_or_404(plan.goals, goal_id))
     return flash_and_redirect("Målet är borttaget.", ".year", year=year)
 
 
@@ -258,9 +234,7 @@ def result(year: int, goal_id: int) -> ViewResponse:
         outcome=outcome,
         light=chapters.verdict_cell(outcome),
         origin=yardstick.origin,
-        awaits=_ORIGIN_HINTS.get(yardstick.origin)
-        if outcome.result == goals.NO_READING.words
-        else "",
+        awaits=_ORIGIN_HINTS.get(yardstick.origin) if outcome.result == goals.NO_READING.words else "",
         input_hint=_INPUT_HINTS[yardstick.scale],
     )
 
@@ -272,9 +246,7 @@ def intro(year: int) -> ViewResponse:
     plan = get_goal_year_or_404(year)
     form = forms.IntroForm(obj=plan)
     if form.run_on_submit(services.write_intro, plan=plan):
-        return flash_and_redirect(
-            "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"
-        )
+        return flash_and_redirect("Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut")
     return form.render("reporting/goals/intro.html", year=year, fields=_list_prose_fields(plan))
 
 
@@ -290,20 +262,13 @@ def make_final(year: int) -> ViewResponse:
     content = plan.edition, queries.serialize_snapshot(sources, areas)
     form = ConfirmForm(version=editing.content_version(content))
     if form.run_on_submit(services.make_final, plan=plan):
-        return flash_and_redirect(
-            "Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year
-        )
+        return flash_and_redirect("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
     remarks = build_remark_rows(sources, areas)
     return form.render(
         "reporting/goals/final.html",
         year=year,
-        missing=[
-            *_list_missing_inputs(plan, areas),
-            *(remark for remark in remarks if "kind" not in remark),
-        ],
-        warnings=[
-            {"text": warning, "kind": "warning"} for warning in _list_finalize_warnings(sources)
-        ]
+        missing=[*_list_missing_inputs(plan, areas), *(remark for remark in remarks if "kind" not in remark)],
+        warnings=[{"text": warning, "kind": "warning"} for warning in _list_finalize_warnings(sources)]
         + [remark for remark in remarks if "kind" in remark],
     )
 

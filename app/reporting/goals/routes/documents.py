@@ -76,9 +76,7 @@ def _download_word(paper: WholeDocument) -> ViewResponse:
 def excel(year: int, name: str) -> ViewResponse:
     """Download the tables of the styrkort or socialt bokslut as an Excel file."""
     paper = db.or_404(queries.find_paper(db.session(), year, GoalDocument(name)))
-    return download_xlsx(
-        figures.render_workbook(paper.title, iter_tables(paper.chapters)), paper.title
-    )
+    return download_xlsx(figures.render_workbook(paper.title, iter_tables(paper.chapters)), paper.title)
 
 
 @pages.get(f"/resultat/{routes.YEAR_SEGMENT}/{_DOCUMENT_SEGMENT}.docx")

@@ -28,11 +28,7 @@ def index(year: int) -> ViewResponse:
     year_examples = queries.list_examples(db.session(), year)
     return render_template(
         "reporting/goals/examples.html",
-        rows=[
-            good_example
-            for good_example in year_examples
-            if require_actor().may(READ_EXAMPLE, good_example.access)
-        ],
+        rows=[good_example for good_example in year_examples if require_actor().may(READ_EXAMPLE, good_example.access)],
         passed=[
             chapters.build_example_chapter(good_example.texts)
             for good_example in year_examples
@@ -71,16 +67,12 @@ def example(year: int, example_id: int) -> ViewResponse:
     session, actor = db.session(), require_actor()
     row = queries.get_example(session, year, example_id)
     if row.asks_chair and not actor.may(READ_EXAMPLE, row.access):  # two are asked, one answers
-        reason = (
-            f"{row.read_by.name} har redan svarat" if row.read_by else "Kansliet skriver om det"
-        )
+        reason = f"{row.read_by.name} har redan svarat" if row.read_by else "Kansliet skriver om det"
         flash(f"Exemplet väntar inte på något svar. {reason}.", "info")
         return redirect_to(".index", year=year)
     authorize(READ_EXAMPLE, row.access)
     form = forms.AnswerForm()
-    if form.run_on_submit(
-        services.record_review, example=row, recognisable=form.recognisable.data == "ja"
-    ):
+    if form.run_on_submit(services.record_review, example=row, recognisable=form.recognisable.data == "ja"):
         is_passed = row.state is ExampleState.PASSED
         message = "Exemplet är godkänt." if is_passed else "Exemplet är återsänt till kansliet."
         return flash_and_redirect(message, ".index", year=year)
@@ -91,9 +83,7 @@ def example(year: int, example_id: int) -> ViewResponse:
         example=row,
         parts=examples.PARTS,
         state=examples.STATE_TAGS[row.state],
-        identifying_words=examples.find_identifying_words(
-            row.texts, queries.list_kommun_names(session)
-        ),
+        identifying_words=examples.find_identifying_words(row.texts, queries.list_kommun_names(session)),
         office=actor.may(EDIT_GOALS),
         may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
         has_colleague=bool(queries.list_eligible_readers(session, row, chair=False)),
@@ -107,9 +97,7 @@ def ask(year: int, example_id: int) -> ViewResponse:
     """Ask a colleague or the chair to review a good example."""
     with db.transaction() as session:
         row = queries.get_example(session, year, example_id)
-        services.request_review(
-            session, actor=require_actor(), example=row, chair="chair" in request.form
-        )
+        services.request_review(session, actor=require_actor(), example=row, chair="chair" in request.form)
     reviewers = "ordföranden och vice ordföranden" if row.asks_chair else "dina kolleger"
     message = f"Exemplet står nu under Att göra hos {reviewers}, som också får e-post."
     return flash_and_redirect(message, ".example", year=year, example_id=example_id)
@@ -130,9 +118,7 @@ def list_example_tasks(session: Session, actor: Actor, _today: date) -> list[Tas
     tasks = []
     for pending in queries.list_pending_examples(session) if actor.may(READ_EXAMPLE) else ():
         text = examples.describe_task(actor, pending.access)
-        awaits_chair = (
-            pending.asks_chair and pending.state is ExampleState.ASKED and actor.may(EDIT_GOALS)
-        )
+        awaits_chair = pending.asks_chair and pending.state is ExampleState.ASKED and actor.may(EDIT_GOALS)
         if awaits_chair and not queries.list_eligible_readers(session, pending, chair=True):
             text = "Be någon annan läsa ett gott exempel: förbundet har ingen ordförande"
         if text:

@@ -6,22 +6,13 @@ from app.funding.figures import services as figures
 from app.funding.figures.domain.exhibits import Chapter, iter_tables
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
-from app.kernel.http.web import (
-    GET_POST,
-    ViewResponse,
-    download_xlsx,
-    flash_and_redirect,
-    redirect_to,
-)
+from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 from app.reporting.goals import forms, queries, routes, services
 from app.reporting.goals.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
 from app.reporting.goals.services import equivalents as files
 
 pages = Blueprint("social_figures", __name__)
-_INDEX_PATH, _SCB_PATH = (
-    f"{routes.YEAR_PATH}/jamstalldhet",
-    f"{routes.YEAR_PATH}/helarsekvivalenter",
-)
+_INDEX_PATH, _SCB_PATH = (f"{routes.YEAR_PATH}/jamstalldhet", f"{routes.YEAR_PATH}/helarsekvivalenter")
 
 
 @pages.get(_INDEX_PATH)
@@ -75,9 +66,7 @@ def scb(year: int) -> ViewResponse:
     scb_figures, ages = queries.select_figures(saved, year)
     return render_template(
         "reporting/goals/equivalents.html",
-        exhibits=equivalents.build_exhibits(
-            scb_figures, queries.list_kommun_names(session), year, ages
-        ),
+        exhibits=equivalents.build_exhibits(scb_figures, queries.list_kommun_names(session), year, ages),
         months=equivalents.build_monthly_tables(scb_figures, year, ages),
         known=equivalents.list_years(queries.merge_figures(saved)),
         files=[*saved, *queries.list_unsaved_files(session)],
@@ -92,13 +81,9 @@ def scb_excel(year: int) -> ViewResponse:
     scb_figures, ages = queries.select_figures(queries.list_saved_files(db.session()), year)
     title = f"Helårsekvivalenter {year}"
     exhibits = db.or_404(
-        equivalents.build_exhibits(scb_figures, queries.list_kommun_names(db.session()), year, ages)
-        or None
+        equivalents.build_exhibits(scb_figures, queries.list_kommun_names(db.session()), year, ages) or None
     )
-    tables = [
-        *iter_tables([Chapter(title, exhibits)]),
-        *equivalents.build_monthly_tables(scb_figures, year, ages),
-    ]
+    tables = [*iter_tables([Chapter(title, exhibits)]), *equivalents.build_monthly_tables(scb_figures, year, ages)]
     return download_xlsx(figures.render_workbook(title, tables), title)
 
 
@@ -125,19 +110,14 @@ def file(year: int, file_id: int) -> ViewResponse:
     row = queries.get_equivalents_file(session, file_id)
     saved = queries.list_saved_files(session)
     same_age_files = [other for other in saved if other.ages == row.ages]
-    file_figures, before, after = map(
-        queries.merge_figures, ([row], same_age_files, [*same_age_files, row])
-    )
+    file_figures, before, after = map(queries.merge_figures, ([row], same_age_files, [*same_age_files, row]))
     return render_template(
         "reporting/goals/file.html",
         year=year,
         file=row,
         contents=equivalents.build_contents_table(file_figures),
         exhibits=equivalents.build_exhibits(
-            file_figures,
-            queries.list_kommun_names(session),
-            equivalents.list_years(file_figures)[-1],
-            row.ages,
+            file_figures, queries.list_kommun_names(session), equivalents.list_years(file_figures)[-1], row.ages
         ),
         other_ages=sorted({other.ages for other in saved} - {row.ages}),
         replaces=sum(after.get(key) != numbers for key, numbers in before.items()),
@@ -161,7 +141,5 @@ def save_file(year: int, file_id: int) -> ViewResponse:
 def remove_file(year: int, file_id: int) -> ViewResponse:
     """Delete an imported SCB file."""
     with db.transaction() as session:
-        files.remove_file(
-            session, actor=require_actor(), file=queries.get_equivalents_file(session, file_id)
-        )
+        files.remove_file(session, actor=require_actor(), file=queries.get_equivalents_file(session, file_id))
     return flash_and_redirect("Filen är borttagen.", ".scb", year=year)

@@ -58,20 +58,12 @@ def start_goal_year(session: Session, *, actor: Actor, year: int, start: str) ->
     plan.areas = []
     session.add(plan)
     session.flush()  # the new areas may have the same names
-    previous_year = (
-        queries.find_previous_goal_year(session, year) if start == START_FROM_LAST_YEAR else None
-    )
+    previous_year = queries.find_previous_goal_year(session, year) if start == START_FROM_LAST_YEAR else None
     if previous_year:
         plan.areas = [_copy_area_without_results(area) for area in previous_year.areas]
-        plan.measures = [
-            GenderMeasure(name=measure.name, source=measure.source)
-            for measure in previous_year.measures
-        ]
+        plan.measures = [GenderMeasure(name=measure.name, source=measure.source) for measure in previous_year.measures]
     elif start in DEFAULT_AREAS:
-        plan.areas = [
-            GoalArea(name=name, position=position)
-            for position, name in enumerate(DEFAULT_AREAS[start])
-        ]
+        plan.areas = [GoalArea(name=name, position=position) for position, name in enumerate(DEFAULT_AREAS[start])]
     else:
         raise DomainError("social.no_start", field="start")
     source = f" från målen för {previous_year.year}" if previous_year else ""
@@ -81,8 +73,7 @@ def start_goal_year(session: Session, *, actor: Actor, year: int, start: str) ->
 
 def _copy_area_without_results(area: GoalArea) -> GoalArea:
     copies = [
-        YearGoal(position=goal.position, **asdict(replace(goal.aim, result="", comment="")))
-        for goal in area.goals
+        YearGoal(position=goal.position, **asdict(replace(goal.aim, result="", comment=""))) for goal in area.goals
     ]
     return GoalArea(name=area.name, position=area.position, goals=copies)
 
@@ -121,9 +112,7 @@ def save_area(
         plan.areas.append(area)
     _move_to_position(plan.areas, area, place)
     replaced = changes["replaced"] if changes else []
-    _record_audit(
-        session, actor, plan, "area_saved", f"{verb} målområdet {name}", replaced=replaced
-    )
+    _record_audit(session, actor, plan, "area_saved", f"{verb} målområdet {name}", replaced=replaced)
     return area
 
 
@@ -151,24 +140,15 @@ def save_goal(
     """Add or edit a goal; an entered result is kept if the measure is of the same kind."""
     lock_open_year(session, plan)
     require_valid_texts(text=aim.text)
-    require_unique_name(
-        aim.text, (other_goal.text for other_goal in plan.goals if other_goal is not goal), "text"
-    )
+    require_unique_name(aim.text, (other_goal.text for other_goal in plan.goals if other_goal is not goal), "text")
     details = {}
     if goal:
         previous_aim = goal.aim
         has_same_scale = previous_aim.yardstick.scale is aim.yardstick.scale
         keeps_result = has_same_scale and aim.yardstick.origin == goals.TYPED
-        values = asdict(
-            replace(aim, result=goal.result if keeps_result else "", comment=goal.comment)
-        )
+        values = asdict(replace(aim, result=goal.result if keeps_result else "", comment=goal.comment))
         if editing.save(session, goal, values, version=version, labels={"text": "Mål"}):
-            previous_texts = [
-                previous_aim.text,
-                previous_aim.indicator,
-                previous_aim.target_words,
-                previous_aim.result,
-            ]
+            previous_texts = [previous_aim.text, previous_aim.indicator, previous_aim.target_words, previous_aim.result]
             details["replaced"] = [("Mål", "\n".join(filter(None, previous_texts)))]
     verb = "ändrade" if goal else "lade till"
     goal = goal or YearGoal(**asdict(aim))
@@ -191,14 +171,7 @@ def remove_goal(session: Session, *, actor: Actor, plan: GoalYear, goal: YearGoa
 
 
 def save_goal_result(
-    session: Session,
-    *,
-    actor: Actor,
-    plan: GoalYear,
-    goal: YearGoal,
-    version: int,
-    result: str = "",
-    comment: str = "",
+    session: Session, *, actor: Actor, plan: GoalYear, goal: YearGoal, version: int, result: str = "", comment: str = ""
 ) -> None:
     """Save a goal's comment, and its result if entered by hand (rules SHARE, GOAL)."""
     lock_open_year(session, plan)
@@ -212,9 +185,7 @@ def save_goal_result(
     values = {"result": aim.result, "comment": comment}
     labels = ({"result": "Resultat"} if is_manual else {}) | {"comment": "Kommentar"}
     if changes := editing.save(session, goal, values, version=version, labels=labels):
-        _record_audit(
-            session, actor, plan, "followed_up", f"följde upp målet ”{goal.text}”", **changes
-        )
+        _record_audit(session, actor, plan, "followed_up", f"följde upp målet ”{goal.text}”", **changes)
 
 
 def save_measure(
@@ -231,9 +202,7 @@ def save_measure(
     """Add or edit a gender index measure; ``numbers`` apply only to hand-entered sources."""
     lock_open_year(session, plan)
     require_valid_texts(name=name)
-    require_unique_name(
-        name, (other.name for other in plan.measures if other is not measure), "name"
-    )
+    require_unique_name(name, (other.name for other in plan.measures if other is not measure), "name")
     pair = gender.parse_entered_pair(source, numbers)
     values = {count_field: getattr(pair, count_field, None) for count_field in gender.COUNT_FIELDS}
     values |= {"name": name, "source": source}
@@ -248,9 +217,7 @@ def save_measure(
     return measure
 
 
-def remove_measure(
-    session: Session, *, actor: Actor, plan: GoalYear, measure: GenderMeasure
-) -> None:
+def remove_measure(session: Session, *, actor: Actor, plan: GoalYear, measure: GenderMeasure) -> None:
     """Take a measure out of the gender index."""
     lock_open_year(session, plan)
     plan.measures.remove(measure)
@@ -263,14 +230,8 @@ def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
     sources = queries.Sources(session, plan)
     areas = queries.compute_areas(sources)
     outcomes = goals.flatten_goals(areas)
-    blockers = (
-        list(filter(None, map(goals.describe_missing_input, outcomes)))
-        if outcomes
-        else ["Året har inga mål."]
-    )
-    blockers += [
-        remark.text for _, remark in queries.list_prose_remarks(sources, areas) if remark.stops
-    ]
+    blockers = list(filter(None, map(goals.describe_missing_input, outcomes))) if outcomes else ["Året har inga mål."]
+    blockers += [remark.text for _, remark in queries.list_prose_remarks(sources, areas) if remark.stops]
     if blockers:
         raise DomainError("social.lacks", lacks=" ".join(blockers))
     frozen = queries.serialize_snapshot(sources, areas)

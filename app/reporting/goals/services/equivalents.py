@@ -20,9 +20,7 @@ MAX_FILE_BYTES = 5 * 1024 * 1024
 _record_audit = audit_log.Recorder("equivalents")
 
 
-def parse_scb_file(
-    content: bytes, kommun_names: list[str], ages: str = DEFAULT_AGES
-) -> scb.ParsedScbFile:
+def parse_scb_file(content: bytes, kommun_names: list[str], ages: str = DEFAULT_AGES) -> scb.ParsedScbFile:
     """Parse the first sheet that holds an SCB table; raises DomainError on ``file``."""
     if len(content) > MAX_FILE_BYTES:
         raise DomainError("equivalents.too_large", field="file")
@@ -51,9 +49,7 @@ def parse_scb_file(
 def import_file(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
     """Parse and store an upload as unsaved, deleting any earlier unsaved file."""
     saved = queries.list_saved_files(session)
-    parsed = parse_scb_file(
-        content, queries.list_kommun_names(session), saved[-1].ages if saved else DEFAULT_AGES
-    )
+    parsed = parse_scb_file(content, queries.list_kommun_names(session), saved[-1].ages if saved else DEFAULT_AGES)
     for unsaved in queries.list_unsaved_files(session):
         remove_file(session, actor=actor, file=unsaved)
     file = EquivalentsFile(
@@ -78,7 +74,5 @@ def save_file(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
 
 def remove_file(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
     """Delete an SCB file; the figures of earlier files apply again."""
-    _record_audit(
-        session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True
-    )
+    _record_audit(session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True)
     session.delete(file)

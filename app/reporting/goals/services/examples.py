@@ -8,21 +8,13 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.reporting.goals import domain, notifications, queries, services
-from app.reporting.goals.domain.examples import (
-    MACHINE,
-    PARTS,
-    Event,
-    ExampleState,
-    find_identifying_words,
-)
+from app.reporting.goals.domain.examples import MACHINE, PARTS, Event, ExampleState, find_identifying_words
 from app.reporting.goals.models import GoodExample
 
 _record_audit = audit_log.Recorder("example")
 
 
-def _transition_example(
-    session: Session, actor: Actor, example: GoodExample, event: Event, message: str
-) -> None:
+def _transition_example(session: Session, actor: Actor, example: GoodExample, event: Event, message: str) -> None:
     is_writer = actor.person_id in example.access.writers
     audit_log.Transitioner(MACHINE)(session, actor, example, event, message, is_writer)
 
@@ -45,9 +37,7 @@ def save_example(
 ) -> GoodExample:
     """Create or edit a good example; an edited one must be approved again."""
     domain.require_valid_texts(**texts)
-    other_headings = (
-        other.heading for other in queries.list_examples(session, year) if other is not example
-    )
+    other_headings = (other.heading for other in queries.list_examples(session, year) if other is not example)
     services.require_unique_name(texts["heading"], other_headings, "heading")
     if example is None:
         person_id = actor.person_id
@@ -63,9 +53,7 @@ def save_example(
     return example
 
 
-def request_review(
-    session: Session, *, actor: Actor, example: GoodExample, chair: bool = False
-) -> None:
+def request_review(session: Session, *, actor: Actor, example: GoodExample, chair: bool = False) -> None:
     """E-mail colleagues to review an example, or the chairs if asked or nobody else can."""
     chair = chair or not queries.list_eligible_readers(session, example, chair=False)
     if not (readers := queries.list_eligible_readers(session, example, chair=chair)):
@@ -79,13 +67,7 @@ def request_review(
 
 
 def record_review(
-    session: Session,
-    *,
-    actor: Actor,
-    example: GoodExample,
-    version: int,
-    recognisable: bool,
-    remark: str = "",
+    session: Session, *, actor: Actor, example: GoodExample, version: int, recognisable: bool, remark: str = ""
 ) -> None:
     """Approve an example, or return it and e-mail its writers (rule ANON).
 
@@ -100,14 +82,10 @@ def record_review(
         raise DomainError("example.say_why", field="remark")
     example.read_by_id, example.remark = actor.person_id, remark
     if recognisable:
-        _transition_example(
-            session, actor, example, Event.RETURN, "svarade att någon kan kännas igen"
-        )
+        _transition_example(session, actor, example, Event.RETURN, "svarade att någon kan kännas igen")
         notifications.queue_example_returned(session, actor, example)
     else:
-        _transition_example(
-            session, actor, example, Event.PASS, "svarade att ingen kan kännas igen"
-        )
+        _transition_example(session, actor, example, Event.PASS, "svarade att ingen kan kännas igen")
 
 
 def remove_example(session: Session, *, actor: Actor, example: GoodExample) -> None:

@@ -20,8 +20,7 @@ OVERVIEW, DETAILS, COMMENTS = "indikatorer", "indikatorer.delar", "indikatorer.k
 SENTENCES = {
     "indicators.impossible": "{what}",
     "indicators.changed": (
-        "Någon annan har ändrat här sedan du öppnade sidan. Öppna den igen för att se aktuella "
-        "uppgifter."
+        "Någon annan har ändrat här sedan du öppnade sidan. Öppna den igen för att se aktuella uppgifter."
     ),
     "indicators.personal_number": "Kommentaren innehåller ett personnummer. Ta bort det.",
     "indicators.not_offered": "Något av det valda går inte längre att visa. Öppna sidan igen.",

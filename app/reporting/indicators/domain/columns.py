@@ -30,10 +30,7 @@ _ROLES = {
     "part": r"andel|%|procent|positiv|\bja\b|resultat|nyckeltal|"
     r"värde|total|alla|samtliga|utfall|20\d\d",
 }
-_SOURCE_PATTERNS = {
-    Source.NATIONAL: r"\brik|nationell|landet|sverige",
-    Source.OWN: r"förbund|\bege[nt]|\begna|lokal",
-}
+_SOURCE_PATTERNS = {Source.NATIONAL: r"\brik|nationell|landet|sverige", Source.OWN: r"förbund|\bege[nt]|\begna|lokal"}
 _MAX_HEADING_LENGTH = 80  # characters of a heading
 
 
@@ -76,24 +73,18 @@ def parse_heading_row(row: Sequence[str]) -> list[Column]:
     """Parse a row of headings into columns; empty if it is another kind of row."""
     columns: list[Column] = []
     for index, heading in enumerate(row):
-        columns += filter(
-            None, [_parse_heading(index, heading, columns[-1] if columns else Column(0, "", ""))]
-        )
+        columns += filter(None, [_parse_heading(index, heading, columns[-1] if columns else Column(0, "", ""))])
     is_heading = any(column.at and column.has_figures for column in columns)
     return columns if is_heading and max(map(len, row)) <= _MAX_HEADING_LENGTH else []
 
 
 def _parse_heading(index: int, heading: str, previous: Column) -> Column | None:
     text = heading.lower()
-    label_role = next(
-        (role for role, pattern in _LABEL_ROLES.items() if re.search(pattern, text)), ""
-    )
+    label_role = next((role for role, pattern in _LABEL_ROLES.items() if re.search(pattern, text)), "")
     if label_role or text in ANSWER_WORDS:
         return Column(index, heading, label_role or text)
     gender = detect_gender(text)
-    source = next(
-        (key for key, pattern in _SOURCE_PATTERNS.items() if re.search(pattern, text)), None
-    )
+    source = next((key for key, pattern in _SOURCE_PATTERNS.items() if re.search(pattern, text)), None)
     role = next((role for role, pattern in _ROLES.items() if re.search(pattern, text)), "")
     if "?" in text or not (role or source or gender is not Gender.ALL):
         return None
@@ -105,15 +96,9 @@ def _parse_heading(index: int, heading: str, previous: Column) -> Column | None:
 
 def select_relevant_columns(columns: Sequence[Column], source: Source, year: int) -> list[Column]:
     """Return the columns to read, skipping other years, the other source and duplicates."""
-    total_sources = {
-        column.whose for column in columns if column.has_figures and column.gender is Gender.ALL
-    }
+    total_sources = {column.whose for column in columns if column.has_figures and column.gender is Gender.ALL}
     # Next to a column labelled riket, unlabelled columns are the association's own.
-    accepts_unnamed = (
-        source is Source.OWN
-        or Source.NATIONAL not in total_sources
-        or total_sources == {Source.NATIONAL}
-    )
+    accepts_unnamed = source is Source.OWN or Source.NATIONAL not in total_sources or total_sources == {Source.NATIONAL}
     selected: dict[tuple[str, Gender], Column] = {}
     for column in columns:
         matches_source = column.whose is source or (column.whose is None and accepts_unnamed)

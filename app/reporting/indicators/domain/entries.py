@@ -12,9 +12,7 @@ from app.reporting.surveys.domain import AskedQuestion, catalogue
 
 GROUP_LABELS = {group.key: group.name for group in catalogue.GROUPS}
 GROUPS_WITH_GENDER = {group.key for group in catalogue.GROUPS if group.asks_gender}
-RESPONSES_PREFIX = (
-    "svar."  # with a group's key after it: how many answered, of those who were asked
-)
+RESPONSES_PREFIX = "svar."  # with a group's key after it: how many answered, of those who were asked
 HUNDRED_PER_CENT = 100
 
 
@@ -47,14 +45,10 @@ REGISTER = Question(
     positive=1,
 )
 NATIONAL_QUESTIONS = {
-    question.key: to_result_question(question, GROUP_LABELS[question.group])
-    for question in catalogue.QUESTIONS
+    question.key: to_result_question(question, GROUP_LABELS[question.group]) for question in catalogue.QUESTIONS
 }
 NATIONAL_QUESTIONS[REGISTER.key] = REGISTER
-LABELS = {
-    RESPONSES_PREFIX + key: f"{group_label}: svarsfrekvens"
-    for key, group_label in GROUP_LABELS.items()
-} | {
+LABELS = {RESPONSES_PREFIX + key: f"{group_label}: svarsfrekvens" for key, group_label in GROUP_LABELS.items()} | {
     key: f"Indikator {question.indicator}, {question.group_word.lower()}: {question.text}"
     for key, question in NATIONAL_QUESTIONS.items()
 }
@@ -130,10 +124,7 @@ def _iter_entry_errors(entry: FigureEntry, source: Source) -> Iterator[str]:
     for part, whole in entry.pairs.values():
         if source is Source.NATIONAL:
             if not 0 <= part <= HUNDRED_PER_CENT:
-                yield (
-                    f"{format_per_cent(part)} kan inte stämma. En andel är mellan 0 och "
-                    "100 procent."
-                )
+                yield (f"{format_per_cent(part)} kan inte stämma. En andel är mellan 0 och 100 procent.")
         elif part < 0:
             yield f"{part} kan inte stämma. Ett antal är aldrig mindre än noll."
         elif whole is not None and part > whole:
@@ -143,8 +134,7 @@ def _iter_entry_errors(entry: FigureEntry, source: Source) -> Iterator[str]:
     rest = entry.shares[Gender.NOT_STATED]
     if source is Source.OWN and not 0 <= rest.part <= rest.whole:
         everybody, women, men = (
-            entry.words(source, each_gender) or "0"
-            for each_gender in (Gender.ALL, Gender.WOMEN, Gender.MEN)
+            entry.words(source, each_gender) or "0" for each_gender in (Gender.ALL, Gender.WOMEN, Gender.MEN)
         )
         yield f"Kvinnor ({women}) och män ({men}) är tillsammans fler än alla ({everybody})."
 
@@ -162,14 +152,6 @@ def describe_total_outside_genders(everybody: int, women: int | None, men: int |
 
 def list_counts_for_percentage(share: int, whole: int) -> list[int]:
     """Return the counts out of ``whole`` that give a percentage, rounded or else truncated."""
-    candidates = range(
-        max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1
-    )
-    rounded = [
-        part
-        for part in candidates[:HUNDRED_PER_CENT]
-        if display.compute_percent(part, whole) == share
-    ]
-    return rounded or [
-        part for part in candidates[:HUNDRED_PER_CENT] if 100 * part // whole == share
-    ]
+    candidates = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
+    rounded = [part for part in candidates[:HUNDRED_PER_CENT] if display.compute_percent(part, whole) == share]
+    return rounded or [part for part in candidates[:HUNDRED_PER_CENT] if 100 * part // whole == share]

@@ -23,9 +23,7 @@ Grid = Mapping[tuple[Origin, Gender], int]
 _TOGETHER = "hidden"  # The hidden margins' combined result can be derived from the total.
 
 
-def find_hidden_margins(
-    grid: Grid, min_group_size: int, already_hidden: Collection[Margin] = ()
-) -> set[Margin]:
+def find_hidden_margins(grid: Grid, min_group_size: int, already_hidden: Collection[Margin] = ()) -> set[Margin]:
     """Return the margins to hide, including those already hidden or hidden from the office."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
     hidden_from_office = _hide_small_margins(grid, MIN_ANSWERS, already_hidden)
@@ -46,9 +44,7 @@ def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Sh
 
 
 def hide_unanimous(
-    cells: Mapping[tuple[Origin, Gender], Share],
-    min_group_size: int,
-    already_hidden: Collection[Margin] = (),
+    cells: Mapping[tuple[Origin, Gender], Share], min_group_size: int, already_hidden: Collection[Margin] = ()
 ) -> set[Margin]:
     """Return the margins to hide for small groups, and those that reveal every answer.
 
@@ -60,9 +56,7 @@ def hide_unanimous(
         return is_unanimous(share.part, share.whole, min_group_size)
 
     everybody = sums.get(Gender.ALL, Share())
-    if everybody.part == everybody.whole and not reveals_answers(
-        everybody
-    ):  # its parts add nothing to it
+    if everybody.part == everybody.whole and not reveals_answers(everybody):  # its parts add nothing to it
         return find_hidden_margins(grid, min_group_size, already_hidden)
     sides = [
         [
@@ -72,19 +66,12 @@ def hide_unanimous(
         ]
         for kind in (Origin, Gender)
     ]
-    hidden_margins = {
-        *already_hidden,
-        *(margin for margin, share in sums.items() if reveals_answers(share)),
-    }
-    while Gender.ALL not in (
-        hidden_margins := find_hidden_margins(grid, min_group_size, hidden_margins)
-    ):
+    hidden_margins = {*already_hidden, *(margin for margin, share in sums.items() if reveals_answers(share))}
+    while Gender.ALL not in (hidden_margins := find_hidden_margins(grid, min_group_size, hidden_margins)):
         revealing_sides = (
             side
             for side in sides
-            if reveals_answers(
-                sum((sums[margin] for margin in side if margin in hidden_margins), Share())
-            )
+            if reveals_answers(sum((sums[margin] for margin in side if margin in hidden_margins), Share()))
         )
         side = next(revealing_sides, None)
         if side is None:
@@ -94,9 +81,7 @@ def hide_unanimous(
     return hidden_margins
 
 
-def _hide_small_margins(
-    grid: Grid, min_group_size: int, already_hidden: Collection[Margin]
-) -> set[Margin]:
+def _hide_small_margins(grid: Grid, min_group_size: int, already_hidden: Collection[Margin]) -> set[Margin]:
     """Return the small margins, and those that would reveal one by subtraction."""
     sizes: dict[Margin, int] = {Gender.ALL: sum(grid.values())}
     for (origin, gender), answers in grid.items():
@@ -106,16 +91,12 @@ def _hide_small_margins(
     for margin in already_hidden:
         sizes.setdefault(margin, 0)
     origins: list[Margin] = [candidate for candidate in sizes if isinstance(candidate, Origin)]
-    genders: list[Margin] = [
-        margin for margin in sizes if margin != Gender.ALL and not isinstance(margin, Origin)
-    ]
+    genders: list[Margin] = [margin for margin in sizes if margin != Gender.ALL and not isinstance(margin, Origin)]
     sums = [(Gender.ALL, genders), (Gender.ALL, origins)]
     hidden_margins = set(already_hidden)
     while True:
         hidden_margins = {
-            key
-            for key, size in hide_small_groups(sizes, sums, min_group_size, hidden_margins).items()
-            if size is None
+            key for key, size in hide_small_groups(sizes, sums, min_group_size, hidden_margins).items() if size is None
         }
         visible = [origin for origin in origins if origin not in hidden_margins]
         if not visible or not _cross_reveals_small_group(grid, hidden_margins, min_group_size):
@@ -123,16 +104,12 @@ def _hide_small_margins(
         hidden_margins.add(min(visible, key=sizes.__getitem__))
 
 
-def _cross_reveals_small_group(
-    grid: Grid, hidden_margins: Collection[Margin], min_group_size: int
-) -> bool:
+def _cross_reveals_small_group(grid: Grid, hidden_margins: Collection[Margin], min_group_size: int) -> bool:
     """Return whether subtracting genders from initiatives leaves a small group.
 
     Where an initiative has all the women and one man, its result less theirs is his answer.
     """
-    rows: defaultdict[Margin | str, defaultdict[Margin | str, int]] = defaultdict(
-        lambda: defaultdict(int)
-    )
+    rows: defaultdict[Margin | str, defaultdict[Margin | str, int]] = defaultdict(lambda: defaultdict(int))
     for (origin, gender), answers in grid.items():
         row = rows[_TOGETHER if origin in hidden_margins else origin]
         row[_TOGETHER if gender in hidden_margins else gender] += answers
@@ -140,8 +117,6 @@ def _cross_reveals_small_group(
     totals = [(row, sum(row.values())) for row in rows.values()]
     # There are at most three columns, so any part of them is one column or all but one.
     return any(
-        is_small(
-            sum(min(row[column], total - row[column]) for row, total in totals), min_group_size
-        )
+        is_small(sum(min(row[column], total - row[column]) for row, total in totals), min_group_size)
         for column in columns
     )

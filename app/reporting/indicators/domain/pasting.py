@@ -98,11 +98,7 @@ def _unpivot_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
             yield row_number, [row[0] or "Indikator", *row[1 : min(groups)], "Grupp", "Resultat"]
         elif groups:
             # The other columns go last in the first row, where they are listed as unread.
-            other_cells = [
-                cell
-                for column, cell in enumerate(row)
-                if column > min(groups) and column not in groups
-            ]
+            other_cells = [cell for column, cell in enumerate(row) if column > min(groups) and column not in groups]
             for column in (column for column in groups if column < len(row)):
                 yield row_number, [*row[: min(groups)], groups[column], row[column], *other_cells]
                 other_cells = []
@@ -113,9 +109,7 @@ def _unpivot_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
 def _find_riket_column(rows: Sequence[Sequence[str]]) -> int | None:
     """Return the column that names riket, in a table where it is a row beside others."""
     with_figures = (row for row in rows if any(map(_is_result, row)))
-    columns_naming_riket = (
-        column for row in with_figures for column, cell in enumerate(row) if _RIKET.fullmatch(cell)
-    )
+    columns_naming_riket = (column for row in with_figures for column, cell in enumerate(row) if _RIKET.fullmatch(cell))
     return next(columns_naming_riket, None)
 
 
@@ -124,9 +118,7 @@ def _is_result(cell: str) -> bool:
 
 
 def _word_similarity(first: str, second: str) -> float:
-    first_words, second_words = (
-        set(re.findall(r"[^\W\d]+", text.lower())) for text in (first, second)
-    )
+    first_words, second_words = (set(re.findall(r"[^\W\d]+", text.lower())) for text in (first, second))
     return len(first_words & second_words) / len(first_words | second_words)
 
 
@@ -170,11 +162,7 @@ class _About:
         if self.question in LABELS:
             return self.question
         if self.question.startswith(_ABOUT_RESPONSES) or not (self.question or self.indicator):
-            keys = [
-                RESPONSES_PREFIX + group_key
-                for group_key in _GROUPS
-                if self.group in {"", group_key}
-            ]
+            keys = [RESPONSES_PREFIX + group_key for group_key in _GROUPS if self.group in {"", group_key}]
         else:
             keys = self._match_question_keys()
         if len(keys) > 1:
@@ -185,11 +173,7 @@ class _About:
         return keys[0]
 
     def _match_question_keys(self) -> list[str]:
-        candidates = [
-            ask
-            for ask in NATIONAL_QUESTIONS.values()
-            if self.group in {"", ask.group} or ask is REGISTER
-        ]
+        candidates = [ask for ask in NATIONAL_QUESTIONS.values() if self.group in {"", ask.group} or ask is REGISTER]
         similarities = {ask.key: _word_similarity(ask.text, self.question) for ask in candidates}
         best = max(similarities.values())
         if best >= _MIN_SIMILARITY:
@@ -235,14 +219,11 @@ class _Reader:
         if not has_figures and (heading_columns := columns.parse_heading_row(row)):
             self.above, heading_columns = (
                 row,
-                columns.parse_heading_row(columns.merge_heading_rows(above, row))
-                or heading_columns,
+                columns.parse_heading_row(columns.merge_heading_rows(above, row)) or heading_columns,
             )
             self.headings = columns.merge_heading_rows(above, row)
             self._begin_table(row[0], heading_columns)
-            others = [
-                f"”{column.heading}”" for column in heading_columns if column not in self.columns
-            ]
+            others = [f"”{column.heading}”" for column in heading_columns if column not in self.columns]
             if others:
                 self._add_remark(f"Kolumner som inte tas med: {join_words(others)}.")
         elif self.columns:
@@ -256,15 +237,10 @@ class _Reader:
 
     def _begin_table(self, corner: str, heading_columns: Sequence[Column]) -> None:
         """Start a new table; a printed one has its question above it and its number first."""
-        heading_columns = [
-            column
-            for column in heading_columns
-            if column.at != self.whose_at or not column.has_figures
-        ]
+        heading_columns = [column for column in heading_columns if column.at != self.whose_at or not column.has_figures]
         self.columns = columns.select_relevant_columns(heading_columns, self.source, self.year)
         self.of_questions = any(
-            column.role == "indicator" or "positiv" in column.heading.lower()
-            for column in heading_columns
+            column.role == "indicator" or "positiv" in column.heading.lower() for column in heading_columns
         )
         number, answers = _CORNER.match(corner), _ANSWERS.search(self.title)
         about = _About.from_label(re.sub(r"(?i)^tabell \d+\W*", "", self.title), numbered=False)
@@ -281,12 +257,8 @@ class _Reader:
                 self.parsed.entries[key] = entry
                 self.parsed.remarks += [f"{location}: {remark}" for remark in row_figures.remarks]
                 if row_figures.dropped:
-                    self._add_remark(
-                        "Andelar för kvinnor och män tas bara med där antalet svar står."
-                    )
-        self.parsed.unread += [
-            unread.describe_column(heading, cells) for (_, heading), cells in self.spare.items()
-        ]
+                    self._add_remark("Andelar för kvinnor och män tas bara med där antalet svar står.")
+        self.parsed.unread += [unread.describe_column(heading, cells) for (_, heading), cells in self.spare.items()]
         return self.parsed
 
     @contextmanager
@@ -307,16 +279,8 @@ class _Reader:
             self.whose = row[at]
             if _RIKET.fullmatch(row[at]) or at not in columns_by_index:
                 row = [*row[:at], "", *row[at + 1 :]]
-        cells = [
-            (columns_by_index.get(at) or Column(at, "", "text"), cell)
-            for at, cell in enumerate(row)
-            if cell
-        ]
-        figure_cells = {
-            column: cell
-            for column, cell in cells
-            if column.has_figures and values.normalize_cell(cell)
-        }
+        cells = [(columns_by_index.get(at) or Column(at, "", "text"), cell) for at, cell in enumerate(row) if cell]
+        figure_cells = {column: cell for column, cell in cells if column.has_figures and values.normalize_cell(cell)}
         numbered = any(known_column.role == "indicator" for known_column in self.columns)
         labels = [
             ("indicator" if not numbered and column.is_question_number(cell) else column.role, cell)
@@ -339,9 +303,7 @@ class _Reader:
             row_subject = replace(row_subject.updated_with(label_subject), question=question)
         self.about = self.about.updated_with(row_subject)
         if row_subject.indicator:
-            self.guessed = not numbered and any(
-                column.is_question_number(cell) for column, cell in cells
-            )
+            self.guessed = not numbered and any(column.is_question_number(cell) for column, cell in cells)
         row_label = textwrap.shorten(", ".join(name for _, name in labels), 50, placeholder=" …")
         location = f"Rad {row_number} ({row_label or 'utan namn'})"
         if self.whose and bool(_RIKET.fullmatch(self.whose)) != (self.source is Source.NATIONAL):
@@ -351,32 +313,20 @@ class _Reader:
         if figure_cells:
             with self._rejecting_on_error(location):
                 self._accept_row(
-                    location,
-                    labels,
-                    figure_cells,
-                    is_identified=row_subject != _About() or bool(self.whose),
+                    location, labels, figure_cells, is_identified=row_subject != _About() or bool(self.whose)
                 )
         self._collect_unused_cells(cells)
 
     def _collect_unused_cells(self, cells: Sequence[tuple[Column, str]]) -> None:
         """Keep comments, and figures in columns that are not read."""
         for column, cell in cells:
-            is_stray = (
-                column.role == "text"
-                and values.is_figure(cell)
-                and not column.is_question_number(cell)
-            )
+            is_stray = column.role == "text" and values.is_figure(cell) and not column.is_question_number(cell)
             if (is_stray or column.role == "comment") and values.normalize_cell(cell):
                 heading = "".join(self.headings[column.at : column.at + 1])
                 self.spare.setdefault((column.at, heading), []).append(cell)
 
     def _accept_row(
-        self,
-        location: str,
-        labels: Sequence[tuple[str, str]],
-        figure_cells: _Cells,
-        *,
-        is_identified: bool,
+        self, location: str, labels: Sequence[tuple[str, str]], figure_cells: _Cells, *, is_identified: bool
     ) -> None:
         """Validate a row and store its figures, merging gender rows; raises ParseError."""
         for role, name in labels:
@@ -394,23 +344,14 @@ class _Reader:
             raise ParseError("Indikatorn eller frågan saknas.")
         if ask and self.guessed and not wording:
             _require_unambiguous_number(ask)
-        if (
-            ask
-            and wording
-            and wording not in LABELS
-            and _word_similarity(ask.text, wording) < _MIN_SIMILARITY
-        ):
+        if ask and wording and wording not in LABELS and _word_similarity(ask.text, wording) < _MIN_SIMILARITY:
             row_figures.remarks.append(f"Frågan har andra ord och läses som ”{ask.text}”")
         if gender is not Gender.ALL:  # a row for each gender, and not a column
             row_figures.parts = {gender: row_figures.parts.get(Gender.ALL, "")}
-            row_figures.wholes = {
-                gender: "" if self.answers else row_figures.wholes.get(Gender.ALL, "")
-            }
+            row_figures.wholes = {gender: "" if self.answers else row_figures.wholes.get(Gender.ALL, "")}
         first_location, existing = self.written.setdefault(row_figures.key, (location, row_figures))
         if existing is not row_figures and existing.parts.keys() & row_figures.parts.keys():
-            raise ParseError(
-                f"Samma fråga står redan på {first_location.partition(' (')[0].lower()}."
-            )
+            raise ParseError(f"Samma fråga står redan på {first_location.partition(' (')[0].lower()}.")
         existing.parts, existing.wholes = (
             {**existing.parts, **row_figures.parts},
             {**existing.wholes, **row_figures.wholes},
@@ -429,11 +370,7 @@ class _Reader:
         """Return whether a total row matches the groups above; raise if it contradicts them."""
         if not any(re.match(_TOTAL, name) for _, name in labels):
             raise ParseError("Det går inte att se vilken grupp och fråga raden gäller.")
-        groups = [
-            group_row
-            for key, (_, group_row) in self.written.items()
-            if key not in NATIONAL_QUESTIONS
-        ]
+        groups = [group_row for key, (_, group_row) in self.written.items() if key not in NATIONAL_QUESTIONS]
         if self.source is Source.OWN and groups:
             stated_total, *parts = (
                 values.parse_count(values.normalize_cell(row_figures.parts[Gender.ALL]) or "0")
@@ -451,19 +388,10 @@ class _Reader:
             for role in ("part", "whole", "asked", "rate")
         )
         if key in NATIONAL_QUESTIONS:
-            if not parts and all(
-                " av " in whole_cell for whole_cell in wholes.values()
-            ):  # "Svar: 2 av 3"
+            if not parts and all(" av " in whole_cell for whole_cell in wholes.values()):  # "Svar: 2 av 3"
                 parts, wholes = wholes, {}
-            options = {
-                column.role: cell
-                for column, cell in figure_cells.items()
-                if column.role in ANSWER_WORDS
-            }
-            heading = next(
-                (column.heading.lower() for column in figure_cells if column.role == "part"),
-                "antal",
-            )
+            options = {column.role: cell for column, cell in figure_cells.items() if column.role in ANSWER_WORDS}
+            heading = next((column.heading.lower() for column in figure_cells if column.role == "part"), "antal")
             if options and (Gender.ALL not in parts or re.match(f"{_TOTAL}|alla", heading)):
                 if self.source is Source.NATIONAL and "%" in "".join(options.values()):
                     raise ParseError("Lägg ihop de högsta svarens andelar i en kolumn, Riket.")
@@ -497,7 +425,5 @@ def _sum_answer_counts(key: str, options: dict[str, str]) -> str:
     answer_words = [answer.lower() for answer in ask.answers]
     if unknown_answers := options.keys() - set(answer_words):
         raise ParseError(f"Frågan har inte svaret ”{min(unknown_answers)}”.")
-    counts = [
-        values.parse_count(values.normalize_cell(options.get(word, "0"))) for word in answer_words
-    ]
+    counts = [values.parse_count(values.normalize_cell(options.get(word, "0"))) for word in answer_words]
     return f"{sum(counts[-ask.positive :])} av {sum(counts)}"

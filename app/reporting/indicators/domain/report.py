@@ -46,11 +46,7 @@ def chapter_heading(key: str) -> str:
 
 
 def _per_cent_cell(percentage: int | None) -> Cell:
-    return (
-        _NONE
-        if percentage is None
-        else Cell(entries.format_per_cent(percentage), percentage, Unit.PER_CENT)
-    )
+    return _NONE if percentage is None else Cell(entries.format_per_cent(percentage), percentage, Unit.PER_CENT)
 
 
 def _build_result_cells(shares: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
@@ -74,16 +70,12 @@ def _format_numbered_question(ask: Question) -> str:
 
 def _trend_cell(current: Share | None, other: Share | int | None, unchanged_label: str) -> Cell:
     return (
-        _NONE
-        if current is None or other is None
-        else Cell(_ARROWS.get(compute_trend(current, other), unchanged_label))
+        _NONE if current is None or other is None else Cell(_ARROWS.get(compute_trend(current, other), unchanged_label))
     )
 
 
 def _map_shares_by_margin(figure: KeyFigure | None) -> dict[Margin, Share | None]:
-    by_initiative = (
-        {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
-    )
+    by_initiative = {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
     return dict([*(figure.genders.items() if figure else ()), *by_initiative.items()])
 
 
@@ -116,9 +108,7 @@ class Report:
         """Return the whole report."""
         details = [replace(self.chapter(key), level=2) for key in self.titles]
         details_heading = [Chapter("Resultat per indikator")] if details else []
-        return (
-            [] if self.is_empty else [*self.overview(), *details_heading, *details, self.method()]
-        )
+        return [] if self.is_empty else [*self.overview(), *details_heading, *details, self.method()]
 
     def build_annex(self) -> list[Chapter]:
         """Return the report for an årsredovisning: each result once, and none that is hidden."""
@@ -130,18 +120,11 @@ class Report:
             chapters.append(Chapter("Resultat per kön och insats", tables))
         unscaled = [figure for figure in self.now.answered if not figure.ask.positive]
         if spreads := [
-            self._build_distribution_chart(f"fordelning-{index}", ask)
-            for index, ask in enumerate(unscaled)
+            self._build_distribution_chart(f"fordelning-{index}", ask) for index, ask in enumerate(unscaled)
         ]:
             chapters.append(Chapter(chapter_heading(OWN), tuple(spreads)))
         lines = [
-            " ".join(
-                [
-                    f"**{chapter_heading(key)}.**",
-                    *[f"{title}."] * bool(title),
-                    *self._list_comment_parts(key),
-                ]
-            )
+            " ".join([f"**{chapter_heading(key)}.**", *[f"{title}."] * bool(title), *self._list_comment_parts(key)])
             for key, title in self.titles.items()
             if title or self._list_comment_parts(key)
         ]
@@ -152,9 +135,7 @@ class Report:
     def _build_breakdowns(self) -> Iterator[Table]:
         """Yield a table for each group, with the genders and initiatives that can be shown."""
         figures = [figure for figure in self.now.answered if figure.ask.positive]
-        for group, group_label in {
-            figure.ask.group: figure.ask.group_word for figure in figures
-        }.items():
+        for group, group_label in {figure.ask.group: figure.ask.group_word for figure in figures}.items():
             shares = {
                 group_figure.ask: _map_shares_by_margin(group_figure)
                 for group_figure in figures
@@ -170,24 +151,18 @@ class Report:
                 Row(
                     str(index),
                     _format_numbered_question(ask),
-                    tuple(
-                        _build_combined_cell(by_margin, column_margin) for column_margin in margins
-                    ),
+                    tuple(_build_combined_cell(by_margin, column_margin) for column_margin in margins),
                 )
                 for index, (ask, by_margin) in enumerate(shares.items())
                 if any(map(by_margin.get, margins))
             )
             if rows:
-                yield Table(
-                    f"delar-{group}", group_label, ("Fråga", *map(_margin_label, margins)), rows
-                )
+                yield Table(f"delar-{group}", group_label, ("Fråga", *map(_margin_label, margins)), rows)
 
     def overview(self) -> list[Chapter]:
         """Return the summary, the responses, and a chart for each group."""
         summary_text = " ".join(self._iter_summary_sentences())
-        chapters = [
-            Chapter(chapter_heading(SUMMARY), (summary_text, *self._list_comment_parts(SUMMARY)))
-        ]
+        chapters = [Chapter(chapter_heading(SUMMARY), (summary_text, *self._list_comment_parts(SUMMARY)))]
         if self.now.turnouts:
             chapters.append(Chapter("Svarsfrekvens", (self._build_responses_table(),)))
         if charts := tuple(self._build_charts()):
@@ -196,9 +171,7 @@ class Report:
 
     def chapter(self, key: str) -> Chapter:
         """Return one indicator, or the association's own questions, by gender and initiative."""
-        figures = [
-            candidate for candidate in self.now.answered if chapter_key(candidate.ask) == key
-        ]
+        figures = [candidate for candidate in self.now.answered if chapter_key(candidate.ask) == key]
         parts: list[str | Table | Chart] = []
         for position, figure in enumerate(figures, start=1):
             parts += (
@@ -210,9 +183,7 @@ class Report:
                 parts.append(self._build_distribution_chart(f"svar-{position}", figure))
         if key == OWN:
             return Chapter(chapter_heading(key), (*parts, *self._list_comment_parts(key)))
-        return Chapter(
-            chapter_heading(key), (f"{self.titles[key]}.", *parts, *self._list_comment_parts(key))
-        )
+        return Chapter(chapter_heading(key), (f"{self.titles[key]}.", *parts, *self._list_comment_parts(key)))
 
     def method(self) -> Chapter:
         """Return the chapter that explains how to read the figures."""
@@ -233,21 +204,10 @@ class Report:
         mentioned = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
         if not mentioned:
             return []
-        chapters = (
-            Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
-        )
-        cells = (
-            cell
-            for table in exhibits.iter_tables(chapters)
-            for row in table.rows
-            for cell in row.cells
-        )
+        chapters = Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
+        cells = (cell for table in exhibits.iter_tables(chapters) for row in table.rows for cell in row.cells)
         printed = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
-        return [
-            entries.format_per_cent(percentage)
-            for percentage in mentioned
-            if percentage not in printed
-        ]
+        return [entries.format_per_cent(percentage) for percentage in mentioned if percentage not in printed]
 
     def _list_comment_parts(self, key: str) -> list[str]:
         return [_label_comment(self.comments[key])] if self.comments.get(key) else []
@@ -255,8 +215,7 @@ class Report:
     def _iter_summary_sentences(self) -> Iterator[str]:
         now, before = self.now, self.before
         answers, earlier = (
-            sum(turnout.answers for turnout in year_results.turnouts.values())
-            for year_results in (now, before)
+            sum(turnout.answers for turnout in year_results.turnouts.values()) for year_results in (now, before)
         )
         if answers:
             compared = f", mot {format_count(earlier)} år {before.year}" if earlier else ""
@@ -264,14 +223,11 @@ class Report:
         figures = [figure for figure in now.answered if figure.ask.positive]
         visible = [(figure, figure.share) for figure in figures if figure.share]
         year_pairs = [
-            (share, _map_shares_by_margin(before.figures.get(figure.ask)).get(Gender.ALL))
-            for figure, share in visible
+            (share, _map_shares_by_margin(before.figures.get(figure.ask)).get(Gender.ALL)) for figure, share in visible
         ]
         yield from _describe_trends(f"Jämfört med {before.year}", "oförändrat", year_pairs)
         yield from _describe_trends(
-            "Jämfört med riket",
-            "i nivå",
-            [(share, figure.national.get(Gender.ALL)) for figure, share in visible],
+            "Jämfört med riket", "i nivå", [(share, figure.national.get(Gender.ALL)) for figure, share in visible]
         )
         if any(figure.some_left_out for figure in figures):
             yield _LEFT_OUT
@@ -288,15 +244,9 @@ class Report:
                 for margin, count in turnout.parts.items()
                 if count and isinstance(margin, Origin) and margin.name
             ]
-            rows.append(
-                Row(group, turnout.word, _build_turnout_cells(turnout, earlier, Gender.ALL))
-            )
+            rows.append(Row(group, turnout.word, _build_turnout_cells(turnout, earlier, Gender.ALL)))
             rows += [
-                Row(
-                    f"{group}.{origin.name}",
-                    f"varav {origin.name}",
-                    _build_turnout_cells(turnout, earlier, origin),
-                )
+                Row(f"{group}.{origin.name}", f"varav {origin.name}", _build_turnout_cells(turnout, earlier, origin))
                 for origin in origins
             ]
         current_total, previous_total = (
@@ -314,37 +264,24 @@ class Report:
 
     def _build_charts(self) -> Iterator[Chart | str]:
         figures = [candidate for candidate in self.now.answered if candidate.ask.positive]
-        for group, group_label in {
-            candidate.ask.group: candidate.ask.group_word for candidate in figures
-        }.items():
+        for group, group_label in {candidate.ask.group: candidate.ask.group_word for candidate in figures}.items():
             group_figures = [candidate for candidate in figures if candidate.ask.group == group]
             if not any(candidate.share for candidate in group_figures):
                 yield f"{group_label}: för få svar för att visas, eller svar som röjer var och en."
                 continue
             rows = []
             for index, figure in enumerate(group_figures):
-                share, counts, previous, _, change, riket, _ = self._build_row_cells(
-                    figure, Gender.ALL
-                )
+                share, counts, previous, _, change, riket, _ = self._build_row_cells(figure, Gender.ALL)
                 label = _format_numbered_question(figure.ask)
                 rows.append(Row(str(index), label, (share, counts, previous, change, riket)))
             year, last_year = str(self.now.year), str(self.before.year)
             columns = ("Fråga", year, "Svar", last_year, f"Mot {last_year}", "Riket")
-            series = tuple(
-                column for column in (0, 2, 4) if any(row.cells[column] != _NONE for row in rows)
-            )
-            description = (
-                f"Andel som har valt de högsta svaren på varje fråga. Grupp: {group_label}."
-            )
-            yield Chart(
-                Table(f"grupp-{group}", group_label, columns, tuple(rows)), series, description
-            )
+            series = tuple(column for column in (0, 2, 4) if any(row.cells[column] != _NONE for row in rows))
+            description = f"Andel som har valt de högsta svaren på varje fråga. Grupp: {group_label}."
+            yield Chart(Table(f"grupp-{group}", group_label, columns, tuple(rows)), series, description)
 
     def _build_row_cells(self, figure: KeyFigure, margin: Margin) -> tuple[Cell, ...]:
-        current, previous = (
-            _map_shares_by_margin(figure),
-            _map_shares_by_margin(self.before.figures.get(figure.ask)),
-        )
+        current, previous = (_map_shares_by_margin(figure), _map_shares_by_margin(self.before.figures.get(figure.ask)))
         riket = None if isinstance(margin, Origin) else figure.national.get(margin)
         return (
             *_build_result_cells(current, margin),
@@ -362,38 +299,22 @@ class Report:
             Row(str(index), _margin_label(margin), self._build_row_cells(figure, margin))
             for index, margin in enumerate(margins)
         ]
-        columns = (
-            str(year),
-            f"Svar {year}",
-            str(last_year),
-            f"Svar {last_year}",
-            f"Mot {last_year}",
-        )
+        columns = (str(year), f"Svar {year}", str(last_year), f"Svar {last_year}", f"Mot {last_year}")
         highest = join_words((f"”{answer}”" for answer in ask.answers[-ask.positive :]), "eller")
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in entries.NATIONAL_QUESTIONS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
         previous_asks = [
-            previous_figure.ask
-            for previous_figure in self.before.answered
-            if previous_figure.ask.key == ask.key
+            previous_figure.ask for previous_figure in self.before.answered if previous_figure.ask.key == ask.key
         ]
         if previous_asks and ask not in previous_asks:
-            remark += (
-                f" Frågan ställdes eller räknades på ett annat sätt {last_year} och jämförs inte."
-            )
+            remark += f" Frågan ställdes eller räknades på ett annat sätt {last_year} och jämförs inte."
         if figure.some_left_out:
             remark += f" {_LEFT_OUT}"
         hidden_labels = [_margin_label(margin) for margin in shares if margin not in margins]
         if hidden_labels and figure.share:
             remark += f" Resultatet är {HIDDEN} för: {', '.join(hidden_labels)}."
-        return Table(
-            key,
-            _format_caption(ask),
-            ("Vilka", *columns, "Riket", "Mot riket"),
-            tuple(rows),
-            remark,
-        )
+        return Table(key, _format_caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark)
 
     def _build_distribution_chart(self, key: str, figure: KeyFigure) -> Chart | str:
         ask, whole = figure.ask, sum(figure.spread)
@@ -410,9 +331,7 @@ class Report:
             )
             for index, (answer, count) in enumerate(zip(ask.answers, figure.spread, strict=True))
         ]
-        table = Table(
-            key, f"{_format_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows)
-        )
+        table = Table(key, f"{_format_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
         return Chart(table, (0,), "Hur svaren fördelar sig.")
 
 
@@ -423,14 +342,9 @@ def build_workbook_tables(chapters: Iterable[Chapter]) -> list[Table]:
     rows = tuple(
         row
         for table in question_tables
-        for row in (
-            Row(table.key, f"{table.caption} {table.remark}", weight=RowWeight.HEADING),
-            *table.rows,
-        )
+        for row in (Row(table.key, f"{table.caption} {table.remark}", weight=RowWeight.HEADING), *table.rows)
     )
-    combined = [
-        Table("fragor", "Per kön och insats", table.columns, rows) for table in question_tables[:1]
-    ]
+    combined = [Table("fragor", "Per kön och insats", table.columns, rows) for table in question_tables[:1]]
     return [*(table for table in tables if table not in question_tables), *combined]
 
 
@@ -441,9 +355,7 @@ def _format_caption(ask: Question) -> str:
 def _describe_trends(
     lead: str, unchanged_label: str, pairs: Iterable[tuple[Share, Share | int | None]]
 ) -> Sequence[str]:
-    trend_counts = Counter(
-        compute_trend(current, other) for current, other in pairs if other is not None
-    )
+    trend_counts = Counter(compute_trend(current, other) for current, other in pairs if other is not None)
     labels = {Trend.UP: "högre", Trend.SAME: unchanged_label, Trend.DOWN: "lägre"}
     parts = [
         f"{label} i {pluralize(trend_counts[direction], 'en fråga', 'frågor')}"
@@ -453,9 +365,7 @@ def _describe_trends(
     return [f"{lead} är resultatet {join_words(parts)}."] if parts else []
 
 
-def _build_turnout_cells(
-    turnout: Turnout, earlier: Turnout | None, margin: Margin
-) -> tuple[Cell, ...]:
+def _build_turnout_cells(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
     def count_answers(year_turnout: Turnout | None, of_margin: Margin) -> Cell:
         if year_turnout and of_margin is Gender.ALL:
             return exhibits.build_count_cell(year_turnout.answers)
@@ -479,10 +389,7 @@ def _build_turnout_cells(
     return (
         answers_cell,
         count_answers(earlier, margin),
-        *(
-            count_answers(turnout, gender) if is_total else Cell("")
-            for gender in (Gender.WOMEN, Gender.MEN)
-        ),
+        *(count_answers(turnout, gender) if is_total else Cell("") for gender in (Gender.WOMEN, Gender.MEN)),
         _NONE if asked_count is None else exhibits.build_count_cell(asked_count),
         _per_cent_cell(rate),
         _per_cent_cell(turnout.national) if is_total else Cell(""),

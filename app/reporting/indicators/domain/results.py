@@ -17,13 +17,7 @@ from app.reporting.indicators.domain.entries import (
     RESPONSES_PREFIX,
     FigureEntry,
 )
-from app.reporting.indicators.domain.hiding import (
-    Margin,
-    Origin,
-    find_hidden_margins,
-    hide_unanimous,
-    sum_margins,
-)
+from app.reporting.indicators.domain.hiding import Margin, Origin, find_hidden_margins, hide_unanimous, sum_margins
 from app.reporting.surveys.domain import AskedQuestion
 from app.reporting.surveys.domain.counting import Answered, Counted
 
@@ -45,15 +39,9 @@ def compute_trend(current: Share, other: Share | int) -> Trend:
     one answer in the smaller group would move them.
     """
     other_share = other if isinstance(other, Share) else Share(other, 100)
-    smallest_group = (
-        min(current.whole, other_share.whole) if isinstance(other, Share) else current.whole
-    )
-    difference = Fraction(current.part, current.whole) - Fraction(
-        other_share.part, other_share.whole
-    )
-    if abs(current.percent - other_share.percent) <= _MARGIN_POINTS or abs(difference) <= Fraction(
-        1, smallest_group
-    ):
+    smallest_group = min(current.whole, other_share.whole) if isinstance(other, Share) else current.whole
+    difference = Fraction(current.part, current.whole) - Fraction(other_share.part, other_share.whole)
+    if abs(current.percent - other_share.percent) <= _MARGIN_POINTS or abs(difference) <= Fraction(1, smallest_group):
         return Trend.SAME
     return Trend.UP if difference > 0 else Trend.DOWN
 
@@ -129,16 +117,12 @@ class _SourceCounts:
 
     def add(self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender) -> None:
         answer_counts = link.answers(question, gender)
-        self.cells[cell] += Share(
-            sum(answer_counts[len(answer_counts) - question.positive :]), sum(answer_counts)
-        )
+        self.cells[cell] += Share(sum(answer_counts[len(answer_counts) - question.positive :]), sum(answer_counts))
         for answer_index, count in enumerate(answer_counts):
             self.spread[answer_index] += count
         self.sheets[cell] += link.sheets(gender)
 
-    def add_link(
-        self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender
-    ) -> None:
+    def add_link(self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender) -> None:
         self.at_closing[cell] += sum(link.as_closed.answers(question, gender))
         if link.is_left_out:
             self.left_out[cell] += sum(link.answers(question, gender))
@@ -159,12 +143,7 @@ class _SourceCounts:
         """Return the margins that a change after closing would reveal as a difference."""
         has_changed = self.at_closing.total() and +self.at_closing != +self.grid
         earlier_grids = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
-        return {
-            margin
-            for grid in earlier_grids
-            if has_changed
-            for margin in find_hidden_margins(grid, least)
-        }
+        return {margin for grid in earlier_grids if has_changed for margin in find_hidden_margins(grid, least)}
 
     @cached_property
     def grid(self) -> Counter[_Cell]:
@@ -180,9 +159,7 @@ class _AllCounts:
         default_factory=lambda: defaultdict(lambda: defaultdict(_SourceCounts))
     )
     sheets: defaultdict[str, Counter[_Cell]] = field(default_factory=lambda: defaultdict(Counter))
-    invited: defaultdict[str, list[tuple[Origin, int | None]]] = field(
-        default_factory=lambda: defaultdict(list)
-    )
+    invited: defaultdict[str, list[tuple[Origin, int | None]]] = field(default_factory=lambda: defaultdict(list))
     words: dict[str, str] = field(default_factory=lambda: dict(GROUP_LABELS))
 
     def add_survey(self, survey: Counted, secret_ids: Collection[int]) -> None:
@@ -197,12 +174,8 @@ class _AllCounts:
             for gender in group.genders:
                 cell = origin, gender if group.asks_gender else Gender.NOT_STATED
                 self.sheets[group.key][cell] += 0 if link.is_left_out else link.sheets(gender)
-                for question in (
-                    candidate for candidate in survey.questions if candidate.group == group.key
-                ):
-                    source = self.by_question[entries.to_result_question(question, group.name)][
-                        survey.id
-                    ]
+                for question in (candidate for candidate in survey.questions if candidate.group == group.key):
+                    source = self.by_question[entries.to_result_question(question, group.name)][survey.id]
                     source.add_link(cell, link, question, gender)
 
     def add_entry(self, entry: FigureEntry) -> None:
@@ -213,9 +186,7 @@ class _AllCounts:
             if entry.is_responses:
                 self.sheets[group][Origin(), gender] += share.whole
             else:
-                self.by_question[NATIONAL_QUESTIONS[entry.key]][None].cells[Origin(), gender] += (
-                    share
-                )
+                self.by_question[NATIONAL_QUESTIONS[entry.key]][None].cells[Origin(), gender] += share
 
 
 def aggregate_results(
@@ -254,16 +225,10 @@ def aggregate_results(
         return figure
 
     asks = _sort_questions(
-        [
-            *counts.by_question,
-            *(NATIONAL_QUESTIONS[key] for key in riket if key in NATIONAL_QUESTIONS),
-        ],
-        counts,
+        [*counts.by_question, *(NATIONAL_QUESTIONS[key] for key in riket if key in NATIONAL_QUESTIONS)], counts
     )
     turnouts = {
-        group: _compute_turnout(
-            group, counts, riket.get(RESPONSES_PREFIX + group, {}).get(Gender.ALL), min_group_size
-        )
+        group: _compute_turnout(group, counts, riket.get(RESPONSES_PREFIX + group, {}).get(Gender.ALL), min_group_size)
         for group in counts.words
         if counts.invited[group]
     }
@@ -271,10 +236,7 @@ def aggregate_results(
 
 
 def _sort_questions(asks: Sequence[Question], counts: _AllCounts) -> list[Question]:
-    groups, keys = (
-        [*counts.words, REGISTER.group],
-        {key: position for position, key in enumerate(NATIONAL_QUESTIONS)},
-    )
+    groups, keys = ([*counts.words, REGISTER.group], {key: position for position, key in enumerate(NATIONAL_QUESTIONS)})
     return sorted(
         asks,
         key=lambda ask: (
@@ -286,24 +248,15 @@ def _sort_questions(asks: Sequence[Question], counts: _AllCounts) -> list[Questi
     )
 
 
-def _mask_margins(
-    cells: Mapping[_Cell, Share], hidden_margins: Collection[Margin]
-) -> dict[Margin, Share | None]:
+def _mask_margins(cells: Mapping[_Cell, Share], hidden_margins: Collection[Margin]) -> dict[Margin, Share | None]:
     sums = sum_margins(cells).items()
     return {
-        key: None if key in hidden_margins else share
-        for key, share in sums
-        if share.whole or key in hidden_margins
+        key: None if key in hidden_margins else share for key, share in sums if share.whole or key in hidden_margins
     }
 
 
 def _compute_key_figure(
-    ask: Question,
-    counts: _AllCounts,
-    national: Mapping[Gender, int],
-    min_group_size: int,
-    *,
-    is_exact: bool,
+    ask: Question, counts: _AllCounts, national: Mapping[Gender, int], min_group_size: int, *, is_exact: bool
 ) -> KeyFigure:
     """Add up a question's sources so that none is revealed as a difference (rule SMALL).
 
@@ -320,20 +273,14 @@ def _compute_key_figure(
             return find_hidden_margins(grid, min_group_size, already)
         return hide_unanimous(cells, min_group_size, already)
 
-    answered_sources = [
-        source for source in counts.by_question[ask].values() if source.grid.total()
-    ]
+    answered_sources = [source for source in counts.by_question[ask].values() if source.grid.total()]
     all_sources = [source.without_few_on_the_web(min_group_size) for source in answered_sources]
     large_sources = [source for source in all_sources if source.grid.total() >= min_group_size]
     # By the group's forms, so that the same rows are hidden under all of its questions.
     already_hidden = {
-        margin
-        for source in large_sources
-        for margin in find_hidden_margins(source.sheets, min_group_size)
+        margin for source in large_sources for margin in find_hidden_margins(source.sheets, min_group_size)
     }
-    already_hidden.update(
-        *(source.list_hidden_for_good(min_group_size) for source in large_sources)
-    )
+    already_hidden.update(*(source.list_hidden_for_good(min_group_size) for source in large_sources))
     if len(large_sources) != 1:
         already_hidden.update(*(hide(source.cells) for source in large_sources or all_sources))
     sources = large_sources or all_sources
@@ -342,47 +289,26 @@ def _compute_key_figure(
         for cell, share in source.cells.items():
             cells[cell] += share
     margins = _mask_margins(cells, hide(cells, already_hidden))
-    everybody, spread = (
-        margins.get(Gender.ALL),
-        sum((included.spread for included in sources), Counter[int]()),
-    )
+    everybody, spread = (margins.get(Gender.ALL), sum((included.spread for included in sources), Counter[int]()))
     has_spread = everybody is not None and everybody.whole == spread.total()
-    if (
-        has_spread
-        and not is_exact
-        and is_unanimous(max(spread.values()), spread.total(), min_group_size)
-    ):
+    if has_spread and not is_exact and is_unanimous(max(spread.values()), spread.total(), min_group_size):
         has_spread = False
     answers = sum(source.grid.total() for source in answered_sources)
     return KeyFigure(
         ask,
-        {
-            gender: margins[gender]
-            for gender in (Gender.ALL, Gender.WOMEN, Gender.MEN)
-            if gender in margins
-        },
-        {
-            key.name: margin_share
-            for key, margin_share in margins.items()
-            if isinstance(key, Origin) and key.name
-        },
+        {gender: margins[gender] for gender in (Gender.ALL, Gender.WOMEN, Gender.MEN) if gender in margins},
+        {key.name: margin_share for key, margin_share in margins.items() if isinstance(key, Origin) and key.name},
         national,
-        tuple(spread[answer_index] for answer_index in range(len(ask.answers)))
-        if has_spread
-        else (),
+        tuple(spread[answer_index] for answer_index in range(len(ask.answers))) if has_spread else (),
         some_left_out=sum(share.whole for share in cells.values()) < answers,
     )
 
 
-def _compute_turnout(
-    group: str, counts: _AllCounts, national: int | None, min_group_size: int
-) -> Turnout:
+def _compute_turnout(group: str, counts: _AllCounts, national: int | None, min_group_size: int) -> Turnout:
     """Count a group's respondents and people asked, hiding small parts."""
     sheets, links = counts.sheets[group], counts.invited[group]
     hidden_margins = find_hidden_margins(sheets, min_group_size) if sheets.total() else set()
-    visible = _mask_margins(
-        {cell: Share(count, count) for cell, count in sheets.items()}, hidden_margins
-    )
+    visible = _mask_margins({cell: Share(count, count) for cell, count in sheets.items()}, hidden_margins)
     asked_by_margin = {}
     margins: list[Margin] = [Gender.ALL, *(origin for origin, _ in links)]
     for margin in margins:
@@ -398,9 +324,7 @@ def describe_excess_answers(year_results: Results) -> Iterator[str]:
     for turnout in year_results.turnouts.values():
         for margin, asked_count in turnout.invited.items():
             if (answers := turnout.parts.get(margin) or 0) > asked_count and margin != Origin():
-                label = (
-                    f"{turnout.word}, {margin.name}" if isinstance(margin, Origin) else turnout.word
-                )
+                label = f"{turnout.word}, {margin.name}" if isinstance(margin, Origin) else turnout.word
                 yield f"{label}: {answers} har svarat, men bara {asked_count} är tillfrågade."
 
 
@@ -411,9 +335,7 @@ def list_implausible_figures(year_results: Results) -> Iterator[tuple[Question, 
         if share and turnout and share.whole > turnout.answers:
             yield ask, f"Frågan har {share.whole} svar, men gruppen har bara {turnout.answers}."
         own_percentages = {
-            gender: gender_share.percent
-            for gender, gender_share in figure.genders.items()
-            if gender_share
+            gender: gender_share.percent for gender, gender_share in figure.genders.items() if gender_share
         }
         for prefix, percentages in (("", own_percentages), ("Riket: ", figure.national)):
             warning = percentages and entries.describe_total_outside_genders(

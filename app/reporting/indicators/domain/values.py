@@ -20,9 +20,7 @@ from app.reporting.indicators.domain.entries import (
 
 _EMPTY_MARKER = re.compile(r"[-*.x ]*|n/?a|saknas|dolt|uppgift saknas|#\S+")
 _ASIDE = re.compile(r"(?<=.)\s*\(.*|\*+$")  # last year's figure in brackets, a footnote
-_PART_OF_WHOLE = re.compile(
-    r"(\d[\d ]*?)\s*(?:st\.?\s)?(?:av|utav|/)\s*(\d[\d ]*?)(?:\s+[a-zåäö ]+)?"
-)
+_PART_OF_WHOLE = re.compile(r"(\d[\d ]*?)\s*(?:st\.?\s)?(?:av|utav|/)\s*(\d[\d ]*?)(?:\s+[a-zåäö ]+)?")
 _NUMBER = re.compile(r"(?P<number>-?\d{0,6}[.,]\d{1,20}|-?\d{1,6})\s*(?P<sign>%|procent)?")
 _FRACTION = re.compile(r"0?[.,]\d+")
 _NEAR = (-1, 1, -2, 2, -3, 3)  # Offsets to try on the number of answers.
@@ -38,9 +36,7 @@ def normalize_cell(cell: str) -> str:
 
 def is_figure(cell: str) -> bool:
     """Say whether a cell holds a number, a share or "20 av 25"."""
-    return bool(
-        _NUMBER.fullmatch(normalize_cell(cell)) or _PART_OF_WHOLE.fullmatch(normalize_cell(cell))
-    )
+    return bool(_NUMBER.fullmatch(normalize_cell(cell)) or _PART_OF_WHOLE.fullmatch(normalize_cell(cell)))
 
 
 def are_fractions(cells: Iterable[str]) -> bool:
@@ -62,14 +58,8 @@ class RowFigures:
 
     def entry(self, source: Source) -> FigureEntry | None:
         """Parse the cells to an entry, or None if they are empty; raises ParseError."""
-        parse_cell = (
-            self._parse_national_cell if source is Source.NATIONAL else self._parse_own_cell
-        )
-        cells = {
-            gender: normalize_cell(text)
-            for gender, text in self.parts.items()
-            if normalize_cell(text)
-        }
+        parse_cell = self._parse_national_cell if source is Source.NATIONAL else self._parse_own_cell
+        cells = {gender: normalize_cell(text) for gender, text in self.parts.items() if normalize_cell(text)}
         if not cells:
             return None
         if Gender.ALL not in cells:
@@ -82,9 +72,7 @@ class RowFigures:
         part, whole = pairs[Gender.ALL]
         women, men = (pairs.get(each_gender, (None, None)) for each_gender in _GENDER_POSSESSIVES)
         entry = FigureEntry(self.key, part or 0, whole, *women, *men)
-        if error_text := entries.describe_impossible_entry(entry, source) or self._check_gender_sum(
-            entry, pairs
-        ):
+        if error_text := entries.describe_impossible_entry(entry, source) or self._check_gender_sum(entry, pairs):
             raise ParseError(error_text)
         self.remarks += filter(None, [doubt])
         return entry
@@ -102,20 +90,15 @@ class RowFigures:
         whole_text = normalize_cell(self.wholes.get(gender, ""))
         whole = parse_count(whole_text) if whole_text else None
         bare = text if self.fractions else re.sub(r"[.,]00?$", "", text)  # as programs write 20
-        if self.key not in NATIONAL_QUESTIONS or (
-            self.counted and not re.search(r"[%.,]|procent", bare)
-        ):
+        if self.key not in NATIONAL_QUESTIONS or (self.counted and not re.search(r"[%.,]|procent", bare)):
             return parse_count(text), whole
         share = self._parse_per_cent(text)
         if whole:
             return self._count_from_percentage(share, whole), whole
         if gender is Gender.ALL:
-            raise ParseError(
-                f"{format_per_cent(share)} av hur många? Skriv antal, till exempel 20 av 25."
-            )
+            raise ParseError(f"{format_per_cent(share)} av hur många? Skriv antal, till exempel 20 av 25.")
         self.dropped.append(
-            f"{_GENDER_POSSESSIVES.get(gender, 'Övrigas')} {format_per_cent(share)} kan inte "
-            "sparas utan antal svar."
+            f"{_GENDER_POSSESSIVES.get(gender, 'Övrigas')} {format_per_cent(share)} kan inte sparas utan antal svar."
         )
         return None, None
 
@@ -149,38 +132,22 @@ class RowFigures:
             )
         if compute_percent(parts[0], whole) != share:
             rounded = format_per_cent(compute_percent(parts[0], whole))
-            self.remarks.append(
-                f"{description} läses som {parts[0]} svar, som avrundas till {rounded}."
-            )
+            self.remarks.append(f"{description} läses som {parts[0]} svar, som avrundas till {rounded}.")
         return parts[0]
 
-    def _check_gender_sum(
-        self, entry: FigureEntry, pairs: Mapping[Gender, tuple[int | None, object]]
-    ) -> str:
+    def _check_gender_sum(self, entry: FigureEntry, pairs: Mapping[Gender, tuple[int | None, object]]) -> str:
         """Return an error if a response row's genders do not add up to its total, or ""."""
         if Gender.NOT_STATED not in pairs or not self.key.startswith(RESPONSES_PREFIX):
             return ""
-        gender_total = sum(
-            part or 0 for gender, (part, _) in pairs.items() if gender is not Gender.ALL
-        )
-        message = (
-            f"Kvinnor, män och ej uppgivet blir {gender_total}, men antalet svar är {entry.part}."
-        )
+        gender_total = sum(part or 0 for gender, (part, _) in pairs.items() if gender is not Gender.ALL)
+        message = f"Kvinnor, män och ej uppgivet blir {gender_total}, men antalet svar är {entry.part}."
         return "" if gender_total == entry.part else message
 
-    def _describe_implausible_shares(
-        self, source: Source, cells_by_gender: Mapping[Gender, str]
-    ) -> str:
+    def _describe_implausible_shares(self, source: Source, cells_by_gender: Mapping[Gender, str]) -> str:
         """Return a warning if the percentages hardly fit together; counts are checked later."""
         cells = [cells_by_gender.get(gender, "") for gender in (Gender.ALL, *_GENDER_POSSESSIVES)]
-        are_percentages = all(
-            source is Source.NATIONAL or "%" in cell or not self.counted for cell in cells
-        )
-        if not (
-            self.key in NATIONAL_QUESTIONS
-            and are_percentages
-            and all(map(_NUMBER.fullmatch, cells))
-        ):
+        are_percentages = all(source is Source.NATIONAL or "%" in cell or not self.counted for cell in cells)
+        if not (self.key in NATIONAL_QUESTIONS and are_percentages and all(map(_NUMBER.fullmatch, cells))):
             return ""
         return entries.describe_total_outside_genders(*map(self._parse_per_cent, cells))
 
@@ -193,9 +160,7 @@ def _suggest_nearest_counts(share: int, whole: int) -> str:
             for part in entries.list_counts_for_percentage(share, other_whole)
             if compute_percent(part, other_whole) == share
         ]:
-            return (
-                f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other_whole}."
-            )
+            return f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other_whole}."
     return ""
 
 

@@ -15,13 +15,7 @@ from app.kernel.http.web import ViewResponse, download, download_xlsx, flash_and
 from app.kernel.text.swedish import join_words
 from app.reporting.indicators import documents, queries, services
 from app.reporting.indicators.domain import EDIT_RESULTS, MIN_ANSWERS, SEE_RESULTS, YEARS, results
-from app.reporting.indicators.domain.report import (
-    SUMMARY,
-    Report,
-    build_workbook_tables,
-    chapter_heading,
-    chapter_key,
-)
+from app.reporting.indicators.domain.report import SUMMARY, Report, build_workbook_tables, chapter_heading, chapter_key
 from app.reporting.indicators.forms import CommentForm
 
 pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
@@ -47,13 +41,7 @@ def _build_warning_rows(report: Report, chapter_filter: str = "") -> list[dict[s
         for ask, text in results.list_implausible_figures(exact_results)
     ]
     chapter_warnings += [
-        (
-            key,
-            (
-                f"{chapter_heading(key)}: kommentaren nämner {join_words(shares)}, som inte står "
-                "i tabellerna."
-            ),
-        )
+        (key, (f"{chapter_heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna."))
         for key in report.comments
         if chapter_filter in {"", key}
         and key in {SUMMARY, *report.titles}
@@ -62,10 +50,7 @@ def _build_warning_rows(report: Report, chapter_filter: str = "") -> list[dict[s
     warnings = (
         []
         if chapter_filter
-        else [
-            (warning, url_for("surveys.index"))
-            for warning in results.describe_excess_answers(exact_results)
-        ]
+        else [(warning, url_for("surveys.index")) for warning in results.describe_excess_answers(exact_results)]
     )
     warnings += [
         (text, url_for("indicators.chapter", year=report.now.year, key=key))
@@ -76,11 +61,7 @@ def _build_warning_rows(report: Report, chapter_filter: str = "") -> list[dict[s
 
 
 def _build_page_context(year: int, chapter_filter: str = "") -> dict[str, Any]:
-    session, may_edit, exact = (
-        db.session(),
-        require_actor().may(EDIT_RESULTS),
-        _wants_small_groups(),
-    )
+    session, may_edit, exact = (db.session(), require_actor().may(EDIT_RESULTS), _wants_small_groups())
     report = queries.build_report(session, year)
     return {
         "year": year,
@@ -108,11 +89,7 @@ def year(year: int) -> ViewResponse:
     session, context = db.session(), _build_page_context(year)
     row = queries.find_indicator_year(session, year)
     # The office always gets a tab for the year before, so that it can fill in any year.
-    years = {
-        year,
-        *queries.list_years(session),
-        *([year - 1, clock.today().year] * context["edits"]),
-    }
+    years = {year, *queries.list_years(session), *([year - 1, clock.today().year] * context["edits"])}
     return render_template(
         "reporting/indicators/year.html",
         **context,
@@ -130,9 +107,7 @@ def _handle_chapter_page(year: int, key: str, form: CommentForm) -> ViewResponse
     if report.is_empty or key not in keys:
         raise NotFound
     if form.run_on_submit(services.save_comment, year=year, key=key):
-        return flash_and_redirect(
-            "Kommentaren är sparad.", "indicators.chapter", year=year, key=key
-        )
+        return flash_and_redirect("Kommentaren är sparad.", "indicators.chapter", year=year, key=key)
     index = keys.index(key)
     return form.render(
         "reporting/indicators/chapter.html",
@@ -140,10 +115,7 @@ def _handle_chapter_page(year: int, key: str, form: CommentForm) -> ViewResponse
         key=key,
         chapter=report.overview()[0] if key == SUMMARY else report.chapter(key),
         near=[
-            (
-                url_for("indicators.chapter", year=year, key=keys[neighbour]),
-                chapter_heading(keys[neighbour]),
-            )
+            (url_for("indicators.chapter", year=year, key=keys[neighbour]), chapter_heading(keys[neighbour]))
             if neighbour in range(len(keys))
             else None
             for neighbour in (index - 1, index + 1)
@@ -156,9 +128,7 @@ def _handle_chapter_page(year: int, key: str, form: CommentForm) -> ViewResponse
 def chapter(year: int, key: str) -> ViewResponse:
     """Show one indicator by gender and initiative, with its comment."""
     row = queries.map_comments(db.session(), year).get(key)
-    return _handle_chapter_page(
-        year, key, CommentForm(obj=row, version=row.version_id if row else 0)
-    )
+    return _handle_chapter_page(year, key, CommentForm(obj=row, version=row.version_id if row else 0))
 
 
 @pages.post("/<int:year>/del/<key>")
@@ -187,6 +157,4 @@ def word(year: int) -> ViewResponse:
 def excel(year: int) -> ViewResponse:
     """Download the indicator report's tables as Excel, with small groups hidden."""
     paper = _build_paper_or_404(year)
-    return download_xlsx(
-        figures.render_workbook(paper.title, build_workbook_tables(paper.chapters)), paper.title
-    )
+    return download_xlsx(figures.render_workbook(paper.title, build_workbook_tables(paper.chapters)), paper.title)

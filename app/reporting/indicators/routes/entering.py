@@ -39,26 +39,19 @@ def _build_page_context(year: int, source_slug: str, group: str = "") -> dict[st
     """Build the template context shared by these pages: the source and the tabs."""
     url_args: dict[str, Any] = {"year": year, "whose": source_slug}
     tabs = [("", "Klistra in", url_for("indicator_figures.paste", **url_args))] + [
-        (key, label, url_for("indicator_figures.type_in", group=key, **url_args))
-        for key, label in _GROUPS.items()
+        (key, label, url_for("indicator_figures.type_in", group=key, **url_args)) for key, label in _GROUPS.items()
     ]
     return {
         "year": year,
         "scope": source_slug,
         "source": _SOURCES[source_slug],
         "columns": COLUMNS,
-        "tabs": [
-            {"label": label, "href": href, "current": key == group} for key, label, href in tabs
-        ],
+        "tabs": [{"label": label, "href": href, "current": key == group} for key, label, href in tabs],
     }
 
 
 def _save_figures(
-    form: Form,
-    year: int,
-    source: Source,
-    new_entries: Mapping[str, FigureEntry | None],
-    seen_fingerprint: str,
+    form: Form, year: int, source: Source, new_entries: Mapping[str, FigureEntry | None], seen_fingerprint: str
 ) -> str:
     """Save figures and return a success message, or "" if they were rejected."""
     saved_count = form.run_for_result(
@@ -71,11 +64,7 @@ def _save_figures(
     )
     if saved_count is None:
         return ""
-    return (
-        pluralize(saved_count, "En rad är sparad.", "rader är sparade.")
-        if saved_count
-        else "Inget är ändrat."
-    )
+    return pluralize(saved_count, "En rad är sparad.", "rader är sparade.") if saved_count else "Inget är ändrat."
 
 
 @pages.route(_SOURCE_PATH, methods=GET_POST)
@@ -91,9 +80,7 @@ def paste(year: int, whose: str) -> ViewResponse:
     if parsed and parsed.entries:
         digest = hashlib.sha256(repr(parsed).encode()).hexdigest()
         is_confirmed = request.form.get("do") == "save" and form.read.data == digest
-        if is_confirmed and (
-            message := _save_figures(form, year, source, parsed.entries, form.seen.data or "")
-        ):
+        if is_confirmed and (message := _save_figures(form, year, source, parsed.entries, form.seen.data or "")):
             return flash_and_redirect(message, "indicators.year", year=year)
         form.read.data = digest
     stored = queries.load_entries(session, year, source)
@@ -124,17 +111,14 @@ def type_in(year: int, whose: str, group: str) -> ViewResponse:
         and not form.summary_errors
         and (message := _save_figures(form, year, source, entered, form.fingerprint))
     ):
-        return flash_and_redirect(
-            message, "indicator_figures.type_in", year=year, whose=whose, group=group
-        )
+        return flash_and_redirect(message, "indicator_figures.type_in", year=year, whose=whose, group=group)
     return form.render(
         "reporting/indicators/type.html",
         **_build_page_context(year, whose, group),
         word=_GROUPS[group],
         national_questions=NATIONAL_QUESTIONS,
         shown_genders=list(COLUMNS) if group in entries.GROUPS_WITH_GENDER else [Gender.ALL],
-        surveyed=source is Source.OWN
-        and queries.list_surveyed_keys(session, year).intersection(keys),
+        surveyed=source is Source.OWN and queries.list_surveyed_keys(session, year).intersection(keys),
     )
 
 

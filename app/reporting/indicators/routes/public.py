@@ -23,9 +23,7 @@ def _get_public_offers_or_404(year: int) -> dict[str, Offer]:
     keys = queries.map_public_keys_by_year(db.session()).get(year)
     if not keys:
         raise NotFound
-    return {
-        key: offer for key, offer in services.map_offers(db.session(), year).items() if key in keys
-    }
+    return {key: offer for key, offer in services.map_offers(db.session(), year).items() if key in keys}
 
 
 @site.get("")
@@ -34,16 +32,10 @@ def index() -> ViewResponse:
     """Show the public results of the latest year that has any."""
     years = queries.map_public_keys_by_year(db.session())
     non_empty_years = (
-        year
-        for year in years
-        if not all(offer.is_empty for offer in _get_public_offers_or_404(year).values())
+        year for year in years if not all(offer.is_empty for offer in _get_public_offers_or_404(year).values())
     )
     latest = next(non_empty_years, None)
-    return (
-        year(latest)
-        if latest
-        else render_template("reporting/indicators/public.html", year="", parts=())
-    )
+    return year(latest) if latest else render_template("reporting/indicators/public.html", year="", parts=())
 
 
 @site.get("/<int:year>")
@@ -87,9 +79,7 @@ def excel(year: int, key: str) -> ViewResponse:
     tables = report.build_workbook_tables(offer.chapters())
     if not tables:
         raise NotFound
-    return download_xlsx(
-        figures.render_workbook(f"{offer.title} {year}", tables), f"Resultat {year}"
-    )
+    return download_xlsx(figures.render_workbook(f"{offer.title} {year}", tables), f"Resultat {year}")
 
 
 @routes.pages.route("/<int:year>/publicera", methods=GET_POST)
@@ -97,10 +87,7 @@ def excel(year: int, key: str) -> ViewResponse:
 def publish(year: int) -> ViewResponse:
     """Let the office preview each publishable part and choose which are public."""
     session = db.session()
-    offers, chosen = (
-        services.map_offers(session, year),
-        queries.map_public_keys_by_year(session).get(year, []),
-    )
+    offers, chosen = (services.map_offers(session, year), queries.map_public_keys_by_year(session).get(year, []))
     closed_surveys = [
         survey
         for survey in surveys.list_surveys(session)
@@ -108,25 +95,17 @@ def publish(year: int) -> ViewResponse:
     ]
     form = PublicForm(data={"keys": chosen})
     form.keys.choices = {key: offer.title for key, offer in offers.items()}
-    has_seen_surveys = form.confirm_surveys_seen(
-        {survey.id: survey.title for survey in closed_surveys}
-    )
+    has_seen_surveys = form.confirm_surveys_seen({survey.id: survey.title for survey in closed_surveys})
     may_publish = form.may_publish(chosen, queries.count_publication_changes(session, year))
     if (
         form.validate_on_submit()
         and has_seen_surveys
         and may_publish
-        and form.run_service(
-            services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
-        )
+        and form.run_service(services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ())
     ):
-        message = (
-            "Valet är sparat och syns nu för alla." if form.keys.data else "Inget är publicerat."
-        )
+        message = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget är publicerat."
         return flash_and_redirect(message, "indicators.publish", year=year)
-    unpublished_titles = [
-        survey.title for survey in closed_surveys if {OVERVIEW, DETAILS} & {*chosen}
-    ]
+    unpublished_titles = [survey.title for survey in closed_surveys if {OVERVIEW, DETAILS} & {*chosen}]
     return form.render(
         "reporting/indicators/publish.html",
         year=year,

@@ -47,8 +47,7 @@ SENTENCES = {
     "survey.no_ticks": "Skriv antalet kryss för varje svar. Tomma blanketter räknas inte.",
     "survey.counts": "En fråga har fler svar än det finns blanketter.",
     "survey.single_sheet": (
-        "En sammanställning gäller minst två blanketter. Ta bort den och registrera blanketten "
-        "för sig."
+        "En sammanställning gäller minst två blanketter. Ta bort den och registrera blanketten för sig."
     ),
     "survey.few_late": (
         "Enkäten är stängd, och skillnaden mot det tidigare resultatet skulle visa vad några få "
@@ -58,8 +57,7 @@ SENTENCES = {
     ),
     "paste.nothing": "Det finns inga antal i det som klistrades in.",
     "paste.unknown": (
-        "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "
-        "”Fråga 3”."
+        "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel ”Fråga 3”."
     ),
     "paste.twice": "”{row}” står på två rader. Klistra in ett kön och en sammanställning i taget.",
     "paste.rows": (
@@ -67,9 +65,7 @@ SENTENCES = {
         "fråga, inte för varje blankett. Börja annars varje rad med till exempel ”Fråga 3”."
     ),
     "paste.heading": "Rubrikerna ovanför ”{row}” är inte frågans svarsalternativ: {answers}.",
-    "paste.columns": (
-        "Raden för ”{row}” ska ha {wanted} tal, ett för varje svarsalternativ, och ingen summa."
-    ),
+    "paste.columns": ("Raden för ”{row}” ska ha {wanted} tal, ett för varje svarsalternativ, och ingen summa."),
     "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
 }
 MAX_ANSWERS = 10
@@ -170,11 +166,7 @@ def _check_has_links(facts: Readiness) -> str | None:
 
 
 def _check_has_questions(facts: Readiness) -> str | None:
-    return (
-        None
-        if facts.with_questions and facts.with_links <= facts.with_questions
-        else "survey.no_questions"
-    )
+    return None if facts.with_questions and facts.with_links <= facts.with_questions else "survey.no_questions"
 
 
 def _check_not_overdue(facts: Readiness) -> str | None:
@@ -212,9 +204,7 @@ def filter_group_questions(group: str, questions: Sequence[AskedQuestion]) -> li
 def seems_best_first(answers: Sequence[str]) -> bool:
     """Return whether the answers seem ordered best first, as in "Ja, Delvis, Nej"."""
     graded = [answer for answer in answers if not _NO_GRADE.search(answer)]
-    return bool(
-        graded and _NEGATIVE_ANSWER.search(graded[-1]) and not _NEGATIVE_ANSWER.search(graded[0])
-    )
+    return bool(graded and _NEGATIVE_ANSWER.search(graded[-1]) and not _NEGATIVE_ANSWER.search(graded[0]))
 
 
 def require_valid_question(question: AskedQuestion, others: Sequence[AskedQuestion]) -> None:
@@ -224,14 +214,8 @@ def require_valid_question(question: AskedQuestion, others: Sequence[AskedQuesti
         raise DomainError("survey.answers", field="answers")
     if not 0 <= question.positive < distinct_count:
         raise DomainError("survey.positive", field="positive", most=distinct_count - 1)
-    if question.positive and (
-        ungraded_answer := next(filter(_NO_GRADE.search, question.answers), "")
-    ):
+    if question.positive and (ungraded_answer := next(filter(_NO_GRADE.search, question.answers), "")):
         raise DomainError("survey.no_grade", field="answers", answer=ungraded_answer)
-    siblings = [
-        other
-        for other in filter_group_questions(question.group, others)
-        if other.key != question.key
-    ]
+    siblings = [other for other in filter_group_questions(question.group, others) if other.key != question.key]
     if question.text.casefold() in {other.text.casefold() for other in siblings}:
         raise DomainError("survey.question_twice", field="text")

@@ -16,8 +16,7 @@ NOT_QUOTED = (
 
 REGISTER_STUDY = 11  # no survey measures it, and the source gives it no wording
 INDICATORS = {
-    1: "Deltagare känner att de insatser som erbjuds är organiserade runt deras behov "
-    "(personcentrerade)",
+    1: "Deltagare känner att de insatser som erbjuds är organiserade runt deras behov (personcentrerade)",
     2: "Deltagarna upplever inflytande över rehabiliteringsprocessen",
     3: "En möjlighet att låta rehabiliteringsprocessen få ta den tid som behövs utifrån varje "
     "deltagares förutsättningar",
@@ -27,8 +26,7 @@ INDICATORS = {
     "har fått stöd från myndigheterna i att leva med detta",
     6: "När insatser avslutas i en samordnad rehabiliteringstjänst upplever deltagaren att det "
     "finns en planering/tjänster som tar vid, och att de levereras utan onödigt dröjsmål",
-    7: "Det har skett en stegförflyttning närmare arbetsmarknaden/egen försörjning där deltagaren "
-    "varit med i arbetet",
+    7: "Det har skett en stegförflyttning närmare arbetsmarknaden/egen försörjning där deltagaren varit med i arbetet",
     8: "Personalen upplever att andra medarbetare/professionella i andra myndigheter respekterar "
     "deras kunskap, roller och arbetssätt",
     9: "Att det systematiskt tillvaratas erfarenheter, kunskaper och synpunkter såväl från "
@@ -39,8 +37,7 @@ INDICATORS = {
     12: "En struktur har skapats vars huvuduppgifter är att strategiskt initiera, upprätthålla och "
     "underhålla relationer",
     13: "Samordnad verksamhet har ett sektorsövergripande arbetssätt och synsätt",
-    14: "Det finns en klar och tydlig strategi för uppföljning och utvärdering av "
-    "myndighetsgemensamma insatser",
+    14: "Det finns en klar och tydlig strategi för uppföljning och utvärdering av myndighetsgemensamma insatser",
     15: "Insikter från samverkan leder till att nya typer av förebyggande insatser utvecklas så "
     "att behov av samordnad rehabilitering inte behöver bli aktuell om individer får insatser "
     "mycket tidigare och på ett annorlunda sätt",
@@ -68,17 +65,7 @@ class Scale:
 
 
 OFTEN = Scale(("Aldrig", "Sällan", "Ibland", "Ofta", "För det mesta", "Alltid"), 2)
-MUCH = Scale(
-    (
-        "Inte alls",
-        "Till liten del",
-        "Delvis",
-        "Till stor del",
-        "Till mycket stor del",
-        "Helt och hållet",
-    ),
-    2,
-)
+MUCH = Scale(("Inte alls", "Till liten del", "Delvis", "Till stor del", "Till mycket stor del", "Helt och hållet"), 2)
 YES = Scale(("Nej", "Ja"), 1)
 SCALES = {"often": OFTEN, "much": MUCH, "yes": YES}
 _MUCH_OF_THREE = Scale(MUCH.answers, 3)
@@ -92,113 +79,67 @@ def _build_question(key: str, scale: Scale, text: str, help_text: str = "") -> A
 
 _IF_PLANNED = "Svara bara om ni har börjat planera."
 _COPING = "Har det stöd du fått hjälpt dig att utveckla sätt att hantera din situation?"
-_READY = (
-    "Känner du dig mer redo att kunna arbeta eller studera jämfört med innan du fick kontakt med "
-    "oss?"
-)
+_READY = "Känner du dig mer redo att kunna arbeta eller studera jämfört med innan du fick kontakt med oss?"
 _PLANNED = "Finns det en tillräcklig planering för vad som ska hända efter att detta stöd upphör?"
-_STRUCTURES = (
-    "Har ni strukturer för att initiera, upprätthålla och underhålla relationer mellan inblandade "
-    "aktörer?"
-)
+_STRUCTURES = "Har ni strukturer för att initiera, upprätthålla och underhålla relationer mellan inblandade aktörer?"
 _STATISTICS = "Används könsuppdelad statistik i planering, beslut och prioriteringar?"
 
 QUESTIONS = (
-    _build_question(
-        "1.ongoing", OFTEN, "Får du stödet på ett sätt som är till stor nytta för dig?"
-    ),
+    _build_question("1.ongoing", OFTEN, "Får du stödet på ett sätt som är till stor nytta för dig?"),
     _build_question("2.ongoing", OFTEN, "Är du med och bestämmer vilket stöd du skall få?"),
     _build_question("3.ongoing", OFTEN, "Får stödet ta den tid du behöver?"),
-    _build_question(
-        "4.ongoing", YES, "Stödjer insatsen dig i kontakten med myndigheterna och vården?"
-    ),
+    _build_question("4.ongoing", YES, "Stödjer insatsen dig i kontakten med myndigheterna och vården?"),
     _build_question("5.ongoing", MUCH, _COPING),
     _build_question("7.ongoing", _MUCH_OF_THREE, _READY),
-    _build_question(
-        "9.ongoing", MUCH, "Tar personalen tillvara dina erfarenheter, kunskaper och synpunkter?"
-    ),
-    _build_question(
-        "1.ended", OFTEN, "Har du fått stöd på ett sätt som är till stor nytta för dig?"
-    ),
-    _build_question(
-        "2.ended", OFTEN, "Har du fått vara med och bestämma vilket stöd som du får/har fått?"
-    ),
+    _build_question("9.ongoing", MUCH, "Tar personalen tillvara dina erfarenheter, kunskaper och synpunkter?"),
+    _build_question("1.ended", OFTEN, "Har du fått stöd på ett sätt som är till stor nytta för dig?"),
+    _build_question("2.ended", OFTEN, "Har du fått vara med och bestämma vilket stöd som du får/har fått?"),
     _build_question("3.ended", OFTEN, "Har stödet fått ta den tid du behövt?"),
-    _build_question(
-        "4.ended", YES, "Har insatsen stöttat dig i kontakten med myndigheterna och vården?"
-    ),
+    _build_question("4.ended", YES, "Har insatsen stöttat dig i kontakten med myndigheterna och vården?"),
     _build_question("5.ended", MUCH, _COPING),
     _build_question("7.ended", _MUCH_OF_THREE, _READY),
+    _build_question("9.ended", MUCH, "Har personalen tagit tillvara dina erfarenheter, kunskaper och synpunkter?"),
     _build_question(
-        "9.ended",
-        MUCH,
-        "Har personalen tagit tillvara dina erfarenheter, kunskaper och synpunkter?",
-    ),
-    _build_question(
-        "6.ended",
-        YES,
-        "Har ni påbörjat en planering för vad som skall hända efter att nuvarande stöd har "
-        "upphört?",
+        "6.ended", YES, "Har ni påbörjat en planering för vad som skall hända efter att nuvarande stöd har upphört?"
     ),
     _build_question("6.ended.2", MUCH, _PLANNED, _IF_PLANNED),
-    _build_question(
-        "6.ended.3", MUCH, "Kommer det som är planerat att påbörjas inom rimlig tid?", _IF_PLANNED
-    ),
+    _build_question("6.ended.3", MUCH, "Kommer det som är planerat att påbörjas inom rimlig tid?", _IF_PLANNED),
     _build_question("3.staff", OFTEN, "Får stödet som ni ger ta den tid som behövs?"),
     _build_question("6.staff", MUCH, _PLANNED),
+    _build_question("8.staff", OFTEN, "Upplever du att de du samverkar med hos andra myndigheter lyssnar på dig?"),
     _build_question(
-        "8.staff",
-        OFTEN,
-        "Upplever du att de du samverkar med hos andra myndigheter lyssnar på dig?",
+        "8.staff.2", OFTEN, "Upplever du att de du samverkar med hos andra myndigheter vet vad du kan tillföra?"
     ),
     _build_question(
-        "8.staff.2",
-        OFTEN,
-        "Upplever du att de du samverkar med hos andra myndigheter vet vad du kan tillföra?",
-    ),
-    _build_question(
-        "9.staff",
-        MUCH,
-        "Tas erfarenheter, kunskaper och synpunkter från deltagare systematiskt tillvara?",
+        "9.staff", MUCH, "Tas erfarenheter, kunskaper och synpunkter från deltagare systematiskt tillvara?"
     ),
     _build_question(
         "10.staff",
         MUCH,
-        "Har ni rutiner för att samarbeta med andra aktörer i arbetet när det gäller insatser för"
-        " deltagarna?",
+        "Har ni rutiner för att samarbeta med andra aktörer i arbetet när det gäller insatser för deltagarna?",
     ),
     _build_question("12.staff", MUCH, _STRUCTURES),
     _build_question(
         "13.staff",
         MUCH,
-        "Omfattas det synsätt ni har angående människors resurser och möjligheter av alla i den "
-        "samordnade insatsen?",
+        "Omfattas det synsätt ni har angående människors resurser och möjligheter av alla i den samordnade insatsen?",
     ),
     _build_question(
-        "13.staff.2",
-        MUCH,
-        "Fungerar de olika arbetssätt ni har i den samordnade insatsen bra tillsammans?",
+        "13.staff.2", MUCH, "Fungerar de olika arbetssätt ni har i den samordnade insatsen bra tillsammans?"
     ),
     _build_question(
-        "16.staff",
-        MUCH,
-        "Har ni rutiner för att arbeta med jämställdhet, jämlikhet och mångfald i insatsen?",
+        "16.staff", MUCH, "Har ni rutiner för att arbeta med jämställdhet, jämlikhet och mångfald i insatsen?"
     ),
     _build_question(
-        "16.staff.2",
-        MUCH,
-        "Avsätts tid för lärande och reflektion kopplat till jämställdhet, jämlikhet och mångfald?",
+        "16.staff.2", MUCH, "Avsätts tid för lärande och reflektion kopplat till jämställdhet, jämlikhet och mångfald?"
     ),
     _build_question(
         "9.managers",
         MUCH,
-        "Tas erfarenheter, kunskaper och synpunkter från brukarorganisationer systematiskt "
-        "tillvara?",
+        "Tas erfarenheter, kunskaper och synpunkter från brukarorganisationer systematiskt tillvara?",
     ),
     _build_question(
-        "9.managers.2",
-        MUCH,
-        "Medverkar individer med samordnade rehabiliteringsbehov i utvecklingen av insatsen?",
+        "9.managers.2", MUCH, "Medverkar individer med samordnade rehabiliteringsbehov i utvecklingen av insatsen?"
     ),
     _build_question(
         "10.managers",
@@ -223,8 +164,7 @@ QUESTIONS = (
     _build_question(
         "16.managers.2",
         MUCH,
-        "Har ni integrerat jämställdhet, jämlikhet och mångfald i den samverkan som stöds av "
-        "samordningsförbundet?",
+        "Har ni integrerat jämställdhet, jämlikhet och mångfald i den samverkan som stöds av samordningsförbundet?",
     ),
     _build_question("12.board", MUCH, _STRUCTURES),
     _build_question(
@@ -241,9 +181,7 @@ QUESTIONS = (
     ),
     _build_question("16.board", MUCH, _STATISTICS),
     _build_question(
-        "16.board.2",
-        MUCH,
-        "Har ni integrerat jämställdhet, jämlikhet och mångfald i förbundets verksamhetsplanering?",
+        "16.board.2", MUCH, "Har ni integrerat jämställdhet, jämlikhet och mångfald i förbundets verksamhetsplanering?"
     ),
 )
 # The source wants the referrers' view on indicator 6, and has no question to them.

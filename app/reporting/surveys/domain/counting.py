@@ -22,10 +22,7 @@ Counts = dict[str, dict[str, list[int]]]
 def build_zero_counts(group: Group, questions: Iterable[AskedQuestion]) -> Counts:
     """Return zeroed counts for every gender, question and answer of a group."""
     widths = {SHEETS: 1} | {question.key: len(question.answers) for question in questions}
-    return {
-        gender.value: {key: [0] * width for key, width in widths.items()}
-        for gender in group.genders
-    }
+    return {gender.value: {key: [0] * width for key, width in widths.items()} for gender in group.genders}
 
 
 def _sum_columns(rows: Iterable[Sequence[int]]) -> list[int]:
@@ -38,15 +35,11 @@ def merge_counts(*parts: Counts) -> Counts:
     for part in parts:
         for gender, rows in part.items():
             merged_rows = merged.setdefault(gender, {})
-            merged_rows |= {
-                key: _sum_columns([merged_rows.get(key, []), row]) for key, row in rows.items()
-            }
+            merged_rows |= {key: _sum_columns([merged_rows.get(key, []), row]) for key, row in rows.items()}
     return merged
 
 
-def parse_chosen_answers(
-    formdata: Mapping[str, str], questions: Iterable[AskedQuestion]
-) -> dict[str, int]:
+def parse_chosen_answers(formdata: Mapping[str, str], questions: Iterable[AskedQuestion]) -> dict[str, int]:
     """Map each validly answered question in a submitted form to its answer's index."""
     return {
         question.key: answer_index
@@ -58,18 +51,13 @@ def parse_chosen_answers(
 
 def build_single_form_counts(gender: Gender, chosen: Mapping[str, int]) -> Counts:
     """Return the counts that one person's chosen answers add (rule ANON)."""
-    return {
-        gender.value: {SHEETS: [1]}
-        | {key: [0] * answer_index + [1] for key, answer_index in chosen.items()}
-    }
+    return {gender.value: {SHEETS: [1]} | {key: [0] * answer_index + [1] for key, answer_index in chosen.items()}}
 
 
 def add_ticket_mark(marks: str, ticket: str) -> str | None:
     """Prepend a ticket's hash to the recent marks; None if it has been submitted before."""
     mark = sha256(ticket.encode()).hexdigest()[:_MARK_LENGTH]
-    return (
-        None if mark in marks else f"{mark} {marks}"[: MAX_REMEMBERED_TICKETS * (_MARK_LENGTH + 1)]
-    )
+    return None if mark in marks else f"{mark} {marks}"[: MAX_REMEMBERED_TICKETS * (_MARK_LENGTH + 1)]
 
 
 def count_forms(counts: Counts) -> int:
@@ -91,9 +79,7 @@ def reveals_small_change(before: Counts, after: Counts, min_group_size: int) -> 
     return any(
         is_small(abs(sum(new.get(SHEETS, ())) - sum(old.get(SHEETS, ()))), min_group_size)
         and answered_rows(new) != answered_rows(old)
-        for old, new in (
-            (before.get(gender, {}), after.get(gender, {})) for gender in {*before, *after}
-        )
+        for old, new in ((before.get(gender, {}), after.get(gender, {})) for gender in {*before, *after})
     )
 
 

@@ -15,14 +15,7 @@ from app.reporting.surveys.domain import AskedQuestion, counting
 SHEETS_WORD = "Antal blanketter"
 _NUMBERED = re.compile(r"(?:fråga|f)? ?(\d+)\b[.:)]? ?(.*)")
 _LETTER = re.compile(r"[^\W\d_]")
-_NON_ANSWER_LABELS = {
-    "summa",
-    "totalt",
-    "total",
-    "fråga",
-    "nr",
-    "svar",
-}  # rows of sums, and of 1 2 3 …
+_NON_ANSWER_LABELS = {"summa", "totalt", "total", "fråga", "nr", "svar"}  # rows of sums, and of 1 2 3 …
 _FORM_COUNT_LABELS = {SHEETS_WORD.casefold(), "blanketter", "antal enkäter"}
 _EMPTY_CELLS = {"", "-", "–"}
 
@@ -53,34 +46,22 @@ def parse_pasted_counts(text: str, questions: Sequence[AskedQuestion]) -> Pasted
     unlabelled_lines: list[_Line] = []
     other_lines: list[_Line] = []
     for line in _iter_lines(text, questions):
-        column = next(
-            (column for column, cell in enumerate(line.cells[:2]) if _is_label(cell)), None
-        )
+        column = next((column for column, cell in enumerate(line.cells[:2]) if _is_label(cell)), None)
         if column is None:
             unlabelled_lines.append(line)
             continue
         label, line_with_label = line.cells[column], line._replace(first=column + 1)
-        if _normalize(label) in _NON_ANSWER_LABELS or not re.search(
-            r"\d", "".join(line.cells[column + 1 :])
-        ):
+        if _normalize(label) in _NON_ANSWER_LABELS or not re.search(r"\d", "".join(line.cells[column + 1 :])):
             other_lines.append(line_with_label)  # a title, a sum, or a question without answers
             continue
-        key = (
-            counting.SHEETS
-            if _normalize(label) in _FORM_COUNT_LABELS
-            else _match_question(label, questions).key
-        )
+        key = counting.SHEETS if _normalize(label) in _FORM_COUNT_LABELS else _match_question(label, questions).key
         if lines.setdefault(key, line_with_label) is not line_with_label:
             raise DomainError("paste.twice", row=label)
-    lines |= _match_rows_by_order(
-        unlabelled_lines, questions, has_no_labelled_rows=set(lines) <= {counting.SHEETS}
-    )
+    lines |= _match_rows_by_order(unlabelled_lines, questions, has_no_labelled_rows=set(lines) <= {counting.SHEETS})
     if not lines:
         raise DomainError("paste.nothing")
     by_key = {question.key: question for question in questions}
-    columns_by_key = {
-        key: _find_count_columns(line, by_key.get(key)) for key, line in lines.items()
-    }
+    columns_by_key = {key: _find_count_columns(line, by_key.get(key)) for key, line in lines.items()}
     counts = {
         key: [_parse_count(_get_cell(line.cells, column)) for column in columns_by_key[key]]
         for key, line in lines.items()
@@ -105,9 +86,7 @@ def _iter_lines(text: str, questions: Sequence[AskedQuestion]) -> Iterator[_Line
     known_answers = {_normalize(answer) for question in questions for answer in question.answers}
     for row_number, row in enumerate(table_reader.parse_pasted(text, "\t;"), start=1):
         cells = _split_bare_numbers(row)
-        is_answer_heading = len(known_answers & set(map(_normalize, cells))) > 1 and _is_heading(
-            cells, questions
-        )
+        is_answer_heading = len(known_answers & set(map(_normalize, cells))) > 1 and _is_heading(cells, questions)
         if is_answer_heading or _is_other_heading(cells):
             heading = cells
         elif any(cells):
@@ -125,15 +104,10 @@ def _is_title(line: _Line) -> bool:
 
 def _is_sum(line: _Line, question_lines: Sequence[_Line]) -> bool:
     """Say whether a row adds up the columns of the counts, or numbers them 1, 2, 3."""
-    filled = {
-        column: cell for column, cell in enumerate(line.cells) if column >= line.first and cell
-    }
+    filled = {column: cell for column, cell in enumerate(line.cells) if column >= line.first and cell}
     with suppress(DomainError):
         numbers = [_parse_count(cell) for cell in filled.values()]
-        sums = [
-            sum(_parse_count(_get_cell(row.cells, column)) for row in question_lines)
-            for column in filled
-        ]
+        sums = [sum(_parse_count(_get_cell(row.cells, column)) for row in question_lines) for column in filled]
         return numbers in (sums, list(range(1, len(numbers) + 1)))
     return False
 
@@ -174,24 +148,14 @@ def _is_heading(cells: Cells, questions: Sequence[AskedQuestion]) -> bool:
     if sum(map(_is_label, cells[1:])) > 1 or all(map(_is_label, filter(None, cells))):
         return True
     scales = ({_normalize(answer) for answer in question.answers} for question in questions)
-    return normalized[0] in {"", *_NON_ANSWER_LABELS} and any(
-        scale <= set(normalized) for scale in scales
-    )
+    return normalized[0] in {"", *_NON_ANSWER_LABELS} and any(scale <= set(normalized) for scale in scales)
 
 
 def _is_other_heading(cells: Cells) -> bool:
     """Say whether a row heads the columns by words, "Fråga, Kvinnor, Män", whatever they are."""
-    words = [
-        text
-        for text in map(_normalize, cells[1:])
-        if _is_label(text) and text not in _NON_ANSWER_LABELS
-    ]
+    words = [text for text in map(_normalize, cells[1:]) if _is_label(text) and text not in _NON_ANSWER_LABELS]
     corner = _normalize(cells[0]) if cells else ""
-    return (
-        corner in {"", *_NON_ANSWER_LABELS}
-        and len(words) > 1
-        and not re.search(r"\d", "".join(cells))
-    )
+    return corner in {"", *_NON_ANSWER_LABELS} and len(words) > 1 and not re.search(r"\d", "".join(cells))
 
 
 def _match_question(label: str, questions: Sequence[AskedQuestion]) -> AskedQuestion:
@@ -225,9 +189,7 @@ def _match_rows_by_order(
 def _find_count_columns(line: _Line, question: AskedQuestion | None) -> list[int]:
     """Return the column of each answer's count; without a question, of the number of forms."""
     if question is None:
-        return [
-            next(column for column, cell in enumerate(line.cells) if column >= line.first and cell)
-        ]
+        return [next(column for column, cell in enumerate(line.cells) if column >= line.first and cell)]
     answers, heading = list(map(_normalize, question.answers)), list(map(_normalize, line.heading))
     if heading and not set(answers) <= set(heading):
         raise DomainError("paste.heading", row=question.text, answers=", ".join(question.answers))

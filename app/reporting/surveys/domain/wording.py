@@ -85,11 +85,7 @@ WORDS = {
     "scan": "Rikta mobilens kamera mot koden för att svara.",
     "paper": "Sätt ett kryss för varje fråga. Skriv inte ditt namn.",
 }
-GENDER_ANSWERS = {
-    Gender.WOMEN: "Kvinna",
-    Gender.MEN: "Man",
-    Gender.NOT_STATED: "Annat, eller vill inte svara",
-}
+GENDER_ANSWERS = {Gender.WOMEN: "Kvinna", Gender.MEN: "Man", Gender.NOT_STATED: "Annat, eller vill inte svara"}
 
 
 def list_page_texts(intro: str) -> list[str]:
@@ -99,12 +95,7 @@ def list_page_texts(intro: str) -> list[str]:
 
 def list_question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
     """Return the distinct texts, help texts and answers of some questions."""
-    texts = (
-        text
-        for question in questions
-        for text in (question.text, question.help, *question.answers)
-        if text
-    )
+    texts = (text for question in questions for text in (question.text, question.help, *question.answers) if text)
     return list(dict.fromkeys(texts))
 
 
@@ -119,9 +110,7 @@ def list_offered_languages(
     """Return Swedish, and the languages that some of these questions are translated into."""
     question_texts = {question.text for question in questions}
     return [SWEDISH] + [
-        language
-        for code, language in LANGUAGES.items()
-        if not question_texts.isdisjoint(translations.get(code, ()))
+        language for code, language in LANGUAGES.items() if not question_texts.isdisjoint(translations.get(code, ()))
     ]
 
 

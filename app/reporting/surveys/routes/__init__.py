@@ -16,13 +16,7 @@ from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
 from app.reporting.surveys import domain, forms, queries, services
-from app.reporting.surveys.domain import (
-    HANDLE_SURVEYS,
-    SEE_SURVEYS,
-    SurveyEvent,
-    SurveyState,
-    counting,
-)
+from app.reporting.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState, counting
 from app.reporting.surveys.domain.wording import LANGUAGES, list_page_texts, list_question_texts
 from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import designing
@@ -51,13 +45,9 @@ def address(survey: Survey, page: str = "survey", **values: Any) -> str:
     return url_for(f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
 
 
-def redirect_with_message(
-    message: str, survey: Survey, page: str = "survey", **url_args: Any
-) -> ViewResponse:
+def redirect_with_message(message: str, survey: Survey, page: str = "survey", **url_args: Any) -> ViewResponse:
     """Flash a message and redirect to one of a survey's pages."""
-    return flash_and_redirect(
-        message, f"surveys.{page}", year=survey.year, survey_id=survey.id, **url_args
-    )
+    return flash_and_redirect(message, f"surveys.{page}", year=survey.year, survey_id=survey.id, **url_args)
 
 
 def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -68,11 +58,7 @@ def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             Task(f"Stäng eller förläng enkäten {overdue_survey.title}", address(overdue_survey))
             for overdue_survey in overdue_surveys
         ]
-    own_links = (
-        queries.list_links_to_hand_out(session, actor.person_id)
-        if actor.may(domain.HAND_OUT)
-        else ()
-    )
+    own_links = queries.list_links_to_hand_out(session, actor.person_id) if actor.may(domain.HAND_OUT) else ()
     return [
         Task(
             f"Dela ut enkäten och ange antalet tillfrågade: {link.label}",
@@ -90,9 +76,7 @@ def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]
 def index() -> ViewResponse:
     """List the surveys."""
     return render_template(
-        "reporting/surveys/index.html",
-        surveys=queries.list_surveys(db.session()),
-        tags=domain.STATE_TAGS,
+        "reporting/surveys/index.html", surveys=queries.list_surveys(db.session()), tags=domain.STATE_TAGS
     )
 
 
@@ -100,41 +84,27 @@ def index() -> ViewResponse:
 @requires(HANDLE_SURVEYS)
 def new() -> ViewResponse:
     """Create a survey from an earlier one, from the national questions, or empty."""
-    surveys_by_id = {
-        str(earlier_survey.id): earlier_survey
-        for earlier_survey in queries.list_surveys(db.session())
-    }
+    surveys_by_id = {str(earlier_survey.id): earlier_survey for earlier_survey in queries.list_surveys(db.session())}
     year = clock.today().year
     default_start = next(
-        (key for key, earlier_survey in surveys_by_id.items() if earlier_survey.year < year),
-        "national",
+        (key for key, earlier_survey in surveys_by_id.items() if earlier_survey.year < year), "national"
     )
     form = forms.NewForm(year=year, title=f"Indikatorenkät {year}", start=default_start)
-    form.start.choices = {
-        "national": "De nationella indikatorerna",
-        "empty": "Inga frågor, jag skriver egna",
-    } | {
+    form.start.choices = {"national": "De nationella indikatorerna", "empty": "Inga frågor, jag skriver egna"} | {
         key: f"En kopia av {earlier_survey.title}" for key, earlier_survey in surveys_by_id.items()
     }
     created = None
     if form.validate_on_submit():
         title_and_year: dict[str, Any] = {"year": form.year.data, "title": form.title.data}
         if source := surveys_by_id.get(form.start.data):
-            created = form.run_for_result(
-                services.copy_survey, actor=require_actor(), source=source, **title_and_year
-            )
+            created = form.run_for_result(services.copy_survey, actor=require_actor(), source=source, **title_and_year)
         else:
             national = form.start.data == "national"
             created = form.run_for_result(
-                designing.create_standard_survey,
-                actor=require_actor(),
-                national=national,
-                **title_and_year,
+                designing.create_standard_survey, actor=require_actor(), national=national, **title_and_year
             )
     return (
-        redirect_with_message("Utkastet är skapat.", created)
-        if created
-        else form.render("reporting/surveys/new.html")
+        redirect_with_message("Utkastet är skapat.", created) if created else form.render("reporting/surveys/new.html")
     )
 
 
@@ -145,9 +115,7 @@ def survey(year: int, survey_id: int) -> ViewResponse:
     current_survey, session = get_survey_or_404(year, survey_id), db.session()
     facts, blocking_codes = services.compute_readiness(current_survey), []
     if current_survey.state is SurveyState.DRAFT:
-        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(
-            current_survey.state, SurveyEvent.OPEN, facts
-        )
+        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(current_survey.state, SurveyEvent.OPEN, facts)
     linked_ids = {link.initiative_id for link in current_survey.invitations} - {None}
     running = queries.list_initiatives_with_participants(session, year) if linked_ids else []
     return render_template(
@@ -157,9 +125,7 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         stops=[domain.SENTENCES[code] for code in blocking_codes],
         overdue=facts.overdue,
         unreached=[
-            group
-            for key, group in current_survey.groups.items()
-            if key in facts.with_questions - facts.with_links
+            group for key, group in current_survey.groups.items() if key in facts.with_questions - facts.with_links
         ],
         unlinked=[initiative for initiative in running if initiative.id not in linked_ids],
         overused=queries.list_overused_links(session, current_survey)
@@ -167,14 +133,8 @@ def survey(year: int, survey_id: int) -> ViewResponse:
         else [],
         sheets_in=counting.count_forms,
         languages=LANGUAGES,
-        texts={
-            *list_page_texts(current_survey.intro),
-            *list_question_texts(current_survey.questions),
-        },
-        links=sorted(
-            current_survey.invitations,
-            key=lambda link: list(current_survey.groups).index(link.group),
-        ),
+        texts={*list_page_texts(current_survey.intro), *list_question_texts(current_survey.questions)},
+        links=sorted(current_survey.invitations, key=lambda link: list(current_survey.groups).index(link.group)),
         events=audit_log.list_entries(session, current_survey),
     )
 
@@ -194,10 +154,7 @@ def details(year: int, survey_id: int) -> ViewResponse:
 @requires(HANDLE_SURVEYS)
 def step(year: int, survey_id: int, name: str) -> ViewResponse:
     """Ask for confirmation, then open, close, publish or unpublish a survey."""
-    current_survey, (event, message) = (
-        get_survey_or_404(year, survey_id),
-        db.or_404(_STEPS.get(name)),
-    )
+    current_survey, (event, message) = (get_survey_or_404(year, survey_id), db.or_404(_STEPS.get(name)))
     if event not in domain.SURVEY_MACHINE.allowed_events(current_survey.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     form = VersionForm(version=current_survey.version_id)
@@ -209,9 +166,7 @@ def step(year: int, survey_id: int, name: str) -> ViewResponse:
             if event is SurveyEvent.OPEN
             else current_survey.groups
         )
-        unasked = [
-            group.name for key, group in current_survey.groups.items() if key not in asked_groups
-        ]
+        unasked = [group.name for key, group in current_survey.groups.items() if key not in asked_groups]
         return render_template(
             "reporting/surveys/step.html",
             survey=current_survey,
@@ -220,9 +175,7 @@ def step(year: int, survey_id: int, name: str) -> ViewResponse:
             unasked=unasked and join_words(unasked),
         )
     with db.transaction() as session:
-        services.transition_survey(
-            session, actor=require_actor(), survey=current_survey, event=event
-        )
+        services.transition_survey(session, actor=require_actor(), survey=current_survey, event=event)
     if event is SurveyEvent.CLOSE:
         db.truncate_wal()  # two versions of a link's counts differ by one answer
     return redirect_with_message(message, current_survey)

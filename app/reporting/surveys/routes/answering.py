@@ -26,14 +26,10 @@ pages = Blueprint("answering", __name__, url_prefix="/svara")
 _TICKET_HALF = 32  # hexadecimal digits: the random number, then its signature
 
 
-def build_questionnaire_context(
-    survey: Survey | queries.Link, questionnaire: Questionnaire
-) -> dict[str, Any]:
+def build_questionnaire_context(survey: Survey | queries.Link, questionnaire: Questionnaire) -> dict[str, Any]:
     """Build the template context for a group's questions, in the URL's language."""
     languages = wording.list_offered_languages(survey.translations, questionnaire.questions)
-    requested = (
-        candidate for candidate in languages if candidate.code == request.args.get("sprak")
-    )
+    requested = (candidate for candidate in languages if candidate.code == request.args.get("sprak"))
     language = next(requested, wording.SWEDISH)
     return {
         "group": questionnaire.group,
@@ -89,18 +85,14 @@ def _render_page(name: str, link: queries.Link, **context: Any) -> str:
         _, questionnaire = _load_cached_questionnaire(link.code)
     (association,) = ui.association_of_page()
     context |= build_questionnaire_context(link, questionnaire)
-    return ui.render_partial(
-        f"reporting/surveys/{name}.html", association=association, link=link, **context
-    )
+    return ui.render_partial(f"reporting/surveys/{name}.html", association=association, link=link, **context)
 
 
 @pages.errorhandler(NotFound)
 def unknown(_error: NotFound) -> ViewResponse:
     """Render a plain-language 404 page for an unknown survey link."""
     page = ui.render_partial(
-        "reporting/surveys/unknown.html",
-        translate=wording.Translator(wording.SWEDISH, {}),
-        languages=(),
+        "reporting/surveys/unknown.html", translate=wording.Translator(wording.SWEDISH, {}), languages=()
     )
     return page, HTTPStatus.NOT_FOUND
 
@@ -128,23 +120,15 @@ def send(code: str) -> ViewResponse:
     try:
         code, questionnaire = _load_cached_questionnaire(code)
         if not _is_signed(code, ticket):
-            page = _render_page(
-                "answer", _get_link_or_404(db.session(), code), ticket=_new_ticket(code), stale=True
-            )
+            page = _render_page("answer", _get_link_or_404(db.session(), code), ticket=_new_ticket(code), stale=True)
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
         if not (chosen := counting.parse_chosen_answers(formdata, questionnaire.questions)):
-            page = _render_page(
-                "answer", _get_link_or_404(db.session(), code), ticket=ticket, empty=True
-            )
+            page = _render_page("answer", _get_link_or_404(db.session(), code), ticket=ticket, empty=True)
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
         genders = questionnaire.group.genders
-        gender = next(
-            (candidate for candidate in genders if candidate == formdata.get("kon")), genders[-1]
-        )
+        gender = next((candidate for candidate in genders if candidate == formdata.get("kon")), genders[-1])
         with db.transaction() as session:
-            is_new = answering.record_answers(
-                session, code=code, gender=gender, chosen=chosen, ticket=ticket
-            )
+            is_new = answering.record_answers(session, code=code, gender=gender, chosen=chosen, ticket=ticket)
     except DomainError as error:
         link = _get_link_or_404(db.session(), code)
         if error.code == "survey.link_full" and _accepts_answers(link):
@@ -160,6 +144,4 @@ def send(code: str) -> ViewResponse:
 @anonymous_view
 def thanks(code: str) -> ViewResponse:
     """Show the thank-you page, ready for the next respondent."""
-    return _render_page(
-        "thanks", _get_link_or_404(db.session(), code), again="igen" in request.args
-    )
+    return _render_page("thanks", _get_link_or_404(db.session(), code), again="igen" in request.args)

@@ -36,15 +36,11 @@ _LINK_PATH = f"{routes.SURVEY_PATH}/lank/<int:link_id>"
 def _get_link_or_404(year: int, survey_id: int, link_id: int) -> SurveyInvitation:
     """Return a link for the office, or for its initiative's owner once the survey has opened."""
     survey = routes.get_survey_or_404(year, survey_id)
-    link = db.or_404(
-        next((candidate for candidate in survey.invitations if candidate.id == link_id), None)
-    )
+    link = db.or_404(next((candidate for candidate in survey.invitations if candidate.id == link_id), None))
     if not require_actor().may(HANDLE_SURVEYS):
         if link.initiative_id is None or survey.state is SurveyState.DRAFT:
             raise NotFound
-        initiatives.get_permitted_initiative(
-            db.session(), require_actor(), link.initiative_id, HAND_OUT
-        )
+        initiatives.get_permitted_initiative(db.session(), require_actor(), link.initiative_id, HAND_OUT)
     return link
 
 
@@ -55,9 +51,7 @@ def _format_public_label(link: SurveyInvitation, translator: wording.Translator)
     return " – ".join(filter(None, [group, translator.name_link(link.name, initiative_name)]))
 
 
-def build_initiative_panel(
-    session: Session, initiative: Initiative, actor: Actor
-) -> InitiativePanel | None:
+def build_initiative_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
     """Build the panel of an initiative's open survey links, for users who hand them out."""
     links = queries.list_open_links(session, initiative.id) if actor.may(HAND_OUT) else ()
     if links and actor.may(HAND_OUT, initiatives.load_access(session, initiative)):
@@ -72,9 +66,7 @@ def new_link(year: int, survey_id: int) -> ViewResponse:
     survey = routes.get_survey_or_404(year, survey_id)
     asked_groups = {question.group for question in survey.questions}
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
-    form.group.choices = {
-        key: group.name for key, group in survey.groups.items() if key in asked_groups
-    }
+    form.group.choices = {key: group.name for key, group in survey.groups.items() if key in asked_groups}
     recent = (
         initiative
         for initiative in initiatives.list_all_initiatives(db.session())
@@ -83,9 +75,7 @@ def new_link(year: int, survey_id: int) -> ViewResponse:
     form.initiative_id.choices = {"0": "Ingen särskild"} | {
         str(initiative.id): initiative.name for initiative in recent
     }
-    if form.run_on_submit(
-        services.create_invitation, survey=survey, initiative_id=form.initiative_id.data or None
-    ):
+    if form.run_on_submit(services.create_invitation, survey=survey, initiative_id=form.initiative_id.data or None):
         return routes.redirect_with_message("Länken är skapad.", survey)
     return form.render("reporting/surveys/new_link.html", survey=survey)
 
@@ -99,13 +89,9 @@ def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     invitation = _get_link_or_404(year, survey_id, link_id)
     survey, form = invitation.survey, forms.AskedForm(obj=invitation)
     if form.run_on_submit(services.set_asked, link=invitation):
-        return routes.redirect_with_message(
-            "Antalet tillfrågade är sparat.", survey, "link", link_id=link_id
-        )
+        return routes.redirect_with_message("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
     answer_url = settings.absolute_url(url_for("answering.form", code=invitation.code))
-    context = build_questionnaire_context(
-        survey, queries.load_questionnaire(db.session(), survey_id, invitation.group)
-    )
+    context = build_questionnaire_context(survey, queries.load_questionnaire(db.session(), survey_id, invitation.group))
     return form.render(
         "reporting/surveys/link.html",
         survey=survey,
@@ -126,19 +112,14 @@ def remove_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     invitation = _get_link_or_404(year, survey_id, link_id)
     with db.transaction() as session:
         services.remove_link(session, actor=require_actor(), link=invitation)
-    return routes.redirect_with_message(
-        "Länken är borttagen.", routes.get_survey_or_404(year, survey_id)
-    )
+    return routes.redirect_with_message("Länken är borttagen.", routes.get_survey_or_404(year, survey_id))
 
 
 @routes.pages.post(f"{_LINK_PATH}/uteslut")
 @requires(HANDLE_SURVEYS)
 def leave_out_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Keep a link's answers out of the results, or count them again."""
-    link, is_left_out = (
-        _get_link_or_404(year, survey_id, link_id),
-        request.form.get("left_out") == "yes",
-    )
+    link, is_left_out = (_get_link_or_404(year, survey_id, link_id), request.form.get("left_out") == "yes")
     with db.transaction() as session:
         answering.leave_out_link(session, actor=require_actor(), link=link, is_left_out=is_left_out)
     message = "Svaren är uteslutna ur resultatet." if is_left_out else "Svaren räknas igen."
@@ -166,9 +147,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
     language = texts["translate"].language
     name = f"Enkät {year} {label} {'' if language is wording.SWEDISH else language.name}"
     content = files.render_document(session, ENKAT, context).content
-    return download(
-        content, filename=f"{json_notation.unique_slugs([name])[0]}.docx", media_type=DOCX
-    )
+    return download(content, filename=f"{json_notation.unique_slugs([name])[0]}.docx", media_type=DOCX)
 
 
 @routes.pages.get(f"{_LINK_PATH}/rakneblad.xlsx")
@@ -176,9 +155,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
 def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Download an empty Excel sheet for tallying paper forms."""
     invitation = _get_link_or_404(year, survey_id, link_id)
-    rows = documents.build_tally_rows(
-        domain.filter_group_questions(invitation.group, invitation.survey.questions)
-    )
+    rows = documents.build_tally_rows(domain.filter_group_questions(invitation.group, invitation.survey.questions))
     head = [invitation.label, *[""] * (max(map(len, rows)) - 1)]
     content = table_writer.to_xlsx("Sammanställningsmall", head, rows, made_on=clock.today())
     name = json_notation.unique_slugs([f"Sammanställningsmall {year} {invitation.label}"])[0]
@@ -217,39 +194,23 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
     )
 
 
-def _save_bundle(
-    form: forms.BundleForm, invitation: SurveyInvitation, stored_bundle: SurveyBundle | None
-) -> str:
+def _save_bundle(form: forms.BundleForm, invitation: SurveyInvitation, stored_bundle: SurveyBundle | None) -> str:
     """Save the form's counts and return a success message, or "" if they were rejected."""
     counts, actor = form.counts, require_actor()
     form_count = counting.count_forms(counts)
     if stored_bundle:
         form.run_service(
-            answering.correct_bundle,
-            actor=actor,
-            bundle=stored_bundle,
-            counts=counts,
-            version=form.expected_version,
+            answering.correct_bundle, actor=actor, bundle=stored_bundle, counts=counts, version=form.expected_version
         )
         message = f"Sammanställning {stored_bundle.number} är rättad."
     else:
         ticket = form.ticket.data or ""
-        created = form.run_for_result(
-            answering.add_bundle, actor=actor, link=invitation, counts=counts, ticket=ticket
-        )
-        message = (
-            "Blanketten är räknad." if form_count == 1 else "Sammanställningen var redan sparad."
-        )
+        created = form.run_for_result(answering.add_bundle, actor=actor, link=invitation, counts=counts, ticket=ticket)
+        message = "Blanketten är räknad." if form_count == 1 else "Sammanställningen var redan sparad."
         if created:
-            message = (
-                f"Sammanställning {created.number} med {form_count} blanketter är sparad. "
-                "Märk den med "
-                "numret."
-            )
+            message = f"Sammanställning {created.number} med {form_count} blanketter är sparad. Märk den med numret."
             if duplicate_numbers := [
-                other.number
-                for other in invitation.bundles
-                if other is not created and other.counts == counts
+                other.number for other in invitation.bundles if other is not created and other.counts == counts
             ]:
                 message += (
                     f" Sammanställning {duplicate_numbers[0]} har precis samma antal. "

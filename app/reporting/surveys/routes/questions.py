@@ -42,9 +42,7 @@ def preview(year: int, survey_id: int, key: str) -> ViewResponse:
     """Preview a group's survey form, without a way to submit it."""
     survey = routes.get_survey_or_404(year, survey_id)
     db.or_404(survey.groups.get(key))
-    context = answering.build_questionnaire_context(
-        survey, queries.load_questionnaire(db.session(), survey_id, key)
-    )
+    context = answering.build_questionnaire_context(survey, queries.load_questionnaire(db.session(), survey_id, key))
     return render_template("reporting/surveys/answer.html", survey=survey, preview=True, **context)
 
 
@@ -60,12 +58,8 @@ def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
             return routes.redirect_with_message("Gruppen är borttagen.", survey)
     elif form.validate_on_submit():
         entered = Group(current_group.key, form.name.data or "", form.asks_gender.data)
-        if saved := form.run_for_result(
-            designing.save_group, actor=actor, survey=survey, group=entered
-        ):
-            return routes.redirect_with_message(
-                "Gruppen är sparad.", survey, "group", key=saved.key
-            )
+        if saved := form.run_for_result(designing.save_group, actor=actor, survey=survey, group=entered):
+            return routes.redirect_with_message("Gruppen är sparad.", survey, "group", key=saved.key)
     return form.render("reporting/surveys/edit_group.html", survey=survey, group=current_group)
 
 
@@ -74,10 +68,7 @@ def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
 def order(year: int, survey_id: int, key: str) -> ViewResponse:
     """Move a question up or down, or save the order that the questions were dragged into."""
     survey = routes.get_survey_or_404(year, survey_id)
-    keys = [
-        group_question.key
-        for group_question in domain.filter_group_questions(key, survey.questions)
-    ]
+    keys = [group_question.key for group_question in domain.filter_group_questions(key, survey.questions)]
     direction, _, moved_key = request.form.get("do", "").partition(":")
     if moved_key in keys:
         index = keys.index(moved_key)
@@ -99,18 +90,11 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
         national_question.key: national_question
         for national_question in domain.filter_group_questions(key, catalogue.QUESTIONS)
     }
-    existing = {
-        own_question.key: own_question
-        for own_question in domain.filter_group_questions(key, survey.questions)
-    }
+    existing = {own_question.key: own_question for own_question in domain.filter_group_questions(key, survey.questions)}
     blank = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     current = db.or_404((national | existing | {_NEW: blank}).get(name))
-    is_fully_editable = (
-        survey.state is SurveyState.DRAFT or name not in existing or "text" in request.form
-    )
-    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).from_question(
-        current, survey.version_id
-    )
+    is_fully_editable = survey.state is SurveyState.DRAFT or name not in existing or "text" in request.form
+    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).from_question(current, survey.version_id)
     actor, action = require_actor(), request.form.get("do")
     if action == "remove":
         if form.run_service(designing.remove_question, actor=actor, survey=survey, key=name):
@@ -125,17 +109,11 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
             question=updated,
             version=survey.version_id if restores else form.expected_version,
         ):
-            positive_answers = (
-                join_words(f"”{answer}”" for answer in updated.highest) if updated.positive else ""
-            )
+            positive_answers = join_words(f"”{answer}”" for answer in updated.highest) if updated.positive else ""
             key_figure_note = (
-                f"Nyckeltalet räknar {positive_answers}."
-                if positive_answers
-                else "Den har inget nyckeltal."
+                f"Nyckeltalet räknar {positive_answers}." if positive_answers else "Den har inget nyckeltal."
             )
-            return routes.redirect_with_message(
-                f"Frågan är sparad. {key_figure_note}", survey, "group", key=key
-            )
+            return routes.redirect_with_message(f"Frågan är sparad. {key_figure_note}", survey, "group", key=key)
     return form.render(
         "reporting/surveys/question.html",
         survey=survey,
@@ -155,22 +133,16 @@ def language(year: int, survey_id: int) -> ViewResponse:
     survey = routes.get_survey_or_404(year, survey_id)
     chosen_language = wording.LANGUAGES.get(request.args.get("sprak", ""))
     if chosen_language is None:
-        return render_template(
-            "reporting/surveys/languages.html", survey=survey, languages=wording.LANGUAGES
-        )
+        return render_template("reporting/surveys/languages.html", survey=survey, languages=wording.LANGUAGES)
     parts, seen_texts = {}, set[str]()
     for heading, texts in {
         "Övriga texter": wording.list_page_texts(survey.intro),
         **{
-            survey_group.name: wording.list_question_texts(
-                domain.filter_group_questions(key, survey.questions)
-            )
+            survey_group.name: wording.list_question_texts(domain.filter_group_questions(key, survey.questions))
             for key, survey_group in survey.groups.items()
         },
     }.items():
-        parts[heading] = {
-            text: wording.translation_field_name(text) for text in texts if text not in seen_texts
-        }
+        parts[heading] = {text: wording.translation_field_name(text) for text in texts if text not in seen_texts}
         seen_texts.update(texts)
     translations = survey.translations.get(chosen_language.code, {})
     form = forms.build_translation_form(seen_texts, translations, survey.version_id)
@@ -179,14 +151,8 @@ def language(year: int, survey_id: int) -> ViewResponse:
         actor=require_actor(),
         survey=survey,
         language=chosen_language,
-        texts={
-            text: form[name].data or "" for part in parts.values() for text, name in part.items()
-        },
+        texts={text: form[name].data or "" for part in parts.values() for text, name in part.items()},
         version=form.expected_version,
     ):
-        return routes.redirect_with_message(
-            f"Översättningen till {chosen_language.name} är sparad.", survey
-        )
-    return form.render(
-        "reporting/surveys/language.html", survey=survey, language=chosen_language, parts=parts
-    )
+        return routes.redirect_with_message(f"Översättningen till {chosen_language.name} är sparad.", survey)
+    return form.render("reporting/surveys/language.html", survey=survey, language=chosen_language, parts=parts)

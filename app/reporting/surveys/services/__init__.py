@@ -54,8 +54,7 @@ def create_survey(
         raise DomainError("survey.twice", field="title")
     survey = Survey(year=year, title=title, group_list=[asdict(group) for group in groups])
     survey.question_rows = [
-        SurveyQuestion(place=position, **asdict(question))
-        for position, question in enumerate(questions)
+        SurveyQuestion(place=position, **asdict(question)) for position, question in enumerate(questions)
     ]
     session.add(survey)
     record_audit(session, actor, survey, "created", f"skapade enkäten {title} för {year}")
@@ -65,16 +64,12 @@ def create_survey(
 def copy_survey(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
     """Create a draft from an earlier survey, with new links to its own year's initiatives."""
     groups, questions = source.groups.values(), source.questions
-    survey = create_survey(
-        session, actor=actor, year=year, title=title, groups=groups, questions=questions
-    )
+    survey = create_survey(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
     survey.intro, survey.translations = source.intro, source.translations
     for group in dict.fromkeys(link.group for link in source.invitations):
         source_links = [link for link in source.invitations if link.group == group]
         names = [link.name for link in source_links if link.initiative_id is None]
-        create_group_links(
-            session, survey, group, names, by_initiative=len(names) < len(source_links)
-        )
+        create_group_links(session, survey, group, names, by_initiative=len(names) < len(source_links))
     return survey
 
 
@@ -82,12 +77,8 @@ def create_group_links(
     session: Session, survey: Survey, group: str, names: Iterable[str], *, by_initiative: bool
 ) -> None:
     """Create a group's links: named ones, one per initiative, or else a single one."""
-    running = (
-        queries.list_initiatives_with_participants(session, survey.year) if by_initiative else ()
-    )
-    initiative_ids_by_name = dict.fromkeys(names) | {
-        initiative.name: initiative.id for initiative in running
-    }
+    running = queries.list_initiatives_with_participants(session, survey.year) if by_initiative else ()
+    initiative_ids_by_name = dict.fromkeys(names) | {initiative.name: initiative.id for initiative in running}
     for name, initiative_id in (initiative_ids_by_name or {"": None}).items():
         add_link(survey, group, initiative_id, name)
     session.flush()
@@ -112,9 +103,7 @@ def update_details(
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
     labels = {"title": "Namn", "intro": "Inledning"}
     if changes := editing.save(session, survey, values, version=version, labels=labels):
-        record_audit(
-            session, actor, survey, "described", f"ändrade uppgifterna om {title}", **changes
-        )
+        record_audit(session, actor, survey, "described", f"ändrade uppgifterna om {title}", **changes)
 
 
 def remove_survey(session: Session, *, actor: Actor, survey: Survey) -> None:
@@ -208,15 +197,11 @@ def compute_readiness(survey: Survey) -> domain.Readiness:
     )
 
 
-def transition_survey(
-    session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent
-) -> None:
+def transition_survey(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
     """Change a survey's state, zero its counts on opening, clear ticket marks (ANON)."""
     queries.lock_survey_row(session, survey)
     message = f"{_EVENT_VERBS[event]} enkäten {survey.title}"
-    audit_log.Transitioner(domain.SURVEY_MACHINE)(
-        session, actor, survey, event, message, compute_readiness(survey)
-    )
+    audit_log.Transitioner(domain.SURVEY_MACHINE)(session, actor, survey, event, message, compute_readiness(survey))
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
             _initialize_counts(link)

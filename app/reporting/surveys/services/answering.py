@@ -21,9 +21,7 @@ from app.reporting.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.reporting.surveys.services import lock_editable_survey, record_audit
 
 # Built once and run without the ORM's entity tracking: thousands may answer at once.
-_IS_THIS_LINK = SurveyInvitation.code == bindparam(
-    "link"
-)  # an id may be used again after a removal
+_IS_THIS_LINK = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
 _SELECT_COUNTS_FOR_UPDATE = (
     select(SurveyInvitation.counts, SurveyInvitation.marks, SurveyInvitation.asked_by_office)
     .where(_IS_THIS_LINK)
@@ -40,9 +38,7 @@ _UPDATE_COUNTS_IF_OPEN = _UPDATE_COUNTS.where(
 )
 
 
-def record_answers(
-    session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str
-) -> bool:
+def record_answers(session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str) -> bool:
     """Add one person's answers to the counts; return False if the form was already counted.
 
     Unlike every other action it writes no audit entry and takes no actor (rule ANON).
@@ -55,11 +51,7 @@ def record_answers(
     )
     if update_params is None:
         return False
-    if (
-        not session.connection()
-        .execute(_UPDATE_COUNTS_IF_OPEN, update_params | {"today": clock.today()})
-        .rowcount
-    ):
+    if not session.connection().execute(_UPDATE_COUNTS_IF_OPEN, update_params | {"today": clock.today()}).rowcount:
         raise DomainError("survey.not_open")
     return True
 
@@ -76,26 +68,16 @@ def _lock_and_add_counts(
         session.connection().execute(_SELECT_COUNTS_FOR_UPDATE, link_param).first()
     )
     marks = counting.add_ticket_mark(stored_marks, ticket)
-    if (
-        marks
-        and is_on_web
-        and counting.count_forms(stored_counts) >= counting.max_web_answers(asked_by_office)
-    ):
+    if marks and is_on_web and counting.count_forms(stored_counts) >= counting.max_web_answers(asked_by_office):
         raise DomainError("survey.link_full")
-    return (
-        link_param | {"counts": counting.merge_counts(stored_counts, counts), "marks": marks}
-        if marks
-        else None
-    )
+    return link_param | {"counts": counting.merge_counts(stored_counts, counts), "marks": marks} if marks else None
 
 
 def _validate_bundle_counts(link: SurveyInvitation, counts: Counts) -> int:
     """Validate a bundle's entered counts, and return the number of forms."""
     if link.survey.state is SurveyState.DRAFT:
         raise DomainError("survey.not_opened")
-    if counting.find_invalid_rows(
-        counts, domain.filter_group_questions(link.group, link.survey.questions)
-    ):
+    if counting.find_invalid_rows(counts, domain.filter_group_questions(link.group, link.survey.questions)):
         raise DomainError("survey.counts")
     if not (form_count := counting.count_forms(counts)):
         raise DomainError("survey.no_sheets")
@@ -104,14 +86,10 @@ def _validate_bundle_counts(link: SurveyInvitation, counts: Counts) -> int:
     return form_count
 
 
-def _require_no_small_change(
-    session: Session, survey: Survey, before: Counts, after: Counts
-) -> None:
+def _require_no_small_change(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
     """Reject a change after closing that would reveal a small group (rules ANON, SMALL)."""
     min_group_size = organisation.get_charter(session).smallest_answers
-    if survey.state is SurveyState.CLOSED and counting.reveals_small_change(
-        before, after, min_group_size
-    ):
+    if survey.state is SurveyState.CLOSED and counting.reveals_small_change(before, after, min_group_size):
         raise DomainError("survey.few_late", least=min_group_size)
 
 
@@ -125,9 +103,7 @@ def _snapshot_closing_counts(link: SurveyInvitation) -> None:
         link.counts_at_closing = _sum_counts(link)
 
 
-def leave_out_link(
-    session: Session, *, actor: Actor, link: SurveyInvitation, is_left_out: bool
-) -> None:
+def leave_out_link(session: Session, *, actor: Actor, link: SurveyInvitation, is_left_out: bool) -> None:
     """Keep a misused link's answers out of a closed survey's results, or count them again.
 
     Raises:
@@ -163,17 +139,11 @@ def add_bundle(
     _require_no_small_change(session, link.survey, {}, counts)
     _snapshot_closing_counts(link)
     ticket = ticket or secrets.token_hex()
-    if (
-        update_params := _lock_and_add_counts(
-            session, link.code, counts if form_count == 1 else {}, ticket
-        )
-    ) is None:
+    if (update_params := _lock_and_add_counts(session, link.code, counts if form_count == 1 else {}, ticket)) is None:
         return None
     session.connection().execute(_UPDATE_COUNTS, update_params)
     if form_count == 1:
-        record_audit(
-            session, actor, link.survey, "typed", f"registrerade en blankett: {link.label}"
-        )
+        record_audit(session, actor, link.survey, "typed", f"registrerade en blankett: {link.label}")
         return None
     number = 1 + max((existing.number for existing in link.bundles), default=0)
     link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))
@@ -195,9 +165,7 @@ def _lock_bundle_link(session: Session, bundle: SurveyBundle) -> SurveyInvitatio
     return link
 
 
-def _iter_conflict_rows(
-    bundle: SurveyBundle, counts: Counts
-) -> Iterator[tuple[str, str, str, str]]:
+def _iter_conflict_rows(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str, str]]:
     """Yield each row of counts as entered and as stored, for the edit conflict page."""
     texts = {question.key: question.text for question in bundle.invitation.survey.questions}
     for gender, rows in counts.items():
@@ -207,9 +175,7 @@ def _iter_conflict_rows(
             yield "", label, ", ".join(map(str, entered)), ", ".join(map(str, stored))
 
 
-def correct_bundle(
-    session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
-) -> None:
+def correct_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int) -> None:
     """Replace a bundle's counts; the audit log keeps neither version (rule ANON).
 
     Raises:
@@ -221,9 +187,7 @@ def correct_bundle(
     previous_counts, texts = bundle.counts, _iter_conflict_rows(bundle, counts)
     if editing.save(session, bundle, {"counts": counts}, version=version, texts=texts):
         _require_no_small_change(session, link.survey, previous_counts, counts)
-        message = (
-            f"rättade sammanställning {bundle.number}, nu {form_count} blanketter: {link.label}"
-        )
+        message = f"rättade sammanställning {bundle.number}, nu {form_count} blanketter: {link.label}"
         record_audit(session, actor, link.survey, "corrected", message)
 
 
@@ -231,11 +195,5 @@ def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> No
     """Take a bundle's counts away; raises ``survey.published``, ``.few_late``."""
     link = _lock_bundle_link(session, bundle)
     _require_no_small_change(session, link.survey, bundle.counts, {})
-    record_audit(
-        session,
-        actor,
-        link.survey,
-        "untyped",
-        f"tog bort sammanställning {bundle.number}: {link.label}",
-    )
+    record_audit(session, actor, link.survey, "untyped", f"tog bort sammanställning {bundle.number}: {link.label}")
     link.bundles = [other for other in link.bundles if other is not bundle]

@@ -153,17 +153,12 @@ def _build_planning_steps(facts: Facts) -> Iterator[Step]:
         # The members are consulted about the plan, so it is due with the samråd.
         day = (
             consultation_duty.due_on
-            if budget_step.state == "coming"
-            and not (consultation_duty.done_on or consultation_duty.earlier)
+            if budget_step.state == "coming" and not (consultation_duty.done_on or consultation_duty.earlier)
             else budget_step.day
         )
-        yield replace(
-            budget_step, stage=Stage.PLAN, day=day, opens_on=consultation_duty.remind_from
-        )
+        yield replace(budget_step, stage=Stage.PLAN, day=day, opens_on=consultation_duty.remind_from)
     passed = settled or (facts.today.year >= facts.year and not facts.consulting)
-    step = _step_from_duty(
-        Stage.CONSULTATION, consultation_duty, begun=facts.consulting, passed=passed
-    )
+    step = _step_from_duty(Stage.CONSULTATION, consultation_duty, begun=facts.consulting, passed=passed)
     if step.state == "skipped" and budget_step.note == NOT_OURS_LABEL:
         step = replace(step, note=NOT_OURS_LABEL)
     yield replace(step, opens_on=date.min) if begun else step
@@ -178,19 +173,14 @@ def _build_interim_step(facts: Facts) -> Step:
         return Step(Stage.INTERIM, "skipped", note=NOT_OURS_LABEL)
     predates_klubba = not document and facts.began_on > date(facts.year, 10, 31)
     if facts.is_over or facts.is_booked or predates_klubba:
-        return Step(
-            Stage.INTERIM, "skipped", note="Inte fastställd" if document else "Inte i Klubba"
-        )
+        return Step(Stage.INTERIM, "skipped", note="Inte fastställd" if document else "Inte i Klubba")
     opens_on = date.min if document else date(facts.year, 9, 1)
     return Step(Stage.INTERIM, "coming", opens_on=opens_on)
 
 
 def _build_reporting_steps(facts: Facts) -> Iterator[Step]:
     """Yield the bokslut, årsredovisning, audit and ansvarsfrihet steps."""
-    report_duty, document = (
-        facts.duties[DutyKind.ANNUAL_REPORT],
-        facts.documents.get(PaperKind.ANNUAL),
-    )
+    report_duty, document = (facts.duties[DutyKind.ANNUAL_REPORT], facts.documents.get(PaperKind.ANNUAL))
     if document:  # it says itself how far it has come
         report_duty = replace(report_duty, done_on=None, reference="")
     report_step = _step_from_duty(Stage.REPORT, report_duty, begun=bool(document), passed=False)
@@ -200,11 +190,7 @@ def _build_reporting_steps(facts: Facts) -> Iterator[Step]:
         yield Step(Stage.CLOSING, "done")
     else:
         yield replace(report_step, stage=Stage.CLOSING)
-    yield (
-        Step(Stage.REPORT, "done", document.signed_on)
-        if document and document.signed_on
-        else report_step
-    )
+    yield (Step(Stage.REPORT, "done", document.signed_on) if document and document.signed_on else report_step)
     for stage, state, day in (
         (Stage.AUDIT, DocumentState.AUDITED, document and document.audited_on),
         (Stage.DISCHARGE, DocumentState.CLOSED, None),
@@ -220,11 +206,7 @@ def _build_reporting_steps(facts: Facts) -> Iterator[Step]:
 
 def build_steps(facts: Facts) -> list[Step]:
     """Build the year's eight steps, marking the first unfinished one as current."""
-    all_steps = [
-        *_build_planning_steps(facts),
-        _build_interim_step(facts),
-        *_build_reporting_steps(facts),
-    ]
+    all_steps = [*_build_planning_steps(facts), _build_interim_step(facts), *_build_reporting_steps(facts)]
     first_coming = next((step for step in all_steps if step.state == "coming"), None)
     return [replace(step, state="current") if step is first_coming else step for step in all_steps]
 
@@ -264,11 +246,7 @@ WAIVABLE_LABELS = {
 
 def list_waived_stages(facts: Facts) -> list[Stage]:
     """Return the steps that the office has marked "gäller inte oss"."""
-    return [
-        stage
-        for stage in WAIVABLE_LABELS
-        if facts.duties[DUTY_BY_STAGE[stage]].reference == NOT_OURS
-    ]
+    return [stage for stage in WAIVABLE_LABELS if facts.duties[DUTY_BY_STAGE[stage]].reference == NOT_OURS]
 
 
 @dataclass(frozen=True, slots=True)
@@ -295,11 +273,7 @@ def list_missing_items(facts: Facts, stage: Stage) -> Iterator[MissingItem]:
         )
         yield MissingItem(text, f"/samrad/{year}", label)
     if stage in {Stage.PLAN, Stage.BUDGET} and PaperKind.PLAN not in facts.documents:
-        yield MissingItem(
-            "Verksamhetsplanen är inte påbörjad.",
-            document_path(PaperKind.PLAN, year),
-            "Skriv planen",
-        )
+        yield MissingItem("Verksamhetsplanen är inte påbörjad.", document_path(PaperKind.PLAN, year), "Skriv planen")
     if stage is Stage.BUDGET and PaperKind.PLAN not in facts.documents:
         yield MissingItem(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
     if stage is Stage.INTERIM and facts.booked_to is None:

@@ -211,21 +211,14 @@ def describe_books_source(books: BookOutcome) -> str:
 
 
 def build_association_facts(
-    outlook: Outlook,
-    books: BookOutcome | None,
-    decided: Mapping[str, int],
-    parties: Mapping[str, PartyType],
+    outlook: Outlook, books: BookOutcome | None, decided: Mapping[str, int], parties: Mapping[str, PartyType]
 ) -> Facts:
     """Compute the association's values for Uppföljning Finsam; ``decided`` is öre by line."""
     facts: Facts = {}
     ledger, year, plan = outlook.ledger, outlook.year, outlook.plan
     booked = {key: ore for key, ore in books.lines.items() if is_contribution(key)} if books else {}
     if allotted := decided or booked:
-        source = (
-            "Medlemmarnas beslutade bidrag."
-            if decided or not books
-            else describe_books_source(books)
-        )
+        source = "Medlemmarnas beslutade bidrag." if decided or not books else describe_books_source(books)
         facts["allotted"] = Fact(sum(allotted.values()), source)
         for line, ore in () if allotted.get("contributions") else allotted.items():
             key = f"from_{_party_of_line(line, parties)}"
@@ -252,13 +245,8 @@ def build_scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Fac
     for post in books.posts:
         for key in _list_scb_row_keys(post, parties):
             posts[key].append(post)
-    keys = [
-        key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"
-    ]
-    facts = {
-        key: Fact(sum(key_post.ore for key_post in posts[key]), _describe_accounts(posts[key]))
-        for key in keys
-    }
+    keys = [key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"]
+    facts = {key: Fact(sum(key_post.ore for key_post in posts[key]), _describe_accounts(posts[key])) for key in keys}
     totals = {
         "year_result": books.result,
         "assets": books.assets,
@@ -282,9 +270,7 @@ def _list_scb_row_keys(post: AccountPost, parties: Mapping[str, PartyType]) -> l
     if section is StatementSection.INCOME:
         other = _party_of_line(line, parties) if is_contribution(line) else "other_income"
         return [section, _FIELD_BY_LINE.get(line, other)]
-    if section is StatementSection.PROVISIONS and post.account.startswith(
-        _PENSION_ACCOUNT_PREFIXES
-    ):
+    if section is StatementSection.PROVISIONS and post.account.startswith(_PENSION_ACCOUNT_PREFIXES):
         return ["pensions"]
     return [_FIELD_BY_LINE.get(line, section)]
 
@@ -332,9 +318,7 @@ class Value:
     def _to_figure(self, raw: int | str) -> int | str:
         """Convert a stored value for the tool: öre to whole kronor or tkr, counts to int."""
         if self.field.kind is Kind.MONEY:
-            return whole_kronor(
-                math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw)
-            )
+            return whole_kronor(math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw))
         return int(raw) if self.field.kind is Kind.COUNT else raw
 
     def _format(self, raw: int | str) -> str:
@@ -345,11 +329,7 @@ class Value:
     @property
     def _raw(self) -> int | str | None:
         """The office's own value if there is one, otherwise Klubba's."""
-        return (
-            self.fact.value
-            if self.fact and self.office_input.override is None
-            else self.office_input.override
-        )
+        return self.fact.value if self.fact and self.office_input.override is None else self.office_input.override
 
     @property
     def figure(self) -> int | str | None:
@@ -370,9 +350,7 @@ class Value:
     def note(self) -> str:
         """A note on the value's source."""
         if self.office_input.override is not None:
-            return (
-                f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
-            )
+            return f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
         return " ".join(filter(None, [self.field.hint, self.fact.source if self.fact else ""]))
 
     @property
@@ -427,13 +405,8 @@ def build_export_parts(
     """Yield the parts of a tool's page with their values, in the office's order."""
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
-        for subject in (
-            initiatives if name == INITIATIVE else [InitiativeValues("", block.heading, facts)]
-        ):
-            keys = {
-                key: f"{key}-{subject.id}" if subject.id else key
-                for key in layout.sorted(block.fields)
-            }
+        for subject in initiatives if name == INITIATIVE else [InitiativeValues("", block.heading, facts)]:
+            keys = {key: f"{key}-{subject.id}" if subject.id else key for key in layout.sorted(block.fields)}
             values = [
                 Value(
                     value_key,
@@ -463,18 +436,9 @@ def build_export_table(title: str, export_parts: Iterable[ExportPart], *, thousa
             part.heading,
             (
                 Cell(export_value.field.label),
-                Cell(
-                    export_value.text,
-                    export_value.figure if isinstance(export_value.figure, int) else None,
-                ),
+                Cell(export_value.text, export_value.figure if isinstance(export_value.figure, int) else None),
                 Cell(("tkr" if thousands else "kr") * (export_value.field.kind is Kind.MONEY)),
-                Cell(
-                    "Ja"
-                    if export_value.ticked
-                    else "Ändrat sedan dess"
-                    if export_value.fallen
-                    else "Nej"
-                ),
+                Cell("Ja" if export_value.ticked else "Ändrat sedan dess" if export_value.fallen else "Nej"),
                 Cell(export_value.note),
             ),
         )

@@ -46,9 +46,7 @@ def _is_in_year(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[boo
 
 
 def _is_discharge_denied(document: YearDocument) -> bool:
-    return document.audit_id is not None and not all(
-        discharge.granted for discharge in document.discharges
-    )
+    return document.audit_id is not None and not all(discharge.granted for discharge in document.discharges)
 
 
 def load_year(session: Session, year: int) -> Year:
@@ -79,9 +77,7 @@ def load_year(session: Session, year: int) -> Year:
         },
         wants_interim=organisation.get_charter(session).interim_report,
         has_budget=bool(budgets),
-        budget_adopted_on=min(
-            (version.decided_on for version in budgets if version.decided_on), default=None
-        ),
+        budget_adopted_on=min((version.decided_on for version in budgets if version.decided_on), default=None),
         began_on=calendar.get_start_date(session),
         consulting=consultation is not None,
         booked_to=books.find_last_booked_day(session, year),
@@ -94,10 +90,7 @@ def list_years(session: Session, *extra_years: int) -> list[int]:
     current_year = clock.today().year
     begun = session.scalars(union(select(YearDocument.year), select(Budget.year)))
     booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
-    return sorted(
-        {*begun, *booked, current_year - 1, current_year, current_year + 1, *extra_years},
-        reverse=True,
-    )
+    return sorted({*begun, *booked, current_year - 1, current_year, current_year + 1, *extra_years}, reverse=True)
 
 
 def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
@@ -108,12 +101,9 @@ def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
 
 
 @db.prepared
-def _select_audit_entries(
-    *, year: int, before: int, after: int, first: date, last: date
-) -> db.Statement:
+def _select_audit_entries(*, year: int, before: int, after: int, first: date, last: date) -> db.Statement:
     duties = (
-        and_(DutyDone.kind == kind, DutyDone.year == (after if duty_year(0, kind) > 0 else before))
-        for kind in DutyKind
+        and_(DutyDone.kind == kind, DutyDone.year == (after if duty_year(0, kind) > 0 else before)) for kind in DutyKind
     )
     subject_filters: list[tuple[Any, ColumnElement[bool]]] = [
         (Book, Book.ends_on.between(first, last)),
@@ -124,8 +114,7 @@ def _select_audit_entries(
         ),
     ]
     conditions = (
-        (AuditEntry.subject_type == model.__tablename__)
-        & AuditEntry.subject_id.in_(select(model.id).where(condition))
+        (AuditEntry.subject_type == model.__tablename__) & AuditEntry.subject_id.in_(select(model.id).where(condition))
         for model, condition in subject_filters
     )
     statement = select(AuditEntry).where(or_(*conditions))

@@ -30,14 +30,7 @@ from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.reporting.year_end.domain import exports
-from app.reporting.year_end.domain.exports import (
-    INITIATIVE,
-    TOOLS,
-    Fact,
-    Facts,
-    Layout,
-    describe_books_source,
-)
+from app.reporting.year_end.domain.exports import INITIATIVE, TOOLS, Fact, Facts, Layout, describe_books_source
 from app.reporting.year_end.models import ExportTool, ExportValue
 
 _METHODS = {"sus": "Med uppgifter om deltagarna", "sus_volume": "Bara antal", "own": "Egen"}
@@ -55,9 +48,7 @@ class Export:
     @property
     def values(self) -> dict[str, exports.Value]:
         """Return every value by its key."""
-        return {
-            export_value.key: export_value for part in self.parts for export_value in part.values
-        }
+        return {export_value.key: export_value for part in self.parts for export_value in part.values}
 
 
 def find_export_tool(session: Session, name: str) -> ExportTool | None:
@@ -91,10 +82,7 @@ def build_export(session: Session, name: str, year: int) -> Export:
     if INITIATIVE in tool.blocks:
         outlook, decided = read_outlook(session, year), budget.sum_decided_by_line(session, year)
         facts = exports.build_association_facts(outlook, outcome, decided, parties)
-        initiatives = [
-            *_build_initiative_values(session, outlook, outcome),
-            *_build_project_values(outlook, outcome),
-        ]
+        initiatives = [*_build_initiative_values(session, outlook, outcome), *_build_project_values(outlook, outcome)]
         lacks += _list_initiative_warnings(outlook)
     else:
         facts = exports.build_scb_facts(outcome, parties) if outcome else {}
@@ -103,9 +91,7 @@ def build_export(session: Session, name: str, year: int) -> Export:
     rows, page_layout = map_value_rows(session, name, year), load_layout(session, name)
     office_inputs = {key: exports.OfficeInput(row.own, row.carried) for key, row in rows.items()}
     return Export(
-        page_layout,
-        list(exports.build_export_parts(tool, page_layout, facts, initiatives, office_inputs)),
-        lacks,
+        page_layout, list(exports.build_export_parts(tool, page_layout, facts, initiatives, office_inputs)), lacks
     )
 
 
@@ -122,10 +108,7 @@ def _list_initiative_warnings(outlook: Outlook) -> Iterator[tuple[str, str]]:
         yield "Året har ingen fastställd budget.", "budget.year"
     if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         yield (
-            (
-                f"{format_kronor(unallocated_ore)} i insatskostnader är inte bokfört på någon "
-                "enskild insats."
-            ),
+            (f"{format_kronor(unallocated_ore)} i insatskostnader är inte bokfört på någon enskild insats."),
             "books.year",
         )
 
@@ -138,9 +121,7 @@ def _build_amount_facts(outlook: Outlook, outcome: BookOutcome | None, activity:
     elif activity.is_funded:
         facts["budget"] = Fact(ledger.total(Measure.GRANTED, year, activity), "Beviljat för året.")
     if outcome and ledger.list_entries(Measure.BOOKED, year, activity):
-        facts["outcome"] = Fact(
-            ledger.total(Measure.BOOKED, year, activity), describe_books_source(outcome)
-        )
+        facts["outcome"] = Fact(ledger.total(Measure.BOOKED, year, activity), describe_books_source(outcome))
     return facts
 
 
@@ -164,52 +145,30 @@ def _build_initiative_values(
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
     for exported_initiative in exported:
-        amounts = _build_amount_facts(
-            outlook, outcome, build_initiative_activity(exported_initiative)
-        )
+        amounts = _build_amount_facts(outlook, outcome, build_initiative_activity(exported_initiative))
         application_id = exported_initiative.application_id
-        facts = _build_description_facts(
-            exported_initiative, answers[application_id], is_esf=application_id in esf_ids
-        )
+        facts = _build_description_facts(exported_initiative, answers[application_id], is_esf=application_id in esf_ids)
         facts = facts | _build_participant_facts(reported, exported_initiative) | amounts
-        without = (
-            frozenset()
-            if exported_initiative.direction is InitiativeDirection.INDIVIDUAL
-            else _BY_GENDER
-        )
-        yield exports.InitiativeValues(
-            str(exported_initiative.id), exported_initiative.name, facts, without
-        )
+        without = frozenset() if exported_initiative.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
+        yield exports.InitiativeValues(str(exported_initiative.id), exported_initiative.name, facts, without)
 
 
-def _build_project_values(
-    outlook: Outlook, outcome: BookOutcome | None
-) -> Iterator[exports.InitiativeValues]:
+def _build_project_values(outlook: Outlook, outcome: BookOutcome | None) -> Iterator[exports.InitiativeValues]:
     """Yield values for booked activities without an agreement, then unallocated costs."""
     for activity in outlook.ledger.list_activities(outlook.year, [Measure.BOOKED]):
         if activity.is_named and not activity.initiative_id:
-            facts = {"name": Fact(activity.name, "Bokföringen.")} | _build_amount_facts(
-                outlook, outcome, activity
-            )
+            facts = {"name": Fact(activity.name, "Bokföringen.")} | _build_amount_facts(outlook, outcome, activity)
             # Values that the office has typed or ticked are stored under this key.
-            yield exports.InitiativeValues(
-                f"p{crc32(activity.name.encode())}", activity.name, facts
-            )
+            yield exports.InitiativeValues(f"p{crc32(activity.name.encode())}", activity.name, facts)
     if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         omitted_fields = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
-        fact = Fact(
-            unallocated_ore, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra."
-        )
+        fact = Fact(unallocated_ore, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
         yield exports.InitiativeValues("rest", UNALLOCATED.name, {"outcome": fact}, omitted_fields)
 
 
-def _build_description_facts(
-    initiative: Initiative, answers: Mapping[str, Any], *, is_esf: bool
-) -> Facts:
+def _build_description_facts(initiative: Initiative, answers: Mapping[str, Any], *, is_esf: bool) -> Facts:
     group: Mapping[str, Any] = answers.get("target_group", {})
-    planned = [
-        count for key in ("women", "men", "other") if isinstance(count := group.get(key), int)
-    ]
+    planned = [count for key in ("women", "men", "other") if isinstance(count := group.get(key), int)]
     from_application = {
         "target_group": " ".join((group.get("description") or "").split()) or None,
         "method": _METHODS.get(answers.get("follow_up", {}).get("method", "")),
@@ -223,22 +182,13 @@ def _build_description_facts(
         "direction": Fact(DIRECTION_WORDS[initiative.direction]),
         "starts_on": Fact(str(initiative.starts_on)),
         "ends_on": Fact(str(initiative.ends_on)),
-    } | {
-        key: Fact(answer, "Ansökan.")
-        for key, answer in from_application.items()
-        if answer is not None
-    }
+    } | {key: Fact(answer, "Ansökan.") for key, answer in from_application.items() if answer is not None}
 
 
 def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
     """Return an initiative's reported counts, volume included; empty without a report."""
     initiative_year = next(
-        (
-            candidate
-            for candidate in reported.initiative_years
-            if candidate.initiative is initiative
-        ),
-        None,
+        (candidate for candidate in reported.initiative_years if candidate.initiative is initiative), None
     )
     if initiative_year is None or initiative_year.latest is None:
         return {}

@@ -27,14 +27,7 @@ from app.reporting.annual_report import domain as annual_report_domain
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain import progress
 from app.reporting.year_end import domain, queries
-from app.reporting.year_end.domain import (
-    AUDIT_YEAR,
-    HANDLE_YEAR,
-    SEE_YEAR,
-    Facts,
-    MissingItem,
-    Stage,
-)
+from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, MissingItem, Stage
 from app.reporting.year_end.queries import Year
 
 if TYPE_CHECKING:
@@ -56,9 +49,7 @@ def document_link(document: YearDocument) -> PanelLink:
     return PanelLink(
         annual_report_domain.KIND_LABELS[document.kind],
         path_if_allowed(document.path, document),
-        annual_report_domain.format_decision_reference(document.paragraph_label, adopted_on)
-        if adopted_on
-        else "",
+        annual_report_domain.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
         annual_report_domain.STATE_LABELS[document.state],
         annual_report_domain.STATE_MARKS[document.state],
     )
@@ -73,9 +64,7 @@ _WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_BY_STAGE)}):stag
 def index() -> ViewResponse:
     """Redirect to the year with the most urgent step."""
     today = clock.today()
-    nearby_years = [
-        queries.load_year(db.session(), today.year + offset).facts for offset in (-1, 0, 1)
-    ]
+    nearby_years = [queries.load_year(db.session(), today.year + offset).facts for offset in (-1, 0, 1)]
     return redirect_to("year.show", year=domain.find_most_urgent_year(nearby_years, today))
 
 
@@ -85,26 +74,18 @@ def show(year: int) -> ViewResponse:
     """Show how far a year has come, and what is missing."""
     session, may_handle = db.session(), require_actor().may(HANDLE_YEAR)
     year_status = queries.load_year(session, require_budget_year(year))
-    locked = year_status.facts.reached(
-        PaperKind.ANNUAL, annual_report_domain.DocumentState.PROPOSED
-    )
+    locked = year_status.facts.reached(PaperKind.ANNUAL, annual_report_domain.DocumentState.PROPOSED)
     booked = locked or year_status.facts.booked_to is not None
     closing = statements.build_closing_statements(session, year, overview=False) if booked else None
     facts = replace(year_status.facts, disagrees=closing is not None and closing.disagrees)
     year_steps = domain.build_steps(facts)
     current_step = domain.find_current_step(year_steps)
-    step_items = (
-        [*_list_step_missing_items(year_status, facts, current_step.stage)] if current_step else []
-    )
+    step_items = [*_list_step_missing_items(year_status, facts, current_step.stage)] if current_step else []
     is_early = current_step is not None and current_step.opens_on > facts.today
-    side_items = [
-        *_list_side_warnings(year_status, closing, current_step.stage if current_step else None)
-    ]
+    side_items = [*_list_side_warnings(year_status, closing, current_step.stage if current_step else None)]
     missing = [*(() if is_early else step_items), *side_items]
     # While the present step is not due, what can be done meanwhile is the next thing.
-    meanwhile = (
-        next((side_item for side_item in side_items if side_item.label), None) if is_early else None
-    )
+    meanwhile = next((side_item for side_item in side_items if side_item.label), None) if is_early else None
     return render_template(
         "reporting/year_end/show.html",
         year=year,
@@ -112,30 +93,18 @@ def show(year: int) -> ViewResponse:
         steps=year_steps,
         now=current_step,
         early=is_early,
-        late=current_step is not None
-        and current_step.day is not None
-        and current_step.day < facts.today,
+        late=current_step is not None and current_step.day is not None and current_step.day < facts.today,
         first=step_items[0] if step_items and may_handle else None,
         meanwhile=meanwhile if may_handle else None,
-        missing=missing
-        if may_handle
-        else [replace(missing_item, href="") for missing_item in missing],
+        missing=missing if may_handle else [replace(missing_item, href="") for missing_item in missing],
         parts=group_year_links(year_status, closing),
         waivable=current_step is not None and domain.can_be_waived(facts, current_step.stage),
-        waived={
-            stage: domain.WAIVABLE_LABELS[stage]
-            for stage in domain.list_waived_stages(facts)
-            if may_handle
-        },
-        entries=queries.list_audit_entries(session, year)
-        if require_actor().may(AUDIT_YEAR)
-        else None,
+        waived={stage: domain.WAIVABLE_LABELS[stage] for stage in domain.list_waived_stages(facts) if may_handle},
+        entries=queries.list_audit_entries(session, year) if require_actor().may(AUDIT_YEAR) else None,
     )
 
 
-def _list_step_missing_items(
-    year_status: Year, facts: Facts, stage: Stage
-) -> Iterator[MissingItem]:
+def _list_step_missing_items(year_status: Year, facts: Facts, stage: Stage) -> Iterator[MissingItem]:
     """Yield what a step lacks: an unread §, a pending file, its document's next step."""
     if stage is Stage.BUDGET and year_status.budgets and year_status.budgets[0].heard:
         text = "Paragrafen om budgeten är justerad, men avviker från förslaget."
@@ -160,41 +129,26 @@ def _list_document_next_step(year_status: Year, stage: Stage) -> Iterator[Missin
     if document is None:
         return
     if document.state is annual_report_domain.DocumentState.DRAFTING:
-        text = (
-            f"{document.title} är ett utkast. "
-            f"{annual_report_queries.get_referral_text(db.session(), document)}"
-        )
+        text = f"{document.title} är ett utkast. {annual_report_queries.get_referral_text(db.session(), document)}"
         yield MissingItem(text.strip(), document.path, "Fortsätt skriva")
         return
     step = progress.next_step(annual_report_queries.load_progress(db.session(), document))
     if step.stage and step.page:
         yield MissingItem(step.text, f"{document.path}/{step.page}", step.label)
     elif step.stage:
-        yield MissingItem(
-            step.text,
-            document.path,
-            f"Öppna {annual_report_domain.KIND_DEFINITE_FORMS[document.kind]}",
-        )
+        yield MissingItem(step.text, document.path, f"Öppna {annual_report_domain.KIND_DEFINITE_FORMS[document.kind]}")
 
 
-def _list_side_warnings(
-    year_status: Year, closing: Statements | None, stage: Stage | None
-) -> Iterator[MissingItem]:
+def _list_side_warnings(year_status: Year, closing: Statements | None, stage: Stage | None) -> Iterator[MissingItem]:
     """Yield the things that need attention but do not block the current step."""
     facts = year_status.facts
     for fault in closing.faults if closing and stage else ():
         if fault.key == checks.OUTDATED_CHECK_KEY:
             yield MissingItem(fault.text, fault.href, kind="warning")
-    if (
-        closing
-        and stage
-        and not facts.reached(closing.kind, annual_report_domain.DocumentState.PROPOSED)
-    ):
+    if closing and stage and not facts.reached(closing.kind, annual_report_domain.DocumentState.PROPOSED):
         planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
         for remark in closing.faults if planning_left else closing.remarks:
-            yield MissingItem(
-                remark.text, remark.href or f"/aret/{facts.year}/bokslut", kind="warning"
-            )
+            yield MissingItem(remark.text, remark.href or f"/aret/{facts.year}/bokslut", kind="warning")
     for document_stage in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
         kind = domain.DOCUMENT_BY_STAGE[document_stage]
         decided = facts.reached(kind, annual_report_domain.DocumentState.ADOPTED)
@@ -202,11 +156,7 @@ def _list_side_warnings(
             for missing in _list_document_next_step(year_status, document_stage):
                 text = f"{missing.label}: {annual_report_domain.KIND_LABELS[kind].lower()}."
                 yield replace(missing, text=text, kind="warning")
-    shares = (
-        budget.list_shares_for_year(db.session(), facts.year)
-        if facts.today.year == facts.year
-        else ()
-    )
+    shares = budget.list_shares_for_year(db.session(), facts.year) if facts.today.year == facts.year else ()
     if unasked := [share.name for share in shares if share.to_request and not share.requested]:
         text = f"Årets bidrag är inte begärt från {join_words(unasked)}."
         yield MissingItem(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
@@ -240,14 +190,9 @@ def unwaive(year: int, stage: str) -> ViewResponse:
     """Undo that a step was marked as not applying; a step that is really done stays."""
     kind = domain.DUTY_BY_STAGE[Stage(stage)]
     with db.transaction() as session:
-        if (
-            queries.load_year(session, require_budget_year(year)).facts.duties[kind].reference
-            != NOT_OURS
-        ):
+        if queries.load_year(session, require_budget_year(year)).facts.duties[kind].reference != NOT_OURS:
             return redirect_to("year.show", year=year)
-        calendar.unmark_duty(
-            session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind
-        )
+        calendar.unmark_duty(session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind)
     return flash_and_redirect("Markeringen är ångrad.", "year.show", year=year)
 
 
@@ -270,25 +215,18 @@ def _build_statements_link(name: str, year: int, closing: Statements | None) -> 
         state_label, mark = "Stämmer inte", "missing"
     elif closing:
         state_label, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
-    return PanelLink(
-        name, url_for("statements.year", year=year), "Tabeller och noter", state_label, mark
-    )
+    return PanelLink(name, url_for("statements.year", year=year), "Tabeller och noter", state_label, mark)
 
 
 def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
     year, consultation = year_status.facts.year, year_status.consultation
     yield PanelLink("Medlemmarnas bidrag", f"/bidrag/{year}")
-    mark, state_label = (
-        STATE_TAGS[year_status.budgets[0].state] if year_status.budgets else ("", "Inte påbörjad")
-    )
+    mark, state_label = STATE_TAGS[year_status.budgets[0].state] if year_status.budgets else ("", "Inte påbörjad")
     version = f"Version {year_status.budgets[0].number}" if year_status.budgets[1:] else ""
     yield PanelLink("Budget", f"/budget/{year}", version, state_label, mark)
     yield PanelLink("Förbundets mål", url_if_allowed("social_accounts.year", year=year))
     if consultation:
-        note = (
-            f"{sum(bool(view.answer) for view in consultation.views)} av "
-            f"{len(consultation.views)} har svarat"
-        )
+        note = f"{sum(bool(view.answer) for view in consultation.views)} av {len(consultation.views)} har svarat"
         state_label, mark = ("Avslutat", "done") if consultation.closed_on else ("Pågår", "current")
         yield PanelLink("Medlemssamråd", f"/samrad/{year}", note, state_label, mark)
     elif year_status.budgets and not year_status.facts.budget_adopted_on:
@@ -318,9 +256,7 @@ def _list_links_after_year(year_status: Year, closing: Statements | None) -> Ite
     yield _build_document_link(year_status, PaperKind.ANNUAL)
     yield PanelLink("Revision", url_if_allowed("audit.show", year=year), "Underlag för revisorerna")
     yield PanelLink("Uppföljning Finsam", url_if_allowed("exports.page", year=year, name="finsam"))
-    yield PanelLink(
-        "Räkenskapssammandrag till SCB", url_if_allowed("exports.page", year=year, name="scb")
-    )
+    yield PanelLink("Räkenskapssammandrag till SCB", url_if_allowed("exports.page", year=year, name="scb"))
 
 
 def group_year_links(year_status: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:

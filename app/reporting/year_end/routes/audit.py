@@ -32,11 +32,7 @@ _PAID_MEASURES = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
 def _list_minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
     """Yield (day, body, URL) of the year's minutes, and of those adopting its report."""
     for meeting in queries.list_held_meetings(db.session(), year, also=adopted_on):
-        href = (
-            url_if_allowed("minutes.read", meeting, day=meeting.day)
-            if meeting.state in ATTESTED
-            else ""
-        )
+        href = url_if_allowed("minutes.read", meeting, day=meeting.day) if meeting.state in ATTESTED else ""
         yield meeting.held_on, meeting.body.name, href
     for earlier_minutes in queries.list_earlier_minutes(db.session(), year):
         yield (
@@ -52,16 +48,9 @@ def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
     documents = annual_report_queries.map_documents_by_kind(session, require_budget_year(year))
-    frozen = {
-        kind: document
-        for kind, document in documents.items()
-        if document.state is not DocumentState.DRAFTING
-    }
+    frozen = {kind: document for kind, document in documents.items() if document.state is not DocumentState.DRAFTING}
     report = frozen.get(PaperKind.ANNUAL)
-    booked, payments = (
-        statements.find_latest_outcome(session, year),
-        list_paid_in_or_for_year(session, year),
-    )
+    booked, payments = (statements.find_latest_outcome(session, year), list_paid_in_or_for_year(session, year))
     ledger = Ledger.on(read_entries(session, [year]), None)
     cited = {grant.id: grant.decision_cited for payment in payments for grant in payment.grants}
     decision_urls = map_decision_urls(session, require_actor(), set(cited.values()))
@@ -70,27 +59,17 @@ def show(year: int) -> ViewResponse:
         year=year,
         years=year_tabs(queries.list_years(session, year), year, ".show"),
         report=report,
-        withdrawn=annual_report_queries.describe_correction(
-            session, documents.get(PaperKind.ANNUAL)
-        ),
+        withdrawn=annual_report_queries.describe_correction(session, documents.get(PaperKind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
-        statements=statements.build_closing_statements(session, year, overview=False)
-        if booked or report
-        else None,
+        statements=statements.build_closing_statements(session, year, overview=False) if booked or report else None,
         balances=book_tables.build_balances_table(booked) if booked else None,
-        paid_in_year=[
-            payment for payment in payments if payment.paid_on and payment.paid_on.year == year
-        ],
-        paid_otherwise=[
-            payment for payment in payments if payment.paid_on and payment.paid_on.year != year
-        ],
+        paid_in_year=[payment for payment in payments if payment.paid_on and payment.paid_on.year == year],
+        paid_otherwise=[payment for payment in payments if payment.paid_on and payment.paid_on.year != year],
         totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID_MEASURES],
         places={key: decision_urls.get(citation, "") for key, citation in cited.items()},
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}
-            for day, body, href in sorted(
-                _list_minutes(year, report.adopted_on if report else None)
-            )
+            for day, body, href in sorted(_list_minutes(year, report.adopted_on if report else None))
         ],
     )
 

@@ -34,9 +34,7 @@ _LABEL = "Eget värde"
 _HELP = "Lämna tomt för att använda det som Klubba har."
 _NOT_NEGATIVE = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
 _FIELDS = {
-    Kind.MONEY: MoneyField(
-        _LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"
-    ),
+    Kind.MONEY: MoneyField(_LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"),
     Kind.COUNT: WholeNumberField(_LABEL, [Optional(), _NOT_NEGATIVE], description=_HELP),
     Kind.TEXT: TextField(_LABEL, limit=1000, description=_HELP),
 }
@@ -78,15 +76,10 @@ def page(year: int, name: str) -> ViewResponse:
         tool=TOOLS[name],
         export=export,
         missing=[
-            {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
-            for text, endpoint in export.lacks
+            {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"} for text, endpoint in export.lacks
         ],
         tools=[
-            {
-                "label": tool.title,
-                "href": url_for(".page", year=year, name=key),
-                "current": key == name,
-            }
+            {"label": tool.title, "href": url_for(".page", year=year, name=key), "current": key == name}
             for key, tool in TOOLS.items()
         ],
         years=year_tabs(years, year, ".page", name=name),
@@ -102,12 +95,7 @@ def tick(year: int, name: str, key: str) -> ViewResponse:
     try:
         with db.transaction() as session:
             services.set_transferred(
-                session,
-                actor=require_actor(),
-                name=name,
-                year=require_budget_year(year),
-                key=key,
-                carried=carried,
+                session, actor=require_actor(), name=name, year=require_budget_year(year), key=key, carried=carried
             )
     except DomainError as error:
         flash(format_error(error), "error")
@@ -121,12 +109,8 @@ def own(year: int, name: str, key: str) -> ViewResponse:
     value = queries.get_export_value(db.session(), name, require_budget_year(year), key)
     form = build_own_value_form(value)
     if form.run_on_submit(services.set_own_value, name=name, year=year, key=key):
-        return flash_and_redirect(
-            "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
-        )
-    return form.render(
-        "reporting/year_end/export_own.html", year=year, name=name, tool=TOOLS[name], value=value
-    )
+        return flash_and_redirect("Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}")
+    return form.render("reporting/year_end/export_own.html", year=year, name=name, tool=TOOLS[name], value=value)
 
 
 @pages.get(f"{_PAGE_PATH}/ordning")
@@ -152,15 +136,9 @@ def arrange(year: int, name: str) -> ViewResponse:
         if action == "unit":
             services.set_unit(session, actor=require_actor(), name=name, thousands=key == "tkr")
         else:
-            sibling_keys = exports.list_sibling_keys(
-                TOOLS[name], queries.load_layout(session, name), key
-            )
+            sibling_keys = exports.list_sibling_keys(TOOLS[name], queries.load_layout(session, name), key)
             dragged = request.form.get("order", "").split(",")
-            keys = (
-                move_in_order(sibling_keys, key, -1 if action == "up" else 1)
-                if sibling_keys
-                else dragged
-            )
+            keys = move_in_order(sibling_keys, key, -1 if action == "up" else 1) if sibling_keys else dragged
             services.reorder_keys(session, actor=require_actor(), name=name, keys=keys)
     if wants_json():
         return "", 204

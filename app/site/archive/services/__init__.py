@@ -24,12 +24,7 @@ from app.meetings.signing.queries import find_attested_document
 from app.site.archive import documents as texts
 from app.site.archive import queries
 from app.site.archive.domain import FileFacts, PackageFacts, RecordKind, format_xml_datetime
-from app.site.archive.services.papers import (
-    Paper,
-    build_package_facts,
-    find_archival_pdf,
-    list_bundles,
-)
+from app.site.archive.services.papers import Paper, build_package_facts, find_archival_pdf, list_bundles
 
 
 def generate_missing_pdfs(year: int) -> int:
@@ -168,9 +163,7 @@ class ExportedPackage:
     package: PackageFacts
 
 
-def export_package(
-    session: Session, *, year: int, out: Path, incomplete: bool = False
-) -> ExportedPackage:
+def export_package(session: Session, *, year: int, out: Path, incomplete: bool = False) -> ExportedPackage:
     """Write a year's archive package into ``out``, without writing to the database.
 
     It is built under a temporary name, verified against its schemas and checksums, and then
@@ -238,9 +231,7 @@ def _write_package(root: Path, package: PackageFacts) -> None:
         path.write_bytes(content)
         return texts.MetsFile(href, _compute_sha256(path), len(content), media_type, package.moment)
 
-    data_files = [
-        _copy_stored_file(file, root / REPRESENTATION / file.path) for file in package.files
-    ]
+    data_files = [_copy_stored_file(file, root / REPRESENTATION / file.path) for file in package.files]
     package_mets = texts.render_package_mets(
         package,
         erms=write_file(ERMS_PATH, texts.render_erms(package)),
@@ -253,9 +244,7 @@ def _write_package(root: Path, package: PackageFacts) -> None:
             write_file(f"schemas/{schema_path.name}", schema_path.read_bytes())
             for schema_path in sorted(SCHEMAS.iterdir())
         ],
-        representation=write_file(
-            _REPRESENTATION_METS_PATH, texts.render_representation_mets(package, data_files)
-        ),
+        representation=write_file(_REPRESENTATION_METS_PATH, texts.render_representation_mets(package, data_files)),
     )
     write_file("METS.xml", package_mets)
 
@@ -264,9 +253,7 @@ def _copy_stored_file(file: FileFacts, target: Path) -> texts.MetsFile:
     target.parent.mkdir(parents=True, exist_ok=True)
     with files.open_content(file) as source, target.open("wb") as copy:
         shutil.copyfileobj(source, copy)
-    return texts.MetsFile(
-        file.path, file.sha256, file.size, file.media_type, format_xml_datetime(file.created)
-    )
+    return texts.MetsFile(file.path, file.sha256, file.size, file.media_type, format_xml_datetime(file.created))
 
 
 def _write_checksum_file(target: Path) -> Path:

@@ -103,16 +103,11 @@ def list_decision_bundles(session: Session, year: int) -> Iterator[Bundle]:
         if per_capsulam_decision.year == year and file and day:
             paper = _build_per_capsulam_paper(per_capsulam_decision, file, day)
             yield _build_single_paper_bundle(
-                paper,
-                per_capsulam_decision.body.name,
-                per_capsulam_decision.case,
-                per_capsulam_decision.label,
+                paper, per_capsulam_decision.body.name, per_capsulam_decision.case, per_capsulam_decision.label
             )
 
 
-def _build_single_paper_bundle(
-    paper: Paper, body_name: str, case: Case | None, label: str
-) -> Bundle:
+def _build_single_paper_bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bundle:
     return Bundle(
         key=f"outside {paper.key}",
         title=paper.title,
@@ -121,9 +116,7 @@ def _build_single_paper_bundle(
         held_on=paper.decided_on,
         case_number=case.number if case else "",
         papers=(paper,),
-        marks=(build_confidentiality_mark(case),)
-        if case and case.confidentiality_provision
-        else (),
+        marks=(build_confidentiality_mark(case),) if case and case.confidentiality_provision else (),
     )
 
 
@@ -144,13 +137,8 @@ def _build_delegated_paper(decision: DelegatedDecision) -> Paper:
         others=(CompanionFile(file, "original", _ORIGINAL_DECISION_LABEL),),
         created=file.created_at,
         agents=(_parse_main_signatory(decision.decided_by),),
-        acts=(
-            domain.ActFacts(decision.ground, "beslut", (("decision_date", decision.decided_on),)),
-        ),
-        notes=(
-            *decision.clauses,
-            *_format_notification_notes(decision.notified_in, decision.notified_on),
-        ),
+        acts=(domain.ActFacts(decision.ground, "beslut", (("decision_date", decision.decided_on),)),),
+        notes=(*decision.clauses, *_format_notification_notes(decision.notified_in, decision.notified_on)),
         sha256=file.sha256,
     )
 
@@ -167,15 +155,9 @@ def _build_per_capsulam_paper(decision: PerCapsulamDecision, file: FileVersion, 
         sealed=True,
         others=(CompanionFile(file, "original", _ORIGINAL_DECISION_LABEL),),
         created=file.created_at,
-        agents=tuple(
-            domain.AgentFacts("other_signatory", voter.name, voter.role)
-            for voter in decision.voters
-        ),
+        agents=tuple(domain.AgentFacts("other_signatory", voter.name, voter.role) for voter in decision.voters),
         acts=(domain.ActFacts(f"{outcome} per capsulam", "beslut", (("decision_date", day),)),),
-        notes=(
-            *decision.clauses,
-            *_format_notification_notes(decision.notified_in, decision.notified_on),
-        ),
+        notes=(*decision.clauses, *_format_notification_notes(decision.notified_in, decision.notified_on)),
         e_signed=True,
         sha256=decision.frozen_sha256 or "",
     )
@@ -188,14 +170,9 @@ def list_bundles(session: Session, year: int) -> list[Bundle]:
         _build_meeting_bundle(session, list(meeting_versions))
         for _, meeting_versions in groupby(versions, key=lambda version: version.meeting_id)
     ]
-    all_bundles = [
-        *meetings,
-        *list_decision_bundles(session, year),
-        *_list_legacy_minutes_bundles(session, year),
-    ]
+    all_bundles = [*meetings, *list_decision_bundles(session, year), *_list_legacy_minutes_bundles(session, year)]
     all_bundles += [
-        _build_year_document_bundle(session, document)
-        for document in annual.list_final_documents(session, year)
+        _build_year_document_bundle(session, document) for document in annual.list_final_documents(session, year)
     ]
     return sorted(all_bundles, key=lambda bundle: (bundle.held_on, bundle.key))
 
@@ -208,28 +185,16 @@ def _build_year_document_bundle(session: Session, document: YearDocument) -> Bun
         CompanionFile(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
     scan_ids = dict.fromkeys(row.paper_id for row in document.signatures if row.paper_id)
-    companions += _list_scanned_pages(
-        file_queries.get_file_version(session, file_id) for file_id in scan_ids
-    )
+    companions += _list_scanned_pages(file_queries.get_file_version(session, file_id) for file_id in scan_ids)
     for number, report in enumerate(document.audits, start=1):
         name = "revisionsberattelse" if number == 1 else f"revisionsberattelse-{number}"
-        companions.append(
-            CompanionFile(report.file, name, f"Revisionsberättelse från {report.auditor}")
-        )
+        companions.append(CompanionFile(report.file, name, f"Revisionsberättelse från {report.auditor}"))
     for number, picture in enumerate(document.pictures, start=1):
-        companions.append(
-            CompanionFile(picture.file, f"bild-{number}", f"Bild: {picture.alt_text}")
-        )
-    for number, file in enumerate(
-        filter(None, (row.extract for row in document.discharges)), start=1
-    ):
-        companions.append(
-            CompanionFile(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}")
-        )
+        companions.append(CompanionFile(picture.file, f"bild-{number}", f"Bild: {picture.alt_text}"))
+    for number, file in enumerate(filter(None, (row.extract for row in document.discharges)), start=1):
+        companions.append(CompanionFile(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}"))
     signatures = [row for row in document.signatures if row.way is not SignatureAnswer.EXCUSED]
-    replacement_notes = (
-        [f"Ersatt av en rättad version {document.replaced_on}"] if document.replaced_on else []
-    )
+    replacement_notes = [f"Ersatt av en rättad version {document.replaced_on}"] if document.replaced_on else []
     paper = Paper(
         key=f"year_document {document.id}",
         kind=domain.RecordKind.YEAR_DOCUMENT,
@@ -239,42 +204,31 @@ def _build_year_document_bundle(session: Session, document: YearDocument) -> Bun
         sealed=True,
         others=tuple(companions),
         created=final.created_at,
-        agents=tuple(
-            domain.AgentFacts("other_signatory", row.name, row.function) for row in signatures
-        ),
+        agents=tuple(domain.AgentFacts("other_signatory", row.name, row.function) for row in signatures),
         notes=(f"Fastställd i {document.paragraph_label}", *replacement_notes),
         e_signed=any(row.way is SignatureAnswer.LOGIN for row in signatures),
         sha256=frozen.sha256,
     )
     return _build_single_paper_bundle(
-        paper,
-        organisation.get_board(session).name,
-        document.case,
-        f"{document.title} {document.id}",
+        paper, organisation.get_board(session).name, document.case, f"{document.title} {document.id}"
     )
 
 
 def _list_legacy_minutes_bundles(session: Session, year: int) -> Iterator[Bundle]:
     """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
     for imported_minutes in legacy_minutes.list_minutes_of_year(session, year):
-        records = [
-            row for row in register.list_records(session, imported_minutes.case_id) if row.moved_in
-        ]
+        records = [row for row in register.list_records(session, imported_minutes.case_id) if row.moved_in]
         marks = (
             [build_confidentiality_mark(imported_minutes.case)]
             if imported_minutes.case.confidentiality_provision
             else []
         )
         marks += [
-            domain.MarkFacts(
-                row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}."
-            )
+            domain.MarkFacts(row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}.")
             for row in records
             if row.provision
         ]
-        files = [
-            file_queries.get_file_version(session, file.id) for row in records for file in row.files
-        ]
+        files = [file_queries.get_file_version(session, file.id) for row in records for file in row.files]
         yield Bundle(
             key=f"earlier case {imported_minutes.case_id}",
             title=f"{imported_minutes.body.name}, sammanträde {imported_minutes.held_on}",
@@ -306,9 +260,7 @@ def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> B
     meeting = versions[0].meeting
     papers = [_build_minutes_paper(session, version) for version in versions]
     papers += _list_correction_papers(session, meeting.id)
-    papers += [
-        paper for version in versions for paper in _list_posting_proof_papers(session, version)
-    ]
+    papers += [paper for version in versions for paper in _list_posting_proof_papers(session, version)]
     return Bundle(
         key=f"meeting {meeting.id}",
         title=f"{meeting.body.name}, sammanträde {meeting.day.text}",
@@ -317,10 +269,7 @@ def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> B
         held_on=meeting.held_on,
         case_number=meeting.case.number,
         papers=tuple(papers),
-        marks=tuple(
-            build_confidentiality_mark(case)
-            for case in queries.list_confidential_cases(session, meeting.id)
-        ),
+        marks=tuple(build_confidentiality_mark(case) for case in queries.list_confidential_cases(session, meeting.id)),
     )
 
 
@@ -330,9 +279,7 @@ def _build_minutes_paper(session: Session, version: MinutesVersion) -> Paper:
     signed_file = find_attested_document(session, version.id)
     companions = [CompanionFile(frozen, "original", "Undertecknat original (Word)")]
     if signed_file is not None:
-        companions.append(
-            CompanionFile(signed_file, "med-underskrifter", "Med underskrifterna ifyllda (Word)")
-        )
+        companions.append(CompanionFile(signed_file, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))
     document_data: dict[str, Any] = frozen.data or {}
     immediate = version.paragraph_id is not None
     kind_label = "Omedelbart justerad" if immediate else "Protokoll"
@@ -349,10 +296,7 @@ def _build_minutes_paper(session: Session, version: MinutesVersion) -> Paper:
         agents=tuple(map(_build_signatory, version.signers)),
         acts=tuple(_list_signature_acts(version)),
         notes=tuple(_list_paragraph_headings(document_data)),
-        e_signed=any(
-            attestation.method is not AttestationMethod.ON_PAPER
-            for attestation in version.attestations
-        ),
+        e_signed=any(attestation.method is not AttestationMethod.ON_PAPER for attestation in version.attestations),
         sha256=version.sha256,
     )
 
@@ -377,30 +321,18 @@ def _list_paragraph_headings(document_data: dict[str, Any]) -> Iterator[str]:
 
 def _list_scanned_pages(pages: Iterable[FileVersion]) -> Iterator[CompanionFile]:
     for number, page in enumerate(pages, start=1):
-        yield CompanionFile(
-            page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad"
-        )
+        yield CompanionFile(page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad")
 
 
-def _list_signature_evidence(
-    session: Session, attestations: Sequence[Attestation]
-) -> Iterator[CompanionFile]:
+def _list_signature_evidence(session: Session, attestations: Sequence[Attestation]) -> Iterator[CompanionFile]:
     """Yield the scanned pages and external signature files, each once."""
-    scan_ids = dict.fromkeys(
-        attestation.scan_id for attestation in attestations if attestation.scan_id
-    )
-    scan_document_ids = [
-        file_queries.get_file_version(session, file_id).document_id for file_id in scan_ids
-    ]
+    scan_ids = dict.fromkeys(attestation.scan_id for attestation in attestations if attestation.scan_id)
+    scan_document_ids = [file_queries.get_file_version(session, file_id).document_id for file_id in scan_ids]
     # A wrong scan that has been replaced is kept too.
     yield from _list_scanned_pages(
-        page
-        for document_id in scan_document_ids
-        for page in file_queries.list_versions(session, document_id)
+        page for document_id in scan_document_ids for page in file_queries.list_versions(session, document_id)
     )
-    evidence_ids = dict.fromkeys(
-        attestation.evidence_id for attestation in attestations if attestation.evidence_id
-    )
+    evidence_ids = dict.fromkeys(attestation.evidence_id for attestation in attestations if attestation.evidence_id)
     for number, file_id in enumerate(evidence_ids, start=1):
         proof = file_queries.get_file_version(session, file_id)
         yield CompanionFile(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
@@ -420,14 +352,8 @@ def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper
             others=(CompanionFile(file, "original", "Undertecknat original (Word)"),),
             created=correction.made_at,
             agents=(_parse_main_signatory(correction.made_by),),
-            acts=(
-                domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),
-            ),
-            notes=(
-                f"Stod: {correction.was}",
-                f"Ska stå: {correction.should_be}",
-                f"Skäl: {correction.reason}",
-            ),
+            acts=(domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),),
+            notes=(f"Stod: {correction.was}", f"Ska stå: {correction.should_be}", f"Skäl: {correction.reason}"),
             corrects=f"minutes_version {correction.minutes_version_id}",
             e_signed=True,
             sha256=correction.sha256,
@@ -465,14 +391,10 @@ def _build_posting_proof_paper(posting: Posting, file: FileVersion) -> Paper:
 ARCHIVAL = "arkivexemplar"
 
 
-def build_package_facts(
-    session: Session, year: int, bundles: Iterable[Bundle]
-) -> domain.PackageFacts:
+def build_package_facts(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.PackageFacts:
     """Build the facts of a year's package; documents without a PDF go in ``missing``."""
     association = organisation.get_association(session)
-    aggregations = [
-        _build_aggregation(session, association.organisation_number, bundle) for bundle in bundles
-    ]
+    aggregations = [_build_aggregation(session, association.organisation_number, bundle) for bundle in bundles]
     missing = tuple(
         f"{record.title} saknar arkivexemplar"
         for aggregation in aggregations
@@ -481,9 +403,7 @@ def build_package_facts(
         and not any(file.path.endswith(f"/{ARCHIVAL}.pdf") for file in record.files)
     )
     return domain.PackageFacts(
-        name=domain.format_package_name(
-            association.organisation_number, year, complete=not missing
-        ),
+        name=domain.format_package_name(association.organisation_number, year, complete=not missing),
         year=year,
         association=association.name,
         organisation_number=association.organisation_number,
@@ -495,21 +415,15 @@ def build_package_facts(
 
 def find_archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
     """Find a paper's PDF/A, preferring the sealed one; None if not yet generated."""
-    exports = [
-        sealing.find_export(session, paper.source.id, sealed=sealed) for sealed in (True, False)
-    ]
+    exports = [sealing.find_export(session, paper.source.id, sealed=sealed) for sealed in (True, False)]
     return next((export.file_version for export in exports if export and export.file_version), None)
 
 
-def _build_aggregation(
-    session: Session, organisation_number: str, bundle: Bundle
-) -> domain.AggregationFacts:
+def _build_aggregation(session: Session, organisation_number: str, bundle: Bundle) -> domain.AggregationFacts:
     folder = domain.format_meeting_folder(bundle.held_on, bundle.folder_name)
     records = []
     for number, paper in enumerate(bundle.papers, start=1):
-        files = tuple(
-            _list_paper_files(session, paper, f"{folder}/{number:02d}-{domain.slugify(paper.kind)}")
-        )
+        files = tuple(_list_paper_files(session, paper, f"{folder}/{number:02d}-{domain.slugify(paper.kind)}"))
         identifier = domain.compute_stable_uuid(organisation_number, paper.key)
         records.append(replace(paper, identifier=identifier, files=files))
     return domain.AggregationFacts(
@@ -535,6 +449,4 @@ def _list_paper_files(session: Session, paper: Paper, folder: str) -> Iterator[d
 
 def _build_file_facts(file: FileVersion, path: str, description: str) -> domain.FileFacts:
     path += PurePath(file.filename).suffix.lower()
-    return db.from_row(
-        domain.FileFacts, file, path=path, words=description, created=file.created_at
-    )
+    return db.from_row(domain.FileFacts, file, path=path, words=description, created=file.created_at)

@@ -46,15 +46,11 @@ def plan_record_erasure(session: Session, record: Record) -> Plan:
     """Plan to erase a record. Its first file is the record itself, and protects it if shared."""
     files = [link.file_version for link in record.files]
     unerased_files = [file for file in files if not file.is_erased]
-    shared_files = [
-        file for file in unerased_files if len(list_holding_records(session, file.id)) > 1
-    ]
+    shared_files = [file for file in unerased_files if len(list_holding_records(session, file.id)) > 1]
     unshared_files = [file for file in unerased_files if file not in shared_files]
     protections = (find_file_protection(session, file) for file in files[:1] + unshared_files)
     protection = next(filter(None, protections), None) or find_record_protection(session, record)
-    return Plan(
-        record.case, f"handling {record.number}", record, unshared_files, protection, shared_files
-    )
+    return Plan(record.case, f"handling {record.number}", record, unshared_files, protection, shared_files)
 
 
 def plan_file_erasure(session: Session, case: Case, file_version_id: int) -> Plan:

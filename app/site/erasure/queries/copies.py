@@ -63,9 +63,7 @@ def find_copies(session: Session, file: FileVersion) -> Copies:
         *_find_consultation_cells(session, record, text),
     ]
     passages = (getattr(*cell) for cell in cells if cell.column != "answered_by")
-    return _collect_copies(
-        session, cells, [text, *passages], _list_subjects(session, record.case_id)
-    )
+    return _collect_copies(session, cells, [text, *passages], _list_subjects(session, record.case_id))
 
 
 def _collect_copies(
@@ -84,9 +82,7 @@ def _collect_copies(
         emails=[
             message
             for subject in subjects
-            for message in outbox.messages_about(
-                session, subject_type=subject.__tablename__, subject_id=subject.id
-            )
+            for message in outbox.messages_about(session, subject_type=subject.__tablename__, subject_id=subject.id)
             if domain.redact_passages(message.body, texts, "") != message.body
         ],
         texts=texts,
@@ -95,9 +91,7 @@ def _collect_copies(
 
 def _list_log_entries(session: Session, subject: HasIdentity) -> Sequence[AuditEntry]:
     subject_filter = {"subject_type": subject.__tablename__, "subject_id": subject.id}
-    return session.scalars(
-        select(AuditEntry).filter_by(**subject_filter).order_by(AuditEntry.id)
-    ).all()
+    return session.scalars(select(AuditEntry).filter_by(**subject_filter).order_by(AuditEntry.id)).all()
 
 
 def _list_subjects(session: Session, case_id: int) -> list[HasIdentity]:
@@ -106,9 +100,7 @@ def _list_subjects(session: Session, case_id: int) -> list[HasIdentity]:
     return [
         *session.scalars(select(Application).filter_by(case_id=case_id)),
         *session.scalars(select(Initiative).filter_by(case_id=case_id)),
-        *session.scalars(
-            select(PaymentRequest).join(Initiative).where(Initiative.case_id == case_id)
-        ),
+        *session.scalars(select(PaymentRequest).join(Initiative).where(Initiative.case_id == case_id)),
         *_list_consultations(session, case_id),
         *([request] if request else []),
     ]

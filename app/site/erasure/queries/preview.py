@@ -7,13 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.models import Record
 from app.documents.files.models import FileVersion
-from app.site.erasure.queries import (
-    Plan,
-    list_holding_records,
-    list_identical_files,
-    list_unregistered_annexes,
-    traces,
-)
+from app.site.erasure.queries import Plan, list_holding_records, list_identical_files, list_unregistered_annexes, traces
 from app.site.erasure.queries.protection import find_file_protection
 
 

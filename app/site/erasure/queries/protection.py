@@ -74,10 +74,7 @@ def list_referring_columns(model: type[db.Base]) -> Iterator[Column[Any]]:
 
 
 def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[int]) -> set[str]:
-    parts = [
-        select(literal(column.table.name)).where(column.in_(ids))
-        for column in list_referring_columns(model)
-    ]
+    parts = [select(literal(column.table.name)).where(column.in_(ids)) for column in list_referring_columns(model)]
     return set(session.scalars(union(*parts)))
 
 
@@ -95,9 +92,7 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
         .where(RecordFile.file_version_id == file.id),
         Protection.DECISION: select(PerCapsulamPaper.id)
         .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamPaper.decision_id)
-        .where(
-            PerCapsulamPaper.file_version_id == file.id, PerCapsulamDecision.sent_at.is_not(None)
-        ),
+        .where(PerCapsulamPaper.file_version_id == file.id, PerCapsulamDecision.sent_at.is_not(None)),
         Protection.MEETING_AHEAD: select(Summons.id)
         .join(Meeting, Meeting.id == Summons.meeting_id)
         .where(Summons.file_version_id == file.id, Meeting.held_on >= today),

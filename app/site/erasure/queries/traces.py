@@ -63,15 +63,9 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
     annexes = session.scalars(select(Annex).filter_by(file_version_id=file.id)).all()
     attachments = session.scalars(select(ApplicationFile).filter_by(file_version_id=file.id)).all()
     papers = session.scalars(select(PerCapsulamPaper).filter_by(file_version_id=file.id)).all()
-    titled_rows: list[Annex | ApplicationFile | PerCapsulamPaper] = [
-        *annexes,
-        *attachments,
-        *papers,
-    ]
+    titled_rows: list[Annex | ApplicationFile | PerCapsulamPaper] = [*annexes, *attachments, *papers]
     case_ids = select(Record.case_id).join(RecordFile).where(RecordFile.file_version_id == file.id)
-    registering_meetings = set(
-        session.scalars(select(Meeting.id).where(Meeting.case_id.in_(case_ids)))
-    )
+    registering_meetings = set(session.scalars(select(Meeting.id).where(Meeting.case_id.in_(case_ids))))
     subjects = {
         *(("meeting", meeting_id) for meeting_id in registering_meetings),
         *(("meeting", annex.meeting_id) for annex in annexes),
@@ -90,9 +84,7 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         },
         [entry.sentence for entry in entries if entry.action == _RENAMED],
     )
-    identity = domain.FileIdentity(
-        file.sha256, file.filename, titles, _find_twin_titles(session, file) - titles
-    )
+    identity = domain.FileIdentity(file.sha256, file.filename, titles, _find_twin_titles(session, file) - titles)
     meeting_ids = {row_id for table, row_id in subjects if table == "meeting"}
     return Traces(
         identity=identity,
@@ -167,10 +159,7 @@ def _list_file_entries(session: Session, subjects: Collection[Subject]) -> list[
 
 
 def _list_submissions(
-    session: Session,
-    file: FileVersion,
-    attachments: Sequence[ApplicationFile],
-    identity: domain.FileIdentity,
+    session: Session, file: FileVersion, attachments: Sequence[ApplicationFile], identity: domain.FileIdentity
 ) -> list[Submission]:
     """List the submissions that list the file; none unless it is in the register."""
     statement = select(Submission).where(
@@ -192,8 +181,7 @@ def _list_documents_listing_file(
     sent_with = select(RecordFile.file_version_id).where(RecordFile.record_id.in_(record_ids))
     document_ids = select(FileVersion.document_id).where(FileVersion.id.in_(sent_with))
     listing_ids = select(FileVersion.document_id).where(
-        FileVersion.id.in_(select(Summons.file_version_id))
-        | FileVersion.id.in_(select(PaymentRequest.file_version_id))
+        FileVersion.id.in_(select(Summons.file_version_id)) | FileVersion.id.in_(select(PaymentRequest.file_version_id))
     )
     statement = select(FileVersion).where(
         FileVersion.document_id.in_(document_ids), FileVersion.document_id.in_(listing_ids)

@@ -58,11 +58,7 @@ def _list_restorable_annexes(session: Session) -> list[int]:
         AuditEntry.subject_id.in_(meeting_ids),
         AuditEntry.action == ITEM_REMOVED,
     )
-    return [
-        file_id
-        for details in session.scalars(statement)
-        for _, file_id, _ in details.get("papers", ())
-    ]
+    return [file_id for details in session.scalars(statement) for _, file_id, _ in details.get("papers", ())]
 
 
 def _was_submitted(session: Session, file: FileVersion) -> bool:
@@ -76,8 +72,4 @@ def _was_submitted(session: Session, file: FileVersion) -> bool:
         .where(ApplicationFile.file_version_id == file.id)
         .where(Submission.submitted_at >= ApplicationFile.added_at)
     )
-    return any(
-        listed["sha256"] == file.sha256
-        for content in session.scalars(statement)
-        for listed in content["files"]
-    )
+    return any(listed["sha256"] == file.sha256 for content in session.scalars(statement) for listed in content["files"])

@@ -29,14 +29,7 @@ from app.site.erasure.services.emails import blank_email
 from app.site.erasure.services.files import erase_file_everywhere
 from app.site.record_requests.services import forget_request
 
-__all__ = [
-    "confirm_and_erase",
-    "erase_file",
-    "erase_record",
-    "erase_unsent_files",
-    "notify_chair",
-    "record_act",
-]
+__all__ = ["confirm_and_erase", "erase_file", "erase_record", "erase_unsent_files", "notify_chair", "record_act"]
 
 _record_audit = audit_log.Recorder("erasure")
 
@@ -63,9 +56,7 @@ def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Grou
     return act
 
 
-def erase_file(
-    session: Session, *, actor: Actor, record_id: int, file_version_id: int, ground: Ground
-) -> Erasure:
+def erase_file(session: Session, *, actor: Actor, record_id: int, file_version_id: int, ground: Ground) -> Erasure:
     """Erase one file of the record's case, with all its traces. The record stays.
 
     Raises:

@@ -40,9 +40,7 @@ def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> 
     for submission in traces.submissions:
         _redact_submission(session, act, submission, traces.identity)
     for document in traces.documents:
-        _redact_document(
-            session, act, document, redact_file_lists(document.data or {}, traces.identity)
-        )
+        _redact_document(session, act, document, redact_file_lists(document.data or {}, traces.identity))
     _blank_file(session, act, file)
     _erase_report_texts(session, act, file)
     session.flush()
@@ -55,9 +53,7 @@ def _blank_file(session: Session, act: Erasure, file: FileVersion) -> None:
     _drop_derived_copies(session, act, file, old_sha256)
 
 
-def _redact_document(
-    session: Session, act: Erasure, file: FileVersion, data: dict[str, object]
-) -> None:
+def _redact_document(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
     """Render a document again from redacted data, and drop copies of its old bytes.
 
     It may itself be an annex to a meeting, so summonses get its new checksum and packets are
@@ -73,16 +69,12 @@ def _redact_document(
     _drop_derived_copies(session, act, file, old_sha256)
 
 
-def _redact_submission(
-    session: Session, act: Erasure, submission: Submission, identity: FileIdentity
-) -> None:
+def _redact_submission(session: Session, act: Erasure, submission: Submission, identity: FileIdentity) -> None:
     """Redact the file from a submission, keeping the checksum on the applicant's receipt."""
     content = redact_file_lists(submission.content, identity)
     erasure.overwrite(session, act, submission, content=content)
     application = queries.get_application(session, submission)
-    data = submission.file_version.data or rebuild_submission_context(
-        session, application, submission
-    )
+    data = submission.file_version.data or rebuild_submission_context(session, application, submission)
     _redact_document(session, act, submission.file_version, redact_file_lists(data, identity))
 
 
@@ -97,9 +89,7 @@ def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
     session.delete(packet)
 
 
-def _drop_derived_copies(
-    session: Session, act: Erasure, file: FileVersion, old_sha256: str
-) -> None:
+def _drop_derived_copies(session: Session, act: Erasure, file: FileVersion, old_sha256: str) -> None:
     """Drop the search text, PDFs, scans and e-mail attachments made from the old bytes."""
     search.remove_text(session, file.id)
     for export in queries.list_pdf_exports(session, file):

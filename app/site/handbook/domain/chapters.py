@@ -52,11 +52,7 @@ def parse_chapter(name: str, source: str) -> Chapter:
     """Parse a chapter, which must begin with its title. HTML in the source is escaped."""
     markdown = MarkdownIt("commonmark", {"html": False})
     tokens = markdown.parse(source)
-    starts = [
-        index
-        for index, token in enumerate(tokens)
-        if token.type == "heading_open" and token.tag in {"h1", "h2"}
-    ]
+    starts = [index for index, token in enumerate(tokens) if token.type == "heading_open" and token.tag in {"h1", "h2"}]
     sections = []
     for start, end in pairwise([*starts, len(tokens)]):
         opening, title, _closing, *body = tokens[start:end]
@@ -88,12 +84,7 @@ def _rewrite_targets(tokens: Sequence[Token]) -> Iterator[Token]:
         if token.type == "image":
             url = f"{PATH}/{token.attrs['src']}"
             # With its size known, a picture that loads late does not move the page off its anchor.
-            token.attrs |= {
-                "src": url,
-                "width": PICTURE_WIDTH,
-                "height": PICTURE_HEIGHT,
-                "loading": "lazy",
-            }
+            token.attrs |= {"src": url, "width": PICTURE_WIDTH, "height": PICTURE_HEIGHT, "loading": "lazy"}
             yield Token("link_open", "a", 1, attrs={"href": url, "class": "handbook-picture"})
             yield token
             yield Token("link_close", "a", -1)
@@ -104,11 +95,7 @@ def _rewrite_targets(tokens: Sequence[Token]) -> Iterator[Token]:
 
 
 def _extract_text(tokens: Sequence[Token]) -> str:
-    return "".join(
-        " " if token.type == "softbreak" else token.content
-        for token in tokens
-        if token.type != "image"
-    )
+    return "".join(" " if token.type == "softbreak" else token.content for token in tokens if token.type != "image")
 
 
 def _list_bold_texts(blocks: Sequence[Token]) -> Iterator[str]:

@@ -12,9 +12,7 @@ from app.site.search.domain import Span, TextPiece, build_excerpt
 _HEADING_WEIGHT, _EXACT_FORM_WEIGHT, _TITLE_WEIGHT = 6, 2, 1
 _MIN_PREFIX_LENGTH = 4
 # People ask whole questions: "hur skickar jag kallelsen?"
-_QUESTION_WORDS = frozenset(
-    {"hur", "vad", "vem", "varför", "jag", "vi", "min", "mitt", "mina", "gör", "vill"}
-)
+_QUESTION_WORDS = frozenset({"hur", "vad", "vem", "varför", "jag", "vi", "min", "mitt", "mina", "gör", "vill"})
 
 
 class IndexEntry(NamedTuple):
@@ -37,22 +35,14 @@ def index_section(section: Section, chapter_title: str) -> IndexEntry:
         for key in (*token.keys, *token.parts):
             spans_by_key.setdefault(key, []).append((token.start, token.end))
     return IndexEntry(
-        section,
-        chapter_title,
-        _collect_keys(chapter_title),
-        _collect_keys(section.heading),
-        spans_by_key,
+        section, chapter_title, _collect_keys(chapter_title), _collect_keys(section.heading), spans_by_key
     )
 
 
 def find_sections(index: Sequence[IndexEntry], query: str) -> list[Hit]:
     """Return the sections that have the most of the query's words, best first."""
     words = [token for token in tokenize(query) if token.keys[0] not in _QUESTION_WORDS]
-    vocabulary = {
-        key
-        for entry in index
-        for key in (*entry.spans_by_key, *entry.heading_keys, *entry.title_keys)
-    }
+    vocabulary = {key for entry in index for key in (*entry.spans_by_key, *entry.heading_keys, *entry.title_keys)}
     word_counts: Counter[int] = Counter()
     scores = [0.0] * len(index)
     spans: list[set[Span]] = [set() for _ in index]

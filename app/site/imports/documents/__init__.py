@@ -34,9 +34,7 @@ def read_source(filename: str, content: bytes) -> Source:
     except DomainError:
         raise
     except LimitError as error:
-        raise DomainError(
-            "moving_in.too_long", name=name, most=error.limit, unit=error.unit
-        ) from None
+        raise DomainError("moving_in.too_long", name=name, most=error.limit, unit=error.unit) from None
     except Exception as error:  # a broken file breaks its readers in any way
         raise DomainError("moving_in.not_a_document", name=name) from error
     if source is None:

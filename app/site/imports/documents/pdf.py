@@ -67,9 +67,7 @@ def _build_source(name: str, pages: list[_Page]) -> source.Source:
     parts = list(_split_tables_and_text(pages))
     texts = [(page, part) for page, part in parts if not isinstance(part, _RuledTable)]
     line_ends = (line[-1].right for _, lines in texts for line in lines if not _has_columns(line))
-    right_edge = max(
-        [*line_ends, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf
-    )
+    right_edge = max([*line_ends, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf)
     blocks: list[source.SourceParagraph | source.SourceTable] = []
     for page, part in parts:
         if not isinstance(part, _RuledTable):
@@ -128,9 +126,7 @@ class _RuledTable:
         self.rows += rows
 
 
-def _split_tables_and_text(
-    pages: list[_Page],
-) -> Iterator[tuple[_Page, _RuledTable | list[Glyphs]]]:
+def _split_tables_and_text(pages: list[_Page]) -> Iterator[tuple[_Page, _RuledTable | list[Glyphs]]]:
     """Yield tables and runs of lines, joining a table that continues on the next page."""
     last_table: _RuledTable | None = None
     for page in pages:
@@ -142,9 +138,7 @@ def _split_tables_and_text(
             if (candidate.ys[2:] and not page.is_in_margin(candidate.bottom, candidate.top))
             or (last_table and last_table.continues_in(candidate, page))
         ]
-        places = [
-            next((grid for grid in grids if grid.contains(letter)), None) for letter in page.letters
-        ]
+        places = [next((grid for grid in grids if grid.contains(letter)), None) for letter in page.letters]
         placed, seen_grids = list(zip(places, page.letters, strict=True)), set[Grid]()
         for grid, run in groupby(placed, key=lambda pair: pair[0]):
             if grid is None:

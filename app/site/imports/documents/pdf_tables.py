@@ -8,14 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from app.site.imports.documents.pdf_lines import (
-    Glyph,
-    Glyphs,
-    build_cell,
-    get_line_text,
-    group_into_lines,
-    is_bold,
-)
+from app.site.imports.documents.pdf_lines import Glyph, Glyphs, build_cell, get_line_text, group_into_lines, is_bold
 from app.site.imports.domain.source import SourceCell
 
 NEAR = 3.0  # Points; closer lines count as the same rule or edge
@@ -43,28 +36,19 @@ def _list_distinct_positions(rules: Iterable[Rule]) -> list[float]:
 
 def _has_rule_at(rules: Sequence[Rule], position: float, offset: float) -> bool:
     """Say whether a rule near ``position`` spans ``offset`` along its length."""
-    return any(
-        abs(rule.at - position) <= NEAR and rule.start <= offset <= rule.end for rule in rules
-    )
+    return any(abs(rule.at - position) <= NEAR and rule.start <= offset <= rule.end for rule in rules)
 
 
 class Grid:
     """A ruled table: connected vertical rules and the horizontal rules across them."""
 
     def __init__(self, vertical: Sequence[Rule], horizontal: Sequence[Rule]) -> None:
-        self.bottom, self.top = (
-            min(rule.start for rule in vertical),
-            max(rule.end for rule in vertical),
-        )
+        self.bottom, self.top = (min(rule.start for rule in vertical), max(rule.end for rule in vertical))
         self._upright = vertical
-        self._level = [
-            rule for rule in horizontal if self.bottom - NEAR <= rule.at <= self.top + NEAR
-        ]
+        self._level = [rule for rule in horizontal if self.bottom - NEAR <= rule.at <= self.top + NEAR]
         ends = [Rule(x, 0, 0) for rule in self._level for x in (rule.start, rule.end)]
         self.xs = _list_distinct_positions([*vertical, *sorted(ends)[:1], *sorted(ends)[-1:]])
-        self.ys = _list_distinct_positions(
-            [*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)]
-        )
+        self.ys = _list_distinct_positions([*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)])
 
     def contains(self, glyph: Glyph) -> bool:
         """Say whether a character is inside the grid."""
@@ -77,19 +61,13 @@ class Grid:
         glyphs_by_cell: dict[tuple[int, int], Glyphs] = defaultdict(list)
         for glyph in glyphs:
             x = max(bisect(self.xs, (glyph.left + glyph.right) / 2) - 1, 0)
-            glyphs_by_cell[
-                origin_by_cell[min(x, columns[-1]), bisect(self.ys, glyph.bottom) - 1]
-            ].append(glyph)
+            glyphs_by_cell[origin_by_cell[min(x, columns[-1]), bisect(self.ys, glyph.bottom) - 1]].append(glyph)
         edges = {place: self.xs[x + 1] - _PADDING for (x, _), place in origin_by_cell.items()}
         cells = {
-            place: build_cell(group_into_lines(glyphs_by_cell[place]), edge, page)
-            for place, edge in edges.items()
+            place: build_cell(group_into_lines(glyphs_by_cell[place]), edge, page) for place, edge in edges.items()
         }
         return [
-            [
-                cells[origin_by_cell[x, y]] if origin_by_cell[x, y][0] == x else SourceCell()
-                for x in columns
-            ]
+            [cells[origin_by_cell[x, y]] if origin_by_cell[x, y][0] == x else SourceCell() for x in columns]
             for y in reversed(rows)
         ]
 
@@ -137,10 +115,7 @@ def build_aligned_rows(pages: Iterable[Sequence[Glyphs]]) -> list[list[SourceCel
             columns[max(bisect(lefts, (part[0].left + part[-1].right) / 2) - 1, 0)] += part
         edges = [*(left - 2 * _PADDING for left in lefts[1:]), 0]
         table_rows.append(
-            [
-                build_cell(group_into_lines(column), edge)
-                for column, edge in zip(columns, edges, strict=True)
-            ]
+            [build_cell(group_into_lines(column), edge) for column, edge in zip(columns, edges, strict=True)]
         )
     return table_rows if lefts else []
 

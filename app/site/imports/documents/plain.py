@@ -12,20 +12,14 @@ _MIME_HEADER_PATTERN = re.compile(rb"(?im)^MIME-Version: ")
 
 def read_plain_text(name: str, content: bytes) -> source.Source | None:
     """Parse text both as lines and as a delimited table; None if it is not plain text."""
-    text = table_reader.as_plain_text(
-        _extract_email_text(content) or table_reader.decode_text(content)
-    )
+    text = table_reader.as_plain_text(_extract_email_text(content) or table_reader.decode_text(content))
     if text is None:
         return None
     max_rows = workbook_reader.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1)
     text, rows = table_reader.parse_delimited(table_reader.limit_rows(text, max_rows))
-    lines = tuple(
-        source.SourceParagraph(line) for line in map(source.sanitize_text, text.split("\n")) if line
-    )
+    lines = tuple(source.SourceParagraph(line) for line in map(source.sanitize_text, text.split("\n")) if line)
     table = source.build_table(rows) if rows else None
-    return source.Source(
-        name, source.SourceFormat.TEXT, lines, separated=table, raw=source.sanitize_text(text)
-    )
+    return source.Source(name, source.SourceFormat.TEXT, lines, separated=table, raw=source.sanitize_text(text))
 
 
 def read_workbook(name: str, archive: zipfile.ZipFile) -> source.Source:
@@ -40,9 +34,7 @@ def read_workbook(name: str, archive: zipfile.ZipFile) -> source.Source:
 def _convert_sheet(sheet: workbook_reader.FileSheet) -> source.SourceTable:
     rows = (
         [
-            source.SourceCell(
-                cell.text, cell.value, cell.bold, cell.struck, cell.hidden, cell.implied_unit
-            )
+            source.SourceCell(cell.text, cell.value, cell.bold, cell.struck, cell.hidden, cell.implied_unit)
             for cell in row
         ]
         for row in sheet.cells

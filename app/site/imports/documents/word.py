@@ -30,17 +30,13 @@ def _describe_struck_text(document: word_reader.Document) -> tuple[str, ...]:
     return (remark,) if quotes else ()
 
 
-def _convert_blocks(
-    blocks: Iterable[word_reader.Block],
-) -> Iterator[source.SourceParagraph | source.SourceTable]:
+def _convert_blocks(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParagraph | source.SourceTable]:
     for block in blocks:
         if isinstance(block, word_reader.Table):
             if (table := source.build_table(_convert_rows(block))).lines:
                 yield table
         elif (text := source.sanitize_text(block.text)) or (block.label and not block.struck):
-            yield source.SourceParagraph(
-                text, source.sanitize_text(block.label), block.bold, block.heading
-            )
+            yield source.SourceParagraph(text, source.sanitize_text(block.label), block.bold, block.heading)
 
 
 def _flatten(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParagraph]:
@@ -67,12 +63,8 @@ def _convert_rows(table: word_reader.Table) -> Iterator[list[source.SourceCell]]
 def _convert_cell(cell: word_reader.Cell) -> source.SourceCell:
     """Convert a Word cell. A wholly struck-through one keeps its text for review."""
     cell_paragraphs = list(word_reader.iter_paragraphs(cell.blocks))
-    struck = any(p.struck for p in cell_paragraphs) and not any(
-        p.text.strip() for p in cell_paragraphs
-    )
-    blocks = (
-        [replace(p, text=" ".join(p.struck)) for p in cell_paragraphs] if struck else cell.blocks
-    )
+    struck = any(p.struck for p in cell_paragraphs) and not any(p.text.strip() for p in cell_paragraphs)
+    blocks = [replace(p, text=" ".join(p.struck)) for p in cell_paragraphs] if struck else cell.blocks
     paragraphs = tuple(_flatten(blocks))
     return source.SourceCell(
         "\n".join(paragraph.whole for paragraph in paragraphs),

@@ -12,8 +12,7 @@ SENTENCES = {
     **register.SENTENCES,
     **people.SENTENCES,
     "moving_in.scanned": (
-        "{name} är inskannad och har ingen text som kan läsas. Är det ett protokoll väljer du "
-        "Tidigare protokoll."
+        "{name} är inskannad och har ingen text som kan läsas. Är det ett protokoll väljer du Tidigare protokoll."
     ),
     "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
     "moving_in.unanswered": "Ingenting har sparats. Välj vad {texts} betyder i {name}.",
@@ -21,9 +20,7 @@ SENTENCES = {
     "moving_in.packed": "{name} är ett zip-arkiv. Packa upp den och välj mappen eller filerna.",
     "moving_in.too_many": "Importera högst {most} filer åt gången.",
     "moving_in.no_draft": "Importen är redan sparad och kan inte ändras.",
-    "moving_in.rows_refused": (
-        "Ingenting har sparats. Rätta raderna som är märkta, eller välj att inte ta med dem."
-    ),
+    "moving_in.rows_refused": ("Ingenting har sparats. Rätta raderna som är märkta, eller välj att inte ta med dem."),
     "moving_in.nothing_to_save": "Det finns ingenting att spara, eftersom ingen rad tas med.",
     "moving_in.failed": "Ingenting har sparats, på grund av ett fel i Klubba. Försök igen.",
     "moving_in.not_saved": "Importen är inte sparad, så den kan inte ångras.",
@@ -41,7 +38,5 @@ SENTENCES = {
         "{name} är en bild och innehåller ingen text som kan läsas. Logotypen läggs in under "
         "Förbundet, Logotyp och brevmall."
     ),
-    "moving_in.too_long": (
-        "{name} har fler än {most} {unit}. Dela upp filen, till exempel med ett år i varje."
-    ),
+    "moving_in.too_long": ("{name} har fler än {most} {unit}. Dela upp filen, till exempel med ett år i varje."),
 }

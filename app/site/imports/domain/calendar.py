@@ -10,15 +10,7 @@ from typing import Any
 from app.site.imports.domain import day_lists, icalendar_file, times
 from app.site.imports.domain.icalendar_file import CalendarEntry
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.rows import (
-    Context,
-    Field,
-    Group,
-    ImportRow,
-    Type,
-    format_row_fields,
-    list_included_rows,
-)
+from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, format_row_fields, list_included_rows
 from app.site.imports.domain.source import Source, comparison_key
 
 MEETING = Group(
@@ -48,7 +40,7 @@ GROUPS = (MEETING, OTHER)
 SENTENCES = {
     "moving_in.damaged_calendar": (
         "{name} ser ut som en kalender men går inte att läsa. Spara kalendern på nytt som .ics."
-    ),
+    )
 }
 
 _BOARD_PATTERN = re.compile(
@@ -66,24 +58,15 @@ _CANCELLED_PATTERN = re.compile(
     r"inställ|avbokad|avbrut|cancell?ed|reserv|utgår|vid behov|flytta\w* till", re.IGNORECASE
 )
 _REMARK_PATTERN = re.compile(
-    r"\bobs\b|flytta|lunch|middag|därefter|årsredovis|bokslut|budget|prelimin|\bprel\b|ny tid",
-    re.IGNORECASE,
+    r"\bobs\b|flytta|lunch|middag|därefter|årsredovis|bokslut|budget|prelimin|\bprel\b|ny tid", re.IGNORECASE
 )
 _EARLIEST_START = time(6)
 _COMMENTARY_PATTERN = re.compile(r"(?<=[a-zåäö]{3})\. [A-ZÅÄÖ][^\t]*$|^(?:Våren|Hösten)\b\s*")
-_PAST_DAY_WARNING = (
-    "Dagen har varit. Ta inte med ett sammanträde som har hållits: importera protokollet."
-)
-_CANCELLATION_NOTE_PATTERN = re.compile(
-    r"(?i)^mötet\b.*\b(?:utgår|inställ|ställs in)"
-)  # said below the list
+_PAST_DAY_WARNING = "Dagen har varit. Ta inte med ett sammanträde som har hållits: importera protokollet."
+_CANCELLATION_NOTE_PATTERN = re.compile(r"(?i)^mötet\b.*\b(?:utgår|inställ|ställs in)")  # said below the list
 _STATUS_OPTIONS = {"held": "Blir av", "off": "Blir inte av"}
-_CONFIRMED_PATTERN = re.compile(
-    r"(?i)bokat|bokad|planera[dt]|bekräfta[dt]|fastställ[dt]|klar[t]?|ja"
-)
-_OTHER_BOARD_PATTERN = re.compile(
-    r"(?i:styrelse\w*) [A-ZÅÄÖ]|[A-ZÅÄÖ]\w*[A-ZÅÄÖ ]\w+\W+(?i:styrelse)"
-)
+_CONFIRMED_PATTERN = re.compile(r"(?i)bokat|bokad|planera[dt]|bekräfta[dt]|fastställ[dt]|klar[t]?|ja")
+_OTHER_BOARD_PATTERN = re.compile(r"(?i:styrelse\w*) [A-ZÅÄÖ]|[A-ZÅÄÖ]\w*[A-ZÅÄÖ ]\w+\W+(?i:styrelse)")
 _SUBJECT_PATTERN = re.compile(r"(?:\(| [-–] |[,:] | med | om | och )[a-zåäö].*")
 _USUAL_WORDS = (
     "extra ordinarie konstituerande samordningsförbundets finsam våren hösten för "
@@ -117,9 +100,7 @@ def _split_title_and_place(entry: CalendarEntry) -> None:
 
 
 def _clean_place(text: str) -> str:
-    place = re.sub(
-        r"(?i)^(?:hålls(?: mötet)?\s+)?(?:i|på|hos|via|plats:|lokal:) ", "", text.strip(" \t,:-")
-    )
+    place = re.sub(r"(?i)^(?:hålls(?: mötet)?\s+)?(?:i|på|hos|via|plats:|lokal:) ", "", text.strip(" \t,:-"))
     place = re.sub(r"(?i)^(?:kaffe|fika|samling)[^,]*, (?:möte\W*)?", "", place)
     place = re.sub(r"^\(?[\s,]*([^()]*)\)$", r"\1", place)
     return re.sub(r"[\s,]*\t[\s,]*", ", ", place)
@@ -155,15 +136,10 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
         [
             entry
             for entry in entries
-            if _is_board_meeting_title(entry.title)
-            or not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}")
+            if _is_board_meeting_title(entry.title) or not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}")
         ]
     )
-    cancelled_days = {
-        entry.day
-        for entry in entries
-        if entry.loose and _CANCELLATION_NOTE_PATTERN.search(entry.title)
-    }
+    cancelled_days = {entry.day for entry in entries if entry.loose and _CANCELLATION_NOTE_PATTERN.search(entry.title)}
     timed_days = {entry.day for entry in entries if entry.starts_at}
     for entry in sorted(entries, key=lambda entry: str(entry.day)):
         if entry.loose and not entry.title and not entry.starts_at and entry.day in timed_days:
@@ -175,18 +151,14 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
             if unknown_words_by_title.get(title) and (
                 titles - {title} or (context.association and _OTHER_BOARD_PATTERN.search(title))
             ):
-                row = _ask_if_own_meeting(
-                    row, title, mapper, has_own=not all(unknown_words_by_title.values())
-                )
+                row = _ask_if_own_meeting(row, title, mapper, has_own=not all(unknown_words_by_title.values()))
             row = _apply_status_mapping(row, entry.remarks, mapper)
         if row.group == MEETING.name and isinstance(entry.day, date) and entry.day < context.today:
             row = replace(row, doubts={"": _PAST_DAY_WARNING, **row.doubts})
         identity = (row.group, *row.values.values())
         row = rows.setdefault(identity, row)
         if entry.cut_off:
-            rows[identity] = row.with_doubts(
-                {"": f"{row.doubts.get('', '')} {entry.cut_off}".strip()}
-            )
+            rows[identity] = row.with_doubts({"": f"{row.doubts.get('', '')} {entry.cut_off}".strip()})
     return list(rows.values())
 
 
@@ -194,35 +166,23 @@ def _get_title(entry: CalendarEntry) -> str:
     """Return the entry's title if it names the board, else a short heading above it."""
     if _is_board_meeting_title(entry.title):
         return entry.title
-    is_heading = len(entry.under.split()) <= _HEADING_WORDS and not _OTHER_EVENT_PATTERN.search(
-        entry.under
-    )
+    is_heading = len(entry.under.split()) <= _HEADING_WORDS and not _OTHER_EVENT_PATTERN.search(entry.under)
     return entry.under if is_heading else ""
 
 
 def _list_unknown_title_words(title: str, context: Context) -> list[str]:
     """Return the words of a title that name neither the board nor the association."""
-    rest = _CANCELLED_PATTERN.sub(
-        "", _BOARD_PATTERN.sub("", times.MONTH.sub("", _SUBJECT_PATTERN.sub("", title)))
-    )
+    rest = _CANCELLED_PATTERN.sub("", _BOARD_PATTERN.sub("", times.MONTH.sub("", _SUBJECT_PATTERN.sub("", title))))
     known_words = comparison_key(f"{context.association} {_USUAL_WORDS}")
     if not context.association and re.search(r"(?i)samordningsförb|finsam", title):
         return []
-    return [
-        word for word in re.findall(r"[^\W\d]{3,}", rest) if comparison_key(word) not in known_words
-    ]
+    return [word for word in re.findall(r"[^\W\d]{3,}", rest) if comparison_key(word) not in known_words]
 
 
 def _apply_status_mapping(row: ImportRow, remarks: Sequence[str], mapper: Mapper) -> ImportRow:
     """Leave out a meeting whose status is mapped as not held, and mark one whose is unknown."""
     for text in remarks:
-        suggestion = (
-            "off"
-            if _CANCELLED_PATTERN.search(text)
-            else "held"
-            if _CONFIRMED_PATTERN.fullmatch(text)
-            else ""
-        )
+        suggestion = "off" if _CANCELLED_PATTERN.search(text) else "held" if _CONFIRMED_PATTERN.fullmatch(text) else ""
         meaning = mapper.ask("Status eller anmärkning", text, _STATUS_OPTIONS, suggestion)
         if meaning != "held":
             doubts = {"": f"Det står ”{text[:80]}”. Blir sammanträdet av den dagen?"}
@@ -247,29 +207,19 @@ def _infer_missing_years(entries: Sequence[CalendarEntry]) -> None:
     previous = None
     for entry in entries:
         if entry.yearless and previous and is_rising:
-            same, following = (
-                times.parse_date_or_text(entry.yearless, previous.year + n) for n in (0, 1)
-            )
+            same, following = (times.parse_date_or_text(entry.yearless, previous.year + n) for n in (0, 1))
             turns = not isinstance(same, date) or (previous - same).days > _TURN_DAYS
             day = following if turns else same
             is_behind = not isinstance(entry.day, date) or (previous - entry.day).days > _TURN_DAYS
-            if (
-                is_behind
-                and isinstance(day, date)
-                and 0 <= (day - previous).days < _YEAR_DAYS - _TURN_DAYS
-            ):
+            if is_behind and isinstance(day, date) and 0 <= (day - previous).days < _YEAR_DAYS - _TURN_DAYS:
                 entry.day = day
                 entry.doubt = f"Året står inte vid dagen. Den läses som {day}, efter dagen före."
             elif is_behind:
-                entry.doubt = (
-                    "Året står inte vid dagen, och dagarna kommer inte i ordning. Stämmer året?"
-                )
+                entry.doubt = "Året står inte vid dagen, och dagarna kommer inte i ordning. Stämmer året?"
         previous = entry.day if isinstance(entry.day, date) else previous
 
 
-def _build_row(
-    entry: CalendarEntry, defaults: CalendarEntry, *, names_board: bool, has_times: bool
-) -> ImportRow:
+def _build_row(entry: CalendarEntry, defaults: CalendarEntry, *, names_board: bool, has_times: bool) -> ImportRow:
     """Build a meeting or other-day row.
 
     If the list never names the board, an entry that is called nothing else is its meeting.
@@ -279,29 +229,18 @@ def _build_row(
     if not _OTHER_EVENT_PATTERN.search(f"{entry.title} {entry.under}"):
         if not entry.title:
             return _build_meeting_row(entry, defaults)
-        if (
-            not names_board
-            and entry.loose
-            and (entry.starts_at or defaults.starts_at or not has_times)
-        ):
+        if not names_board and entry.loose and (entry.starts_at or defaults.starts_at or not has_times):
             return _build_meeting_row(replace(entry, place=_clean_place(entry.title)), defaults)
         if not names_board and entry.starts_at:
             return _build_meeting_row(entry, defaults, unsure=True)
     values = {"day": entry.day, "what": entry.title.partition("\t")[0] or entry.under}
-    meeting = {
-        "group": MEETING.name,
-        "values": format_row_fields(MEETING, _build_meeting_row(entry, defaults)),
-    }
+    meeting = {"group": MEETING.name, "values": format_row_fields(MEETING, _build_meeting_row(entry, defaults))}
     return ImportRow(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting})
 
 
-def _build_meeting_row(
-    entry: CalendarEntry, defaults: CalendarEntry, *, unsure: bool = False
-) -> ImportRow:
+def _build_meeting_row(entry: CalendarEntry, defaults: CalendarEntry, *, unsure: bool = False) -> ImportRow:
     """Build a meeting row with defaults and doubts; a cancelled meeting is left out."""
-    is_cancelled = (
-        entry.cancelled or _CANCELLED_PATTERN.search(f"{entry.title} {entry.place}") is not None
-    )
+    is_cancelled = entry.cancelled or _CANCELLED_PATTERN.search(f"{entry.title} {entry.place}") is not None
     doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
     hours = entry if entry.starts_at else defaults
     if entry.doubt:

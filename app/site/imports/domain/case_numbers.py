@@ -38,7 +38,5 @@ def list_alternative_spellings(number: str) -> list[str]:
     if parsed is None:
         return []
     formats = product("-/:.", range(1, 6))
-    variants = {
-        f"{parsed.year}{separator}{parsed.serial:0{digits}d}" for separator, digits in formats
-    }
+    variants = {f"{parsed.year}{separator}{parsed.serial:0{digits}d}" for separator, digits in formats}
     return sorted((variants | {f"{parsed.serial}/{parsed.year}"}) - {number})

@@ -43,12 +43,8 @@ _DEFAULT_PLACE_PATTERN = re.compile(
 )
 _INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
 _DOTTED_DATE_PATTERN = re.compile(r"(?m)(?:^|(?<=dag ))(\d\d?)\.(0?[1-9]|1[0-2])\.? ")  # "13.2"
-_LINE_OR_SENTENCE = re.compile(
-    r"\n|(?:(?<=\d\.)|(?<=[a-zåäö]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
-)
-_OTHER_BODY_DATE_PATTERN = re.compile(
-    rf"(?im) ?\(((?:presidi|bered|au\b|handlingar)[^()]*?{times.DAY.pattern})\)$"
-)
+_LINE_OR_SENTENCE = re.compile(r"\n|(?:(?<=\d\.)|(?<=[a-zåäö]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])")
+_OTHER_BODY_DATE_PATTERN = re.compile(rf"(?im) ?\(((?:presidi|bered|au\b|handlingar)[^()]*?{times.DAY.pattern})\)$")
 _DAY_OF_MONTH_PATTERN = re.compile(
     r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
 )
@@ -56,26 +52,20 @@ _MONTH_HEADING_PATTERN = re.compile(rf"{times.MONTH.pattern}(?: 20\d\d)?:?", re.
 _IRRELEVANT_LINE_PATTERN = re.compile(
     rf"{_MONTH_HEADING_PATTERN.pattern}|(?:ärenden?|tema|innehåll|dagordning):.*", re.IGNORECASE
 )
-_DAY_WITHOUT_MONTH_PATTERN = re.compile(
-    r"(?i)^\W*(?:\w+dag(?:en)? (?:den )?)?\d\d?(?![\d/-]|[.:]\d)"
-)
+_DAY_WITHOUT_MONTH_PATTERN = re.compile(r"(?i)^\W*(?:\w+dag(?:en)? (?:den )?)?\d\d?(?![\d/-]|[.:]\d)")
 _DATE_LABEL_PATTERN = re.compile(r"(?i)(?:datum|dag|när):")
 _LABEL = re.compile(r"(?i)^(?:[-•]\s+)?(?:datum|dag|när|tid|plats|lokal|var|möte \d\d?):\s*")
 _CROSSES = {"x", "✓", "✔"}
 _MAX_CARD_LINES = 5  # lines
 _MAX_TITLE_ROWS = 10  # rows above a head
 _MIN_MONTH_COLUMNS = 4  # months
-_LIST_METADATA_PATTERN = re.compile(
-    r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§|protokoll"
-)
+_LIST_METADATA_PATTERN = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§|protokoll")
 
 
 def read_entries(source: Source, mapper: Mapper) -> list[CalendarEntry]:
     """Parse calendar entries from tables with named columns and from lines of text."""
     titles = [
-        paragraph.text
-        for paragraph in source.paragraphs
-        if not times.DAY.search(times.normalize_text(paragraph.text))
+        paragraph.text for paragraph in source.paragraphs if not times.DAY.search(times.normalize_text(paragraph.text))
     ]
     parts = [
         part
@@ -88,19 +78,13 @@ def read_entries(source: Source, mapper: Mapper) -> list[CalendarEntry]:
         for head in heads
         if head and not head.table.hidden and head.columns.keys() & {"day", "board"}
         for entry in _parse_table_entries(head, [*titles, source.name], mapper)
-    ] or [
-        entry
-        for table in source.tables
-        for entry in _parse_month_grid(table, [*titles, source.name], mapper)
-    ]
+    ] or [entry for table in source.tables for entry in _parse_month_grid(table, [*titles, source.name], mapper)]
     if entries and source.separated:
         return entries
     # Lines beside the tables: "Presidiet: 29 maj".
     text_source = replace(source, blocks=tuple(source.paragraphs)) if entries else source
     table_days = {entry.day for entry in entries}
-    line_entries = [
-        entry for entry in _parse_line_entries(text_source, mapper) if entry.day not in table_days
-    ]
+    line_entries = [entry for entry in _parse_line_entries(text_source, mapper) if entry.day not in table_days]
     for entry in line_entries:
         mapper.use_text(entry.read)
     return entries + line_entries
@@ -127,9 +111,7 @@ def _contains_date(line: str) -> bool:
 
 def _is_period_heading(heading: str) -> bool:
     """Say whether a short heading names a year, a month or a term."""
-    is_part = _MONTH_HEADING_PATTERN.fullmatch(heading) or re.fullmatch(
-        r"(?i)(?:vår|höst)(?:en)?:?", heading
-    )
+    is_part = _MONTH_HEADING_PATTERN.fullmatch(heading) or re.fullmatch(r"(?i)(?:vår|höst)(?:en)?:?", heading)
     return bool(is_part or times.find_year(heading)) and len(heading.split()) <= _MAX_CARD_LINES
 
 
@@ -147,9 +129,7 @@ def _list_lines_per_date(source: Source) -> list[str]:
     for line in _LINE_OR_SENTENCE.split(text):
         month = line.split()[0] if _MONTH_HEADING_PATTERN.fullmatch(line) else month
         lacks_month = month and not _contains_date(line)
-        lines.append(
-            _DAY_WITHOUT_MONTH_PATTERN.sub(rf"\g<0> {month}", line) if lacks_month else line
-        )
+        lines.append(_DAY_WITHOUT_MONTH_PATTERN.sub(rf"\g<0> {month}", line) if lacks_month else line)
     return _join_date_cards(lines)
 
 
@@ -162,46 +142,31 @@ def _join_date_cards(lines: list[str]) -> list[str]:
     if len(timed_cards) < max(2, len(cards) / 3):
         return lines
     relevant_cards = (
-        [card_line for card_line in card if not _IRRELEVANT_LINE_PATTERN.fullmatch(card_line)]
-        for card in cards
+        [card_line for card_line in card if not _IRRELEVANT_LINE_PATTERN.fullmatch(card_line)] for card in cards
     )
     joined = ("\t".join(_LABEL.sub("", line) for line in card) for card in relevant_cards)
     return [*lines[: starts[0]], *joined]
 
 
 def _has_time_without_date(line: str) -> bool:
-    return not _contains_date(line) and isinstance(
-        times.extract_times(times.normalize_text(line))[0], time
-    )
+    return not _contains_date(line) and isinstance(times.extract_times(times.normalize_text(line))[0], time)
 
 
-def _parse_month_grid(
-    table: SourceTable, titles: list[str], mapper: Mapper
-) -> Iterator[CalendarEntry]:
+def _parse_month_grid(table: SourceTable, titles: list[str], mapper: Mapper) -> Iterator[CalendarEntry]:
     """Yield the days of a table with a column for each month and a row for each body."""
     for header_index, head in enumerate(table.lines[:_MAX_TITLE_ROWS]):
         months = [n for n, cell in enumerate(head.cells) if times.MONTH.fullmatch(cell.text)]
         if len(months) < _MIN_MONTH_COLUMNS:
             continue
-        year = times.find_year(
-            *(cell.text for cell in table.lines[: header_index + 1]), table.name, *titles
-        )
+        year = times.find_year(*(cell.text for cell in table.lines[: header_index + 1]), table.name, *titles)
         for line in table.lines[header_index + 1 :]:
-            other_texts = [
-                times.normalize_text(cell.text)
-                for n, cell in enumerate(line.cells)
-                if n not in months
-            ]
+            other_texts = [times.normalize_text(cell.text) for n, cell in enumerate(line.cells) if n not in months]
             starts_at, ends_at, words = times.extract_times("\t".join(other_texts))
             for column in months:
-                for match in _DAY_OF_MONTH_PATTERN.finditer(
-                    times.normalize_text(line.at(column).text)
-                ):
+                for match in _DAY_OF_MONTH_PATTERN.finditer(times.normalize_text(line.at(column).text)):
                     day = f"{match['day']} {head.at(column).text}"
                     entry = CalendarEntry(
-                        times.parse_date_or_text(day, year),
-                        "",
-                        *times.extract_times(match["rest"])[:2],
+                        times.parse_date_or_text(day, year), "", *times.extract_times(match["rest"])[:2]
                     )
                     if not entry.starts_at:
                         entry.starts_at, entry.ends_at = starts_at, ends_at
@@ -233,13 +198,9 @@ def parse_default_time_and_place(source: Source, mapper: Mapper) -> CalendarEntr
     return defaults
 
 
-def _parse_table_entries(
-    head: TableHeader, titles: list[str], mapper: Mapper
-) -> Iterator[CalendarEntry]:
+def _parse_table_entries(head: TableHeader, titles: list[str], mapper: Mapper) -> Iterator[CalendarEntry]:
     """Yield an entry for each dated row of a table, marking the cells read as used."""
-    year = times.find_year(
-        *(title_line.text for title_line in head.above), head.table.name, *titles
-    )
+    year = times.find_year(*(title_line.text for title_line in head.above), head.table.name, *titles)
     date_column = "day" if "day" in head.columns else "board"
     in_english = head.text(head.line, date_column).lower() == "start date" and not any(
         re.match(r"(?:1[3-9]|[23]\d)/", head.text(line, date_column)) for line in head.below
@@ -250,9 +211,7 @@ def _parse_table_entries(
         cells = {name: times.normalize_text(head.text(line, name)) for name in _COLUMNS}
         if re.fullmatch(r"(?:\w+ )?\d\d?", cells[date_column]):
             separator = "/" if cells["month"].isdecimal() else " "
-            cells[date_column] = (
-                f"{cells[date_column]}{separator}{cells['month']} {cells['year']}".strip()
-            )
+            cells[date_column] = f"{cells[date_column]}{separator}{cells['month']} {cells['year']}".strip()
         cells = {name: re.sub(r"(?<=\d)T(?=\d\d:)", " ", text) for name, text in cells.items()}
         if in_english:
             cells |= {name: _convert_us_date(cells[name]) for name in ("day", "ends_on")}
@@ -275,11 +234,7 @@ def _parse_table_entries(
             mapper.use_cells(cell for cell in line.cells if cell.text.lower() in _CROSSES)
             place = filter(None, (head.text(line, name) for name in ("place", "street", "town")))
             entry.place = " ".join("\n".join(place).replace("\n", ", ").split()) or entry.place
-            entry.under, entry.read, entry.where = (
-                heading or sheet,
-                line.text,
-                head.table.where(line),
-            )
+            entry.under, entry.read, entry.where = (heading or sheet, line.text, head.table.where(line))
             yield entry
         if date_column == "board":
             yield from _parse_other_date_columns(head, line, year, mapper)
@@ -317,20 +272,14 @@ def _parse_row_entry(date_text: str, cells: dict[str, str], year: int | None) ->
     if re.fullmatch(r"\d{4}-\d\d-\d\d", cells["starts_at"]):  # 9-12 is a day to Excel
         entry.starts_at = cells["starts_at"]
     elif cells["starts_at"]:
-        starts_at, ends_at, _ = times.extract_times(
-            "kl " + cells["starts_at"].lower().lstrip("kl. ")
-        )
+        starts_at, ends_at, _ = times.extract_times("kl " + cells["starts_at"].lower().lstrip("kl. "))
         entry.starts_at, entry.ends_at = starts_at, ends_at
     end_match = times.DAY.search(f"{cells['ends_on']} {cells['ends_at']}")
     if ends_at := times.DAY.sub("", cells["ends_at"]).strip():
         entry.ends_at = times.parse_time_or_text(ends_at)
     if entry.starts_at == entry.ends_at == time():  # Outlook's whole day
         entry.starts_at = entry.ends_at = ""
-    elif (
-        end_match
-        and entry.starts_at
-        and times.parse_date_or_text(end_match["day"], year) != entry.day
-    ):
+    elif end_match and entry.starts_at and times.parse_date_or_text(end_match["day"], year) != entry.day:
         entry.ends_on = times.parse_date_or_text(end_match["day"], year)
     return entry
 
@@ -346,9 +295,7 @@ def _parse_other_date_columns(
             column_name = head.line.at(column).text
             if not re.match(r"(?i)vecka|v\.?$|nr", column_name):
                 mapper.use_cells([cell, head.cell(line, "month")])
-                yield CalendarEntry(
-                    times.parse_date_or_text(match["day"], year), column_name, read=line.text
-                )
+                yield CalendarEntry(times.parse_date_or_text(match["day"], year), column_name, read=line.text)
 
 
 def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntry]:
@@ -374,9 +321,7 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
         if not any(re.sub(r"\W|och|samt", "", tail) for tail in rests[:-1]):
             rests = rests[-1:] * len(date_matches)  # "13/2, 24/4 och 12/6 kl 9–12"
         for date_match, rest in zip(date_matches, rests, strict=True):
-            entry = _build_entry(
-                date_match, f"{before}\t{rest}", times.find_year(date_matches[-1][0]) or year
-            )
+            entry = _build_entry(date_match, f"{before}\t{rest}", times.find_year(date_matches[-1][0]) or year)
             entry.under, entry.read, entry.loose = heading, line, True
             yield entry
 
@@ -384,13 +329,9 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
 def _build_entry(date_match: re.Match[str], rest: str, year: int | None) -> CalendarEntry:
     """Build an entry from a date and the times after it; other text goes in ``title``."""
     starts_at, ends_at, rest = times.extract_times(rest)
-    words = "\t".join(
-        filter(None, (part.strip(_STRIP_CHARS) for part in re.split(r"[\t\n]", rest)))
-    )
+    words = "\t".join(filter(None, (part.strip(_STRIP_CHARS) for part in re.split(r"[\t\n]", rest))))
     weekday = "" if date_match["first"] else (date_match["weekday"] or "").replace(",", "")
-    entry = CalendarEntry(
-        times.parse_date_or_text(weekday + date_match["day"], year), words, starts_at, ends_at
-    )
+    entry = CalendarEntry(times.parse_date_or_text(weekday + date_match["day"], year), words, starts_at, ends_at)
     if isinstance(times.parse_date_or_text(date_match["day"]), str) and not date_match["first"]:
         entry.yearless = weekday + date_match["day"]
     if isinstance(entry.day, str) and year and not times.YEAR.search(entry.day[-5:]):

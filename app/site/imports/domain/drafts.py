@@ -7,14 +7,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.kernel.text.cleaning import clean_text
-from app.site.imports.domain.rows import (
-    Field,
-    Group,
-    ImportRow,
-    Type,
-    format_row_fields,
-    validate_row,
-)
+from app.site.imports.domain.rows import Field, Group, ImportRow, Type, format_row_fields, validate_row
 
 
 class MoveState(StrEnum):
@@ -53,9 +46,7 @@ def serialize_row(groups: Mapping[str, Group], row: ImportRow) -> dict[str, Any]
 
 
 def _load_raw_row(stored_row: Mapping[str, Any]) -> ImportRow:
-    row_fields = {
-        name: value for name, value in stored_row.items() if name not in {"refused", "children"}
-    }
+    row_fields = {name: value for name, value in stored_row.items() if name not in {"refused", "children"}}
     return ImportRow(**row_fields, children=tuple(map(_load_raw_row, stored_row["children"])))
 
 
@@ -76,10 +67,7 @@ class RowCorrection:
 
 
 def apply_corrections(
-    groups: Mapping[str, Group],
-    stored_row: Mapping[str, Any],
-    place: str,
-    corrections: Mapping[str, RowCorrection],
+    groups: Mapping[str, Group], stored_row: Mapping[str, Any], place: str, corrections: Mapping[str, RowCorrection]
 ) -> dict[str, Any]:
     """Apply corrections to a draft's row, clearing the doubts about changed fields."""
 
@@ -87,16 +75,8 @@ def apply_corrections(
         if row_place not in corrections:
             return row
         unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
-        entered = {
-            name: clean_text(text)
-            for name, text in corrections[row_place].values.items()
-            if name in row.values
-        }
-        submitted = {
-            k: text
-            for k, text in (unticked | entered).items()
-            if k not in corrections[row_place].untouched
-        }
+        entered = {name: clean_text(text) for name, text in corrections[row_place].values.items() if name in row.values}
+        submitted = {k: text for k, text in (unticked | entered).items() if k not in corrections[row_place].untouched}
         changed = {name for name, text in submitted.items() if text != row.values[name]}
         doubts = {name: text for name, text in row.doubts.items() if name not in changed}
         left_out = row.left_out if (ticked := corrections[row_place].left_out) is None else ticked
@@ -106,15 +86,11 @@ def apply_corrections(
         return dict(stored_row)
     row = _load_raw_row(stored_row)
     children = tuple(correct_row(child, f"{place}-{n}") for n, child in enumerate(row.children))
-    return serialize_row(
-        groups, validate_row(groups, replace(correct_row(row, place), children=children))
-    )
+    return serialize_row(groups, validate_row(groups, replace(correct_row(row, place), children=children)))
 
 
 def carry_over_corrections(
-    before: Sequence[Mapping[str, Any]],
-    edited: Sequence[Mapping[str, Any]],
-    after: Sequence[Mapping[str, Any]],
+    before: Sequence[Mapping[str, Any]], edited: Sequence[Mapping[str, Any]], after: Sequence[Mapping[str, Any]]
 ) -> list[dict[str, Any]]:
     """Return the rows of a new reading with the corrections that were made to the last one."""
     pairs = dict(zip(_list_row_keys(before), zip(before, edited, strict=False), strict=True))
@@ -124,31 +100,22 @@ def carry_over_corrections(
         if new["group"] != old["group"]:  # turned into another sort of row
             rows.append(dict(new))
             continue
-        changed_values = {
-            name: text for name, text in new["values"].items() if text != old["values"][name]
-        }
+        changed_values = {name: text for name, text in new["values"].items() if text != old["values"][name]}
         added = new["children"][len(old["children"]) :]
         rows.append(
             {
                 **row,
                 "values": row["values"] | changed_values,
-                "doubts": {
-                    name: text for name, text in row["doubts"].items() if name not in changed_values
-                },
+                "doubts": {name: text for name, text in row["doubts"].items() if name not in changed_values},
                 "left_out": (row if new["left_out"] == old["left_out"] else new)["left_out"],
-                "children": [
-                    *carry_over_corrections(old["children"], new["children"], row["children"]),
-                    *added,
-                ],
+                "children": [*carry_over_corrections(old["children"], new["children"], row["children"]), *added],
             }
         )
     return rows
 
 
 def list_orphans(
-    before: Sequence[Mapping[str, Any]],
-    edited: Sequence[Mapping[str, Any]],
-    after: Sequence[Mapping[str, Any]],
+    before: Sequence[Mapping[str, Any]], edited: Sequence[Mapping[str, Any]], after: Sequence[Mapping[str, Any]]
 ) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
     """List the corrected rows that a new reading lacks, as (original, corrected) pairs."""
     present = set(_list_row_keys(after))
@@ -182,16 +149,12 @@ def fill_shared_answers(
     """Copy one row's answers to the draft rows that have the same open questions."""
     filled_rows = []
     for stored_row in rows:
-        names = list_shared_questions(
-            groups[stored_row["group"]], deserialize_row(groups, stored_row)
-        )
+        names = list_shared_questions(groups[stored_row["group"]], deserialize_row(groups, stored_row))
         if stored_row["extra"].get("list") != answered_row["extra"].get("list"):
             names = set()
         answers = {name: text for name in names if (text := answered_row["values"].get(name))}
         doubts = {name: text for name, text in stored_row["doubts"].items() if name not in answers}
-        filled_rows.append(
-            {**stored_row, "values": stored_row["values"] | answers, "doubts": doubts}
-        )
+        filled_rows.append({**stored_row, "values": stored_row["values"] | answers, "doubts": doubts})
     return filled_rows
 
 
@@ -200,25 +163,19 @@ def will_be_saved(groups: Mapping[str, Group], row: ImportRow) -> bool:
     return groups[row.group].saved and not row.left_out
 
 
-def list_faults(
-    groups: Mapping[str, Group], row: ImportRow
-) -> Iterator[tuple[int | None, str, str]]:
+def list_faults(groups: Mapping[str, Group], row: ImportRow) -> Iterator[tuple[int | None, str, str]]:
     """Yield the errors that block saving a row: (child index or None, field, message)."""
     if will_be_saved(groups, row):
         for child_index, checked_row in ((None, row), *enumerate(row.children)):
             if will_be_saved(groups, checked_row):
-                yield from (
-                    (child_index, name, message) for name, message in checked_row.faults.items()
-                )
+                yield from ((child_index, name, message) for name, message in checked_row.faults.items())
 
 
 def format_row_title(group: Group, row: ImportRow) -> str:
     texts_by_field = format_row_fields(group, row)
     fields = {field.name: field for field in group.fields}
     title_text = "".join(
-        _format_title_part(fields[name], texts_by_field[name])
-        for name in group.title
-        if texts_by_field[name]
+        _format_title_part(fields[name], texts_by_field[name]) for name in group.title if texts_by_field[name]
     )
     title_text = title_text and f"{group.title_prefix} {title_text}"
     return " ".join(title_text.split())[:120] or row.where or group.label

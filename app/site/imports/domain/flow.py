@@ -8,12 +8,8 @@ from app.site.imports.domain.source import Source, SourceParagraph, SourceTable
 
 _BROKEN_LINE_PATTERN = re.compile(r"(?:\w[-–]|\d/)$")
 _LIST_MARKER_PATTERN = re.compile(r"•|[-–*] |\d\d?[.)] ")
-_EMAIL_HEADER_PATTERN = re.compile(
-    r"(?i)(?:från|from):\s+\D|(?:skickat|sent):\s|datum: .*\d:\d\d|.* skrev .*:$"
-)
-_FAREWELL = re.compile(
-    r"(?i)(?:(?:(?:med|många|bästa|varma|vänliga?) )*(?:hälsning(?:ar)?|vänligen)|m\.?vh)\b"
-)
+_EMAIL_HEADER_PATTERN = re.compile(r"(?i)(?:från|from):\s+\D|(?:skickat|sent):\s|datum: .*\d:\d\d|.* skrev .*:$")
+_FAREWELL = re.compile(r"(?i)(?:(?:(?:med|många|bästa|varma|vänliga?) )*(?:hälsning(?:ar)?|vänligen)|m\.?vh)\b")
 _MAX_SIGNATURE_LINES = 10  # lines
 
 
@@ -39,16 +35,8 @@ def reflow_paragraphs(source: Source, starts_paragraph: Callable[[str, str], obj
     blocks: list[SourceParagraph | SourceTable] = []
     for block in source.blocks:
         previous = blocks[-1] if blocks else None
-        if (
-            isinstance(previous, SourceParagraph)
-            and isinstance(block, SourceParagraph)
-            and previous.wrapped
-        ):
-            is_separate = (
-                previous.bold != block.bold
-                or "\t" in block.text
-                or _LIST_MARKER_PATTERN.match(block.text)
-            )
+        if isinstance(previous, SourceParagraph) and isinstance(block, SourceParagraph) and previous.wrapped:
+            is_separate = previous.bold != block.bold or "\t" in block.text or _LIST_MARKER_PATTERN.match(block.text)
             if not is_separate and not starts_paragraph(previous.text, block.text):
                 blocks[-1] = replace(block, text=join_wrapped_lines(previous.text, block.text))
                 continue
@@ -61,18 +49,12 @@ def strip_email_wrapping(source: Source) -> Source:
     return replace(source, blocks=tuple(_list_email_body_blocks(source.blocks)))
 
 
-def _list_email_body_blocks(
-    blocks: Iterable[SourceParagraph | SourceTable],
-) -> Iterator[SourceParagraph | SourceTable]:
+def _list_email_body_blocks(blocks: Iterable[SourceParagraph | SourceTable]) -> Iterator[SourceParagraph | SourceTable]:
     signature_lines_left = 0  # lines that may still be of a signature
     for block in blocks:
         text = block.text if isinstance(block, SourceParagraph) else ""
-        is_header = _EMAIL_HEADER_PATTERN.match(
-            text
-        )  # also of a mail that is quoted below the signature
+        is_header = _EMAIL_HEADER_PATTERN.match(text)  # also of a mail that is quoted below the signature
         signature_lines_left = max(signature_lines_left - 1, 0) if text and not is_header else 0
-        signature_lines_left = (
-            _MAX_SIGNATURE_LINES if _FAREWELL.match(text) else signature_lines_left
-        )
+        signature_lines_left = _MAX_SIGNATURE_LINES if _FAREWELL.match(text) else signature_lines_left
         if not signature_lines_left and not is_header:
             yield block

@@ -14,9 +14,7 @@ Amount = tuple[int | None, int | str]
 SMALLEST_GRANT = 500_000  # öre
 
 _PROPER = r"[A-ZÅÄÖ][\w-]+"
-PARTY_PATTERN = re.compile(
-    rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
-)
+PARTY_PATTERN = re.compile(rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan")
 _UNITS = r"tkr|kkr|ksek|tsek|mkr|mnkr|msek|tusen(?:tals?)?|miljon(?:er)?"
 _MONEY = re.compile(
     r"(?<![\d,.])(?:(?:\d{1,3}(?:[ .]\d{3})+|\d+)(?:[,.]\d+)?"
@@ -25,12 +23,8 @@ _MONEY = re.compile(
     re.IGNORECASE,
 )
 _UNIT = re.compile(rf"\b(?:{_UNITS})\b", re.IGNORECASE)
-_TOTAL_PATTERN = re.compile(
-    r"\b(?:total\w*|sammanlagt|summa|tillsammans)\W*(?:\w+ )?$", re.IGNORECASE
-)
-_NOT_GRANTED_PATTERN = re.compile(
-    r"\b(?:sökt\w*|utbetal\w*|förbruk\w*)\W*(?:\w+ )?$", re.IGNORECASE
-)
+_TOTAL_PATTERN = re.compile(r"\b(?:total\w*|sammanlagt|summa|tillsammans)\W*(?:\w+ )?$", re.IGNORECASE)
+_NOT_GRANTED_PATTERN = re.compile(r"\b(?:sökt\w*|utbetal\w*|förbruk\w*)\W*(?:\w+ )?$", re.IGNORECASE)
 _YEARLY = re.compile(r"per år|/ ?år\b|årligen|om året|vardera", re.IGNORECASE)
 _CASE = re.compile(
     r"\b(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:\s]*"
@@ -87,9 +81,7 @@ def find_amount_unit(*texts: str) -> str:
 
 def parse_amount(text: str, unit: str = "") -> int | str:
     """Parse an amount to öre, or return the text; ``unit`` applies to a bare number."""
-    return times.parse_or_keep_text(
-        parsing.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text
-    )
+    return times.parse_or_keep_text(parsing.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text)
 
 
 def may_be_grant(text: str, unit: str) -> bool:
@@ -115,9 +107,7 @@ def has_prose_between_amounts(text: str) -> bool:
 
 def find_first_fact_index(text: str) -> int:
     """Return the index of the first date, amount, § or case number, else the length."""
-    matches = (
-        pattern.search(text) for pattern in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE)
-    )
+    matches = (pattern.search(text) for pattern in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE))
     return min((match.start() for match in matches if match), default=len(text))
 
 
@@ -137,9 +127,7 @@ def extract_decision(facts: GrantFacts, text: str) -> str:
 
 def extract_period(facts: GrantFacts, text: str) -> str:
     """Store the period in ``facts``, preferring dates to years; return the remaining text."""
-    periods = [
-        match for match in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", match[0])
-    ]
+    periods = [match for match in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", match[0])]
     if longest := max(periods, key=lambda match: len(match[0]), default=None):
         facts.starts_on, facts.ends_on = times.parse_period(longest)
         return _remove_match(text, longest)
@@ -150,29 +138,20 @@ def extract_decision_date(facts: GrantFacts, text: str) -> str:
     """Store the decision date (or the only date) in ``facts``; return the remaining text."""
     date_matches = list(times.DAY.finditer(text))
     decision_matches = (
-        match
-        for match in date_matches
-        if _DECIDED.search(text[max(0, match.start() - 30) : match.start()])
+        match for match in date_matches if _DECIDED.search(text[max(0, match.start() - 30) : match.start()])
     )
-    if decision_match := next(
-        decision_matches, date_matches[0] if len(date_matches) == 1 else None
-    ):
+    if decision_match := next(decision_matches, date_matches[0] if len(date_matches) == 1 else None):
         facts.decided_on = times.parse_date_or_text(decision_match["day"])
     return times.DAY.sub(";", text)
 
 
 def parse_yearly_amounts(text: str, years: range, unit: str = "") -> list[Amount]:
     """Parse the amounts in a text without dates, each with its adjacent year."""
-    all_matches = [
-        match
-        for match in _MONEY.finditer(text)
-        if not _NOT_GRANTED_PATTERN.search(text[: match.start()])
-    ]
+    all_matches = [match for match in _MONEY.finditer(text) if not _NOT_GRANTED_PATTERN.search(text[: match.start()])]
     parts = [
         match
         for match in all_matches
-        if not _TOTAL_PATTERN.search(text[: match.start()])
-        and not re.match(r"\W*varav", text[match.end() :])
+        if not _TOTAL_PATTERN.search(text[: match.start()]) and not re.match(r"\W*varav", text[match.end() :])
     ] or all_matches
     amounts = [parse_amount(match[0], unit) for match in parts]
     blanked = _MONEY.sub(lambda match: " " * len(match[0]), text)
@@ -182,18 +161,13 @@ def parse_yearly_amounts(text: str, years: range, unit: str = "") -> list[Amount
     if not parts or len(year_matches) < len(parts):
         return [(None, amount) for amount in amounts]
     after = [
-        next((year_match for year_match in year_matches if year_match.start() >= match.end()), None)
-        for match in parts
+        next((year_match for year_match in year_matches if year_match.start() >= match.end()), None) for match in parts
     ]
     before = [
-        next(
-            (year_match for year_match in year_matches[::-1] if year_match.end() <= match.start()),
-            None,
-        )
+        next((year_match for year_match in year_matches[::-1] if year_match.end() <= match.start()), None)
         for match in parts
     ]
     paired = after if None not in after and len(set(after)) == len(after) else before
     return [
-        (int(year_match[0]) if year_match else None, amount)
-        for year_match, amount in zip(paired, amounts, strict=True)
+        (int(year_match[0]) if year_match else None, amount) for year_match, amount in zip(paired, amounts, strict=True)
     ]

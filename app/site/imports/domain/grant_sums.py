@@ -36,10 +36,7 @@ class RowClassifier:
         self.items = [
             index
             for index, line in enumerate(head.below)
-            if (
-                self._has_facts(line)
-                and (self._is_dated(line) or not self._is_labelled_as_sum(line))
-            )
+            if (self._has_facts(line) and (self._is_dated(line) or not self._is_labelled_as_sum(line)))
             or not (self._is_labelled_as_sum(line) or (self.has_facts and head.text(line, "name")))
         ]
 
@@ -80,11 +77,7 @@ class RowClassifier:
         runs = (
             (n for n in reversed(self.items) if n < index),
             (n for n in self.items if n > index),
-            (
-                n
-                for n in self.items
-                if n != index and self.head.text(self.head.below[n], "year") == str(year)
-            ),
+            (n for n in self.items if n != index and self.head.text(self.head.below[n], "year") == str(year)),
         )
         return max(self._count_rows_to_reach(self.amounts[index], run) for run in runs)
 
@@ -103,8 +96,6 @@ class RowClassifier:
 def _read_amounts(line: SourceLine, columns: Sequence[int]) -> Counter[int]:
     texts = {n: times.normalize_text(line.at(n).text) for n in columns}
     amounts = {
-        n: grant_facts.parse_amount(text)
-        for n, text in texts.items()
-        if not EMPTY_AMOUNT_PATTERN.fullmatch(text)
+        n: grant_facts.parse_amount(text) for n, text in texts.items() if not EMPTY_AMOUNT_PATTERN.fullmatch(text)
     }
     return Counter({n: amount for n, amount in amounts.items() if isinstance(amount, int)})

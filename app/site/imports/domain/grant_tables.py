@@ -13,14 +13,7 @@ from app.site.imports.domain.grant_words import GRANTED, NOT_GRANTED
 from app.site.imports.domain.headers import TableHeader, split_stacked_tables, transpose_if_sideways
 from app.site.imports.domain.mapping import Mapper
 from app.site.imports.domain.rows import Context, parse_day
-from app.site.imports.domain.source import (
-    Source,
-    SourceCell,
-    SourceLine,
-    SourceParagraph,
-    SourceTable,
-    comparison_key,
-)
+from app.site.imports.domain.source import Source, SourceCell, SourceLine, SourceParagraph, SourceTable, comparison_key
 
 _ASIDE = re.compile(r"(?:\(|, | [-–] )([^()]+)")  # after a name
 _WITH_OWNER = re.compile(rf"(.+?)(?:, | [-–/] | \()({grant_facts.PARTY_PATTERN.pattern})\)?")
@@ -55,10 +48,7 @@ def _list_tables(source: Source) -> list[tuple[SourceTable, str]]:
     years = {table: times.find_year(caption) for table, caption in captions.items()}
     by_year = len(set(years.values()) - {None}) > 1
     return [
-        (
-            replace(table, name=str(years.get(table) or "")) if by_year else table,
-            captions.get(table, ""),
-        )
+        (replace(table, name=str(years.get(table) or "")) if by_year else table, captions.get(table, ""))
         for table in source.tables
     ]
 
@@ -67,12 +57,7 @@ class _Sheet:
     """A table, with what its titles and notes say of all its rows."""
 
     def __init__(
-        self,
-        head: TableHeader,
-        names: Mapping[int, str],
-        caption: str,
-        notes: list[str],
-        mapper: Mapper,
+        self, head: TableHeader, names: Mapping[int, str], caption: str, notes: list[str], mapper: Mapper
     ) -> None:
         self.head, self.names, self.mapper = head, names, mapper
         above = [line.text for line in head.above[::-1]]
@@ -89,9 +74,7 @@ class _Sheet:
     def read_rows(self, *, is_only_table: bool) -> Iterator[GrantFacts]:
         """Yield the initiatives; rows other than those, headings and totals stay unused."""
         sums = RowClassifier(self.head, self.money)
-        statuses = _Statuses(
-            self.head, self.mapper, self.labels if self.money else [], is_alone=is_only_table
-        )
+        statuses = _Statuses(self.head, self.mapper, self.labels if self.money else [], is_alone=is_only_table)
         previous, owner, heading = GrantFacts(), "", tuple[SourceCell, ...]()
         for index, line in enumerate(self.head.below):
             if len(set(line.filled)) == 1 and not any(line.at(n).text for n in self.money):
@@ -132,9 +115,7 @@ class _Sheet:
         )
         period = self.text(line, "period").replace("\n", " ")
         if grant_facts.extract_period(facts, period) == period and period:
-            facts.starts_on, facts.ends_on = (
-                times.parse_period_bound(period, last=end) for end in (False, True)
-            )
+            facts.starts_on, facts.ends_on = (times.parse_period_bound(period, last=end) for end in (False, True))
         if extension := re.search(rf"(?i)förläng.*?{times.DAY.pattern}", period):
             facts.ends_on = times.parse_date_or_text(extension["day"])
         facts.amounts = list(self._read_amounts(line, facts))
@@ -155,9 +136,7 @@ class _Sheet:
         total = grant_facts.parse_amount(text, self._get_unit(line, column))
         if total == sum(ore for _, ore in facts.amounts if isinstance(ore, int)):
             return ""
-        return (
-            f"Åren blir inte {text} tillsammans, som det står under ”{self.names.get(column, '')}”."
-        )
+        return f"Åren blir inte {text} tillsammans, som det står under ”{self.names.get(column, '')}”."
 
     def _read_decision(self, facts: GrantFacts, line: SourceLine) -> str:
         """Store the decision's date, § and case in ``facts``; return the other words."""
@@ -165,9 +144,7 @@ class _Sheet:
         decided = str(times.parse_or_keep_text(parse_day, self.text(line, "decided_on")))
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
-        rest = grant_facts.extract_decision_date(
-            facts, grant_facts.extract_decision(facts, f"{decided} ; {number}")
-        )
+        rest = grant_facts.extract_decision_date(facts, grant_facts.extract_decision(facts, f"{decided} ; {number}"))
         facts.case = case_numbers.parse_case_number(self.head.cell(line, "case")) or facts.case
         return " ".join(re.findall(r"[^\W\d]+", rest))
 
@@ -175,31 +152,21 @@ class _Sheet:
         """Yield a row's (year, amount) pairs; a per-year amount also sets a doubt."""
         years_by_ordinal = dict(enumerate(facts.years, start=1))  # "År 1"
         for column, year in sorted(self.head.years.items(), key=lambda pair: pair[::-1]):
-            if not EMPTY_AMOUNT_PATTERN.fullmatch(
-                text := times.normalize_text(line.at(column).text)
-            ):
-                yield (
-                    years_by_ordinal.get(year, year),
-                    grant_facts.parse_amount(text, self._get_unit(line, column)),
-                )
+            if not EMPTY_AMOUNT_PATTERN.fullmatch(text := times.normalize_text(line.at(column).text)):
+                yield (years_by_ordinal.get(year, year), grant_facts.parse_amount(text, self._get_unit(line, column)))
         text = self.text(line, "amount")
         if self.head.years or EMPTY_AMOUNT_PATTERN.fullmatch(text):
             return
         unit = self._get_unit(line, self.head.columns["amount"])
         amount = grant_facts.parse_amount(text, unit)
-        if isinstance(amount, str) and (
-            amounts := grant_facts.parse_yearly_amounts(text, facts.years, unit)
-        ):
+        if isinstance(amount, str) and (amounts := grant_facts.parse_yearly_amounts(text, facts.years, unit)):
             yield from amounts
         elif re.search(r"(?i)årsbudget|per år", self.text(self.head.line, "amount")):
             facts.doubt = "Beloppet gäller per år. Ändra det för ett år som inte är helt."
             yield from ((year, amount) for year in facts.years or [None])
         else:
             sheet = self.head.table.name if comparison_key(self.head.table.name).isdecimal() else ""
-            yield (
-                times.find_year(re.sub(r"^2 (?=\d{3}$)", "2", self.text(line, "year")), sheet),
-                amount,
-            )
+            yield (times.find_year(re.sub(r"^2 (?=\d{3}$)", "2", self.text(line, "year")), sheet), amount)
 
 
 class _Statuses:
@@ -209,28 +176,17 @@ class _Statuses:
     their rows are kept and marked.
     """
 
-    def __init__(
-        self, head: TableHeader, mapper: Mapper, labels: list[str], *, is_alone: bool
-    ) -> None:
+    def __init__(self, head: TableHeader, mapper: Mapper, labels: list[str], *, is_alone: bool) -> None:
         self.head, self.mapper = head, mapper
-        names = {
-            head.text(line, name)
-            for line in head.below
-            if line.filled[1:]
-            for name in ("name", "owner")
-        }
+        names = {head.text(line, name) for line in head.below if line.filled[1:] for name in ("name", "owner")}
         self.known = frozenset(grant_words.split_words(" ".join(names)))
         # The person has said what the only table holds, so only a title against it is asked about.
         self.labels = [
-            label
-            for label in labels
-            if not is_alone or grant_words.guess_status(label, self.known) == NOT_GRANTED
+            label for label in labels if not is_alone or grant_words.guess_status(label, self.known) == NOT_GRANTED
         ]
         self.is_alone = is_alone
         self.heading, self.headings_are_statuses = "", False
-        self.has_statuses = any(
-            grant_words.says_granted(head.text(line, "state")) for line in head.below
-        )
+        self.has_statuses = any(grant_words.says_granted(head.text(line, "state")) for line in head.below)
 
     def enter_heading(self, text: str) -> str:
         """Note the heading of the following rows; return it if it may be their owner."""
@@ -258,22 +214,14 @@ class _Statuses:
         self._ask_label(facts, "Beslut", decision)
 
     def _ask_label(
-        self,
-        facts: GrantFacts,
-        topic: str,
-        text: str,
-        *,
-        is_sure: bool = True,
-        is_status: bool = False,
+        self, facts: GrantFacts, topic: str, text: str, *, is_sure: bool = True, is_status: bool = False
     ) -> None:
         """Ask about a title, heading or decision text, unless it suggests granted."""
         suggestion = grant_words.guess_status(text, self.known)
         if suggestion != GRANTED and not grant_words.says_granted(text):
             self._ask(facts, topic, text, suggestion if is_sure else "", is_status=is_status)
 
-    def _ask(
-        self, facts: GrantFacts, topic: str, text: str, suggestion: str, *, is_status: bool = False
-    ) -> None:
+    def _ask(self, facts: GrantFacts, topic: str, text: str, suggestion: str, *, is_status: bool = False) -> None:
         """Ask if a text means granted, and mark the row as omitted or doubtful if not."""
         meaning = self.mapper.ask(topic, text, grant_words.OPTIONS, suggestion, required=True)
         question = f"Det framgår inte om ”{text[:80]}” betyder att insatsen är beviljad."

@@ -18,9 +18,7 @@ _CONTINUATION_PATTERN = re.compile(
 )
 _TITLE = re.compile(r"insatser|förteckning|sammanställning|samordningsförbund|^sid", re.IGNORECASE)
 _SUM = re.compile(r"(?:summa|totalt|sammanlagt|s:a)\b", re.IGNORECASE)
-_NEXT_LABEL = re.compile(
-    r"[.,;] (?=(?:\w*[äÄ]gare|Huvudman|Period|Start\w*|Slut\w*|Beviljat|Belopp|Beslut):)"
-)
+_NEXT_LABEL = re.compile(r"[.,;] (?=(?:\w*[äÄ]gare|Huvudman|Period|Start\w*|Slut\w*|Beviljat|Belopp|Beslut):)")
 _BULLET = re.compile(r"^(?:[-•*·]|\d\d?[.)])\s+")
 _ENDS = (
     r"(?=[,;:(\t\n]|\.(?:\s|$)| - |$| (?:drivs|driver|ansvarar|äger|ägs"
@@ -29,9 +27,7 @@ _ENDS = (
     r"|och (?:pågår|löper|har|får|fick|bevilja\w*))\b|(?: för)? \d)"
 )
 _NAME = re.compile(rf"(.+?){_ENDS}")
-_NAMED_INITIATIVE_PATTERN = re.compile(
-    rf"\b(?i:insatsen|projektet|förstudien) (?:[”\"]([^”\"]+)|([A-ZÅÄÖ].*?){_ENDS})"
-)
+_NAMED_INITIATIVE_PATTERN = re.compile(rf"\b(?i:insatsen|projektet|förstudien) (?:[”\"]([^”\"]+)|([A-ZÅÄÖ].*?){_ENDS})")
 _OWNER_PATTERN = re.compile(
     rf"\b(?i:(?:\w*ägare|huvudman)(?: är|:)?|drivs av|ägs av|hos) ([A-ZÅÄÖ].*?){_ENDS}"
     r"|\bmed ([A-ZÅÄÖ][^,.]*?) som (?:\w*ägare|huvudman)"
@@ -101,27 +97,15 @@ def _group_lines_by_initiative(source: Source) -> list[list[str]]:
         flat, label = times.normalize_text(line), _split_label(line)[0]
         has_no_facts = grant_facts.find_first_fact_index(flat) == len(flat)
         title = has_no_facts and not label and _TITLE.search(line)
-        if (
-            title
-            or _SUM.match(line)
-            or (_OTHERS_MONEY.match(line) and _contains_amount(groups[-1]))
-        ):
+        if title or _SUM.match(line) or (_OTHERS_MONEY.match(line) and _contains_amount(groups[-1])):
             continue
         is_a_name = has_no_facts and len(line) < _LONGEST_NAME and not line.endswith(".")
         has_amount = _contains_amount(groups[-1])
-        may_start_group = (
-            not label
-            and not _CONTINUATION_PATTERN.match(flat)
-            and not PARTY_PATTERN.fullmatch(line)
-        )
+        may_start_group = not label and not _CONTINUATION_PATTERN.match(flat) and not PARTY_PATTERN.fullmatch(line)
         name_match = (
-            _NAMED_INITIATIVE_PATTERN.search(flat)
-            if has_amount and grant_facts.contains_amount(flat)
-            else None
+            _NAMED_INITIATIVE_PATTERN.search(flat) if has_amount and grant_facts.contains_amount(flat) else None
         )
-        names_other_initiative = name_match and (name_match[1] or name_match[2]) not in " ".join(
-            groups[-1]
-        )
+        names_other_initiative = name_match and (name_match[1] or name_match[2]) not in " ".join(groups[-1])
         if (
             label == "name"
             or names_other_initiative
@@ -140,22 +124,14 @@ def _parse_facts(lines: list[str]) -> GrantFacts:
         if label in {"name", "owner", "direction"}:
             setattr(facts, label, value.rstrip("."))
         elif label in {"starts_on", "ends_on"}:
-            setattr(
-                facts,
-                label,
-                times.parse_period_bound(times.normalize_text(value), last=label == "ends_on"),
-            )
+            setattr(facts, label, times.parse_period_bound(times.normalize_text(value), last=label == "ends_on"))
         else:
             unlabelled_lines.append(times.normalize_text(line))
     text = "\n".join(unlabelled_lines)
     _extract_name_and_owner(facts, text)
-    text = text.replace(
-        times.normalize_text(facts.name), "", 1
-    )  # a year in its name is none of the money's
+    text = text.replace(times.normalize_text(facts.name), "", 1)  # a year in its name is none of the money's
     text = grant_facts.extract_period(facts, grant_facts.extract_decision(facts, text))
-    facts.amounts = grant_facts.parse_yearly_amounts(
-        grant_facts.extract_decision_date(facts, text), facts.years
-    )
+    facts.amounts = grant_facts.parse_yearly_amounts(grant_facts.extract_decision_date(facts, text), facts.years)
     if match := _NOT_COUNTED.search(" ".join(text.split())):
         facts.doubt = f"Det står ”{match[0]}”. Räkna själv ut vad som gäller för varje år."
     elif grant_facts.has_prose_between_amounts(text):
@@ -168,9 +144,7 @@ def _extract_name_and_owner(facts: GrantFacts, text: str) -> None:
     lead = text[: grant_facts.find_first_fact_index(text)]
     parts = [part.strip('”" .:') for part in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
     parts = [
-        part
-        for part in parts
-        if part and not _CONTINUATION_PATTERN.match(part) and comparison_key(part) not in _LABELS
+        part for part in parts if part and not _CONTINUATION_PATTERN.match(part) and comparison_key(part) not in _LABELS
     ]
     name_match, owner_match, party = (
         _NAMED_INITIATIVE_PATTERN.search(text),
@@ -182,9 +156,7 @@ def _extract_name_and_owner(facts: GrantFacts, text: str) -> None:
     name = parts[0] if parts else ""
     if name_match and not text.startswith(f"{name}\n"):
         name = name_match[1] or name_match[2]
-    elif not re.match(rf"{re.escape(name)}(?:[,\t\n]| \(| - |$)", text) or _OWNER_PATTERN.search(
-        name
-    ):
+    elif not re.match(rf"{re.escape(name)}(?:[,\t\n]| \(| - |$)", text) or _OWNER_PATTERN.search(name):
         name = match[1] if (match := _NAME.match(name)) else name
     facts.name = facts.name or name
     second_part = parts[1] if parts[1:] and parts[1][0].isupper() and not name_match else ""

@@ -30,11 +30,7 @@ def guess_status(text: str, neutral_words: Container[str] = ()) -> str:
 
     ``neutral_words`` are ignored, such as the initiatives' own names.
     """
-    words = [
-        word
-        for word in split_words(text)
-        if word not in neutral_words and not _NEUTRAL.fullmatch(word)
-    ]
+    words = [word for word in split_words(text) if word not in neutral_words and not _NEUTRAL.fullmatch(word)]
     if any(map(_GRANTED.fullmatch, words)):
         words = [word for word in words if word != "ansökningar"]
     if any(map(_NOT_GRANTED.fullmatch, words)):

@@ -48,20 +48,10 @@ def parse_icalendar(name: str, text: str) -> list[CalendarEntry]:
     trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
         calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
-        events: list[Any] = [
-            event
-            for calendar in calendars
-            for event in calendar.walk("VEVENT")
-            if "DTSTART" in event
-        ]
-        newest = {
-            _get_event_key(event): _get_sequence(event)
-            for event in sorted(events, key=_get_sequence)
-        }
+        events: list[Any] = [event for calendar in calendars for event in calendar.walk("VEVENT") if "DTSTART" in event]
+        newest = {_get_event_key(event): _get_sequence(event) for event in sorted(events, key=_get_sequence)}
         events = [
-            event
-            for event in events
-            if "UID" not in event or _get_sequence(event) == newest[_get_event_key(event)]
+            event for event in events if "UID" not in event or _get_sequence(event) == newest[_get_event_key(event)]
         ]
         moved = {
             (event.get("UID"), _to_swedish_time(event["RECURRENCE-ID"].dt).date())
@@ -108,23 +98,15 @@ def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntr
     """List an event's occurrences except excluded and moved ones; flag a cut series."""
     first = _to_aware_datetime(event["DTSTART"].dt)
     repeats = list(islice(_expand_recurrences(event, first), _MAX_REPETITIONS + 1))
-    starts = set(
-        map(
-            _to_swedish_time,
-            (first, *repeats[:_MAX_REPETITIONS], *_list_property_times(event, "RDATE")),
-        )
-    )
+    starts = set(map(_to_swedish_time, (first, *repeats[:_MAX_REPETITIONS], *_list_property_times(event, "RDATE"))))
     excluded = {moment.date() for moment in _list_property_times(event, "EXDATE")}
     entries = [
         _build_entry(event, start)
         for start in sorted(starts)
-        if start.date() not in excluded
-        and ("RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved)
+        if start.date() not in excluded and ("RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved)
     ]
     if entries and repeats[_MAX_REPETITIONS:]:
-        entries[
-            -1
-        ].cut_off = f"Serien fortsätter, men bara de första {_MAX_REPETITIONS} gångerna läses."
+        entries[-1].cut_off = f"Serien fortsätter, men bara de första {_MAX_REPETITIONS} gångerna läses."
     elif entries and _SUBDAILY_FREQUENCIES & set(vRecur(event.get("RRULE", {})).get("FREQ", ())):
         entries[-1].cut_off = "Händelsen upprepas flera gånger om dagen. Bara den första läses."
     return entries
@@ -136,9 +118,7 @@ def _expand_recurrences(event: Any, first: datetime) -> Iterator[datetime]:
     if not rule or _SUBDAILY_FREQUENCIES & set(rule["FREQ"]):
         return
     until = rule.pop("UNTIL", [date(max(first.year, today().year) + 1, 12, 31)])[0]
-    last = _to_swedish_time(
-        until if isinstance(until, datetime) else datetime.combine(until, time.max)
-    )
+    last = _to_swedish_time(until if isinstance(until, datetime) else datetime.combine(until, time.max))
     for start in rrulestr(rule.to_ical().decode(), dtstart=first):
         if start > last:
             return
@@ -146,17 +126,13 @@ def _expand_recurrences(event: Any, first: datetime) -> Iterator[datetime]:
 
 
 def _build_entry(event: Any, start: datetime) -> CalendarEntry:
-    summary, place = (
-        " ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION")
-    )
+    summary, place = (" ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION"))
     first = event["DTSTART"].dt
     duration = event["DURATION"].dt if "DURATION" in event else timedelta()
     if "DTEND" in event:
         duration = _to_swedish_time(event["DTEND"].dt) - _to_swedish_time(first)
     end = start + duration
-    entry = CalendarEntry(
-        start.date(), summary, place=place, cancelled=event.get("STATUS") == "CANCELLED"
-    )
+    entry = CalendarEntry(start.date(), summary, place=place, cancelled=event.get("STATUS") == "CANCELLED")
     time_text = f"{start:%Y-%m-%d}"
     if start.time() != time() or end.time() != time():
         entry.starts_at, entry.ends_at = start.time(), end.time() if duration else ""

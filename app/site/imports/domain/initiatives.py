@@ -14,15 +14,7 @@ from app.kernel.core.money import format_kronor
 from app.site.imports.domain import grant_facts, grant_tables, grant_texts
 from app.site.imports.domain.grant_facts import Amount, GrantFacts
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.rows import (
-    Context,
-    Field,
-    Group,
-    ImportRow,
-    Type,
-    list_included_rows,
-    to_json_value,
-)
+from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, list_included_rows, to_json_value
 from app.site.imports.domain.source import Source, SourceFormat, comparison_key
 
 INITIATIVE = Group(
@@ -49,10 +41,7 @@ INITIATIVE = Group(
 AMOUNT = Group(
     "amount",
     "Beviljat per år",
-    (
-        Field("year", "År", Type.WHOLE, required=True),
-        Field("ore", "Belopp", Type.MONEY, required=True),
-    ),
+    (Field("year", "År", Type.WHOLE, required=True), Field("ore", "Belopp", Type.MONEY, required=True)),
     title=("year", "ore"),
 )
 GROUPS = (INITIATIVE, AMOUNT)
@@ -97,9 +86,7 @@ def _drop_repeated(facts: GrantFacts, earlier: Mapping[int | None, int]) -> None
     """Drop years that an earlier table already gave; rows within one table add up."""
     for year, ore in _sum_by_year([facts]).items():
         if earlier.get(year, ore) != ore:
-            facts.doubt = (
-                f"{facts.where} anger ett annat belopp, {format_kronor(ore)}, som inte läses in."
-            )
+            facts.doubt = f"{facts.where} anger ett annat belopp, {format_kronor(ore)}, som inte läses in."
     facts.amounts = [amount for amount in facts.amounts if amount[0] not in earlier]
 
 
@@ -107,17 +94,14 @@ def _drop_shared_doubts(rows: list[ImportRow]) -> list[ImportRow]:
     """Drop the doubts about a field that the file gives for no initiative."""
     absent = {name for name in _OPTIONAL if not any(row[name] for row in rows)}
     return [
-        replace(row, doubts={name: text for name, text in row.doubts.items() if name not in absent})
-        for row in rows
+        replace(row, doubts={name: text for name, text in row.doubts.items() if name not in absent}) for row in rows
     ]
 
 
 def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[GrantFacts]]:
     """Keep tables with amounts and other tables' rows about them; fill in known owners."""
     funded_names = {comparison_key(row.name) for table in tables for row in table if row.amounts}
-    owners = {
-        (comparison_key(row.name), row.owner) for table in tables for row in table if row.owner
-    }
+    owners = {(comparison_key(row.name), row.owner) for table in tables for row in table if row.owner}
     for row in (row for table in tables for row in table if not row.owner):
         candidate_owners = [owner for name, owner in owners if name == comparison_key(row.name)]
         row.owner = candidate_owners[0] if len(candidate_owners) == 1 else ""
@@ -133,9 +117,7 @@ def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[G
 def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
     """Merge one initiative's facts into a review row; this modifies the first of them."""
     facts = rows[0]
-    decisions = {
-        (entry.decided_on, entry.paragraph) for entry in rows if entry.decided_on or entry.paragraph
-    }
+    decisions = {(entry.decided_on, entry.paragraph) for entry in rows if entry.decided_on or entry.paragraph}
     for later_facts in rows[1:]:
         for name in _MERGED_FIELDS:
             setattr(facts, name, getattr(facts, name) or getattr(later_facts, name))
@@ -191,25 +173,18 @@ def _build_amount_rows(facts: GrantFacts) -> Iterator[ImportRow]:
         if year is None and len(years) > 1:
             total_text = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
             doubts = {"ore": f"Fördela {total_text} på åren."}
-            yield from (
-                ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts)
-                for period_year in years
-            )
+            yield from (ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts) for period_year in years)
             continue
         doubts = {}
         if isinstance(ore, int) and ore < grant_facts.SMALLEST_GRANT:
             doubts["ore"] = "Beloppet är litet. Menas tusental kronor?"
         if isinstance(ore, int) and ore < 0:
-            doubts["ore"] = (
-                "Beloppet står med minustecken. Ta bort det om det bara betyder kostnad."
-            )
+            doubts["ore"] = "Beloppet står med minustecken. Ta bort det om det bara betyder kostnad."
         if year and [amount_year for amount_year, _ in amounts].count(year) > 1:
             doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:
             doubts["year"] = "Året ligger utanför insatsens period."
-        yield ImportRow(
-            AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts
-        )
+        yield ImportRow(AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts)
 
 
 def _sum_row_by_year(row: ImportRow) -> dict[int, int]:
@@ -217,9 +192,7 @@ def _sum_row_by_year(row: ImportRow) -> dict[int, int]:
     ore_by_year: dict[int, int] = {}
     for amount_row in row.list_children(AMOUNT.name):
         if amount_row["year"] is not None and amount_row["ore"]:
-            ore_by_year[amount_row["year"]] = (
-                ore_by_year.get(amount_row["year"], 0) + amount_row["ore"]
-            )
+            ore_by_year[amount_row["year"]] = ore_by_year.get(amount_row["year"], 0) + amount_row["ore"]
     return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
 
 
@@ -237,11 +210,7 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     field_names = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
     initiatives = [
         {name: to_json_value(row[name]) or None for name in field_names}
-        | {
-            "kronor_by_year": {
-                str(year): grant_facts.to_kronor(ore) for year, ore in _sum_row_by_year(row).items()
-            }
-        }
+        | {"kronor_by_year": {str(year): grant_facts.to_kronor(ore) for year, ore in _sum_row_by_year(row).items()}}
         for row in initiative_rows
     ]
     notes = [

@@ -59,28 +59,18 @@ class Mapper(Usage):
         self._tables: dict[str, list[TableHeader]] = {}
 
     def ask(
-        self,
-        topic: str,
-        text: str,
-        options: Mapping[str, str],
-        suggestion: str = "",
-        *,
-        required: bool = False,
+        self, topic: str, text: str, options: Mapping[str, str], suggestion: str = "", *, required: bool = False
     ) -> str:
         """Register a status as a choice and return its meaning, or "" if there is none yet."""
         choice_id = _make_id(topic, comparison_key(text))
         if choice_id not in self._choices:
-            choice = Choice(
-                choice_id, topic, clean_line(text), dict(options), "", required=required
-            )
+            choice = Choice(choice_id, topic, clean_line(text), dict(options), "", required=required)
             choice.meaning = self._get_answer(choice) or suggestion
             self._choices[choice_id] = choice
         return self._choices[choice_id].meaning
 
     def _get_answer(self, choice: Choice) -> str:
-        return choice.find_option(
-            self.answers.get(choice.id) or self.answers.get(comparison_key(choice.text), "")
-        )
+        return choice.find_option(self.answers.get(choice.id) or self.answers.get(comparison_key(choice.text), ""))
 
     def map_columns(
         self,
@@ -101,32 +91,18 @@ class Mapper(Usage):
         offered = head or _guess_header(table, column_synonyms)
         if offered is None:
             return None
-        options = {
-            meaning: words[0][0].upper() + words[0][1:]
-            for meaning, words in column_synonyms.items()
-        }
-        choices = self._list_choices(
-            offered, {NOT_READ: "Läses inte in", **(years or {}), **options}, names or {}
-        )
-        answers = {
-            n: answer for n, choice in choices.items() if (answer := self._get_answer(choice))
-        }
-        meanings = {
-            n: meaning for meaning, n in offered.columns.items() if meaning not in answers.values()
-        }
+        options = {meaning: words[0][0].upper() + words[0][1:] for meaning, words in column_synonyms.items()}
+        choices = self._list_choices(offered, {NOT_READ: "Läses inte in", **(years or {}), **options}, names or {})
+        answers = {n: answer for n, choice in choices.items() if (answer := self._get_answer(choice))}
+        meanings = {n: meaning for meaning, n in offered.columns.items() if meaning not in answers.values()}
         meanings |= {n: str(year) for n, year in offered.years.items()} | answers
-        columns = {
-            meaning: n
-            for n, meaning in sorted(meanings.items(), reverse=True)
-            if meaning in column_synonyms
-        }
+        columns = {meaning: n for n, meaning in sorted(meanings.items(), reverse=True) if meaning in column_synonyms}
         for n, choice in choices.items():
             meaning = meanings.get(n, NOT_READ)
             choice.meaning = meaning if columns.get(meaning, n) == n else NOT_READ
             name = offered.line.at(n).text
-            is_inexact = (
-                choice.meaning in column_synonyms.keys() - _SELF_EVIDENT
-                and not is_known_column_name(name, column_synonyms)
+            is_inexact = choice.meaning in column_synonyms.keys() - _SELF_EVIDENT and not is_known_column_name(
+                name, column_synonyms
             )
             if n not in answers and (is_inexact or n in guesses):
                 choice.doubt = f"Kolumnen ”{choice.text}” läses som {choice.options[meaning]}."
@@ -134,9 +110,7 @@ class Mapper(Usage):
             return None
         if len(meanings) > 1:
             others = {line.number for line in (*offered.above, *offered.below)}
-            self.use_cells(
-                cell for line in table.lines if line.number not in others for cell in line.cells
-            )
+            self.use_cells(cell for line in table.lines if line.number not in others for cell in line.cells)
         unread = {n for n, answer in answers.items() if answer == NOT_READ}
         below = (_blank_columns(line, unread) for line in offered.below)
         return replace(
@@ -156,9 +130,7 @@ class Mapper(Usage):
         for n in range(max((len(line.cells) for line in head.below), default=0)):
             if cells := [line.at(n) for line in head.below if line.at(n).text]:
                 name = clean_line(names.get(n) or head.line.at(n).text) or f"Kolumn {n + 1}"
-                choice = Choice(
-                    _make_id(table_id, str(n)), "", name, dict(options), "", table=table_id
-                )
+                choice = Choice(_make_id(table_id, str(n)), "", name, dict(options), "", table=table_id)
                 choices[n] = self._choices.setdefault(choice.id, choice)
                 choices[n].options |= options
                 self._columns.setdefault(choice.id, []).extend(cells)
@@ -212,13 +184,9 @@ def _guess_header(table: SourceTable, column_synonyms: Synonyms) -> TableHeader 
     head = find_header(table, column_synonyms, min_columns=1)
     if head and head.line.filled[1:] and not _holds_data(head.line):
         return head
-    start = next(
-        n for n, line in enumerate(table.lines) if len(line.filled) > len(widest.filled) / 2
-    )
+    start = next(n for n, line in enumerate(table.lines) if len(line.filled) > len(widest.filled) / 2)
     line = SourceLine(0, ()) if _holds_data(table.lines[start]) else table.lines[start]
-    return TableHeader(
-        table, line, {}, table.lines[:start], table.lines[start + bool(line.cells) :]
-    )
+    return TableHeader(table, line, {}, table.lines[:start], table.lines[start + bool(line.cells) :])
 
 
 def _holds_data(line: SourceLine) -> bool:

@@ -101,11 +101,7 @@ def find_mentions(line: str, context: Context) -> list[Mention]:
             start, end = match.span("it") if "it" in match.re.groupindex else match.span()
             recognised.append(Mention(start, end, kind, meaning or text[start:end]))
             text = f"{text[:start]}{_MASK_CHAR * (end - start)}{text[end:]}"
-    return sorted(
-        mention
-        for mention in (*recognised, *_find_names(text))
-        if mention.about is not MentionKind.NOTHING
-    )
+    return sorted(mention for mention in (*recognised, *_find_names(text)) if mention.about is not MentionKind.NOTHING)
 
 
 def _list_patterns(context: Context) -> Iterator[tuple[MentionKind, str, str]]:
@@ -115,11 +111,7 @@ def _list_patterns(context: Context) -> Iterator[tuple[MentionKind, str, str]]:
     yield MentionKind.TO, _LAST_DAY, ""
     yield MentionKind.FROM, rf"(?i)(?<![\d-])(?:{_DAY})(?!\d)", ""
     yield MentionKind.YEARS, r"\b20\d\d ?- ?(?:20)?\d\d\b(?!-)", ""
-    yield (
-        MentionKind.TELEPHONE,
-        r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)",
-        "",
-    )
+    yield (MentionKind.TELEPHONE, r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)", "")
     yield MentionKind.NOTHING, _REPLACED, ""
     for name in sorted(context.members, key=len, reverse=True):
         yield MentionKind.MEMBER, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
@@ -137,15 +129,9 @@ def _list_patterns(context: Context) -> Iterator[tuple[MentionKind, str, str]]:
         yield MentionKind.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
     yield MentionKind.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
     yield MentionKind.NOTHING, _NO_NAME, ""
-    yield (
-        MentionKind.ORDER,
-        r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)",
-        "",
-    )
+    yield (MentionKind.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", "")
     for name in context.members:
-        short_name_pattern = (
-            rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_strip_member_type(name))})s?)(?=$|[\t,):])"
-        )
+        short_name_pattern = rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_strip_member_type(name))})s?)(?=$|[\t,):])"
         yield MentionKind.MEMBER, short_name_pattern, name
 
 
@@ -156,15 +142,9 @@ def _find_names(text: str) -> Iterator[Mention]:
         first_match = matches.pop(0)
         separator = text[first_match.end() : matches[0].start()].strip(" ") if matches else ""
         separator = separator.replace('"', "")
-        if separator in {",", "\t", ";"} and (
-            _is_one_word(first_match[0]) or _is_one_word(matches[0][0])
-        ):
+        if separator in {",", "\t", ";"} and (_is_one_word(first_match[0]) or _is_one_word(matches[0][0])):
             second_match = matches.pop(0)
-            name = (
-                f"{first_match[0]}, {second_match[0]}"
-                if separator == ","
-                else f"{first_match[0]} {second_match[0]}"
-            )
+            name = f"{first_match[0]}, {second_match[0]}" if separator == "," else f"{first_match[0]} {second_match[0]}"
             yield Mention(first_match.start(), second_match.end(), MentionKind.NAME, name)
         elif not _is_one_word(first_match[0]):
             yield Mention(*first_match.span(), MentionKind.NAME, first_match[0])
@@ -189,17 +169,13 @@ def split_name(name: str, email: str = "") -> tuple[str, str, bool]:
             given_name
         )  # two cells of a CSV file
         return (
-            (family_name, given_name.strip(), True)
-            if is_swapped
-            else (given_name.strip(), family_name.strip(), True)
+            (family_name, given_name.strip(), True) if is_swapped else (given_name.strip(), family_name.strip(), True)
         )
     for split_index in range(1, len(words)) if first and last else ():
         before, after = " ".join(words[:split_index]), " ".join(words[split_index:])
         if _to_ascii_letters(before) == first:
             return before, after, True
-        if _to_ascii_letters(after) == first and last.startswith(
-            _to_ascii_letters(before)
-        ):  # as Outlook has them
+        if _to_ascii_letters(after) == first and last.startswith(_to_ascii_letters(before)):  # as Outlook has them
             return after, before, True
     split_index = next((n for n, word in enumerate(words) if n and word in _PARTICLES), 0)
     is_certain = bool(split_index) or len(words) <= len(("given", "family"))
@@ -223,12 +199,8 @@ def _strip_member_type(member: str) -> str:
 
 def resolve_member_name(text: str, context: Context) -> str:
     """Resolve a text to the association's name for a member: "TALLVIK" is Tallviks kommun."""
-    text = next(
-        (name for name, short in _STATE_AGENCY_PATTERNS.items() if re.fullmatch(short, text)), text
-    )
-    exact_matches = [
-        name for name in context.members if comparison_key(name) == comparison_key(text)
-    ]
+    text = next((name for name, short in _STATE_AGENCY_PATTERNS.items() if re.fullmatch(short, text)), text)
+    exact_matches = [name for name in context.members if comparison_key(name) == comparison_key(text)]
     is_region = "region" in text.lower()
     similar_names = [
         name
@@ -241,18 +213,12 @@ def resolve_member_name(text: str, context: Context) -> str:
     ]
     if exact_matches or len(similar_names) == 1:
         return (exact_matches or similar_names)[0]
-    return (
-        re.sub(r" (Kommun|Stad|Län)\b", lambda m: m[0].lower(), text.title())
-        if text.isupper()
-        else text
-    )
+    return re.sub(r" (Kommun|Stad|Län)\b", lambda m: m[0].lower(), text.title()) if text.isupper() else text
 
 
 def resolve_body_name(text: str, context: Context) -> str:
     """Resolve a text to the association's name for a body."""
-    matching_names = (
-        name for name in context.bodies if comparison_key(name).startswith(comparison_key(text))
-    )
+    matching_names = (name for name in context.bodies if comparison_key(name).startswith(comparison_key(text)))
     if "styrelse" in text.lower():
         return context.board
     return next(matching_names, text.capitalize() if text.islower() else text)
@@ -261,9 +227,5 @@ def resolve_body_name(text: str, context: Context) -> str:
 def list_text_between_mentions(line: str, line_mentions: Sequence[Mention]) -> list[str]:
     """Return the text before each mention, and finally the text after the last."""
     text = fold_for_search(line)
-    edges = [
-        (0, 0),
-        *((mention.start, mention.end) for mention in line_mentions),
-        (len(text), len(text)),
-    ]
+    edges = [(0, 0), *((mention.start, mention.end) for mention in line_mentions), (len(text), len(text))]
     return [text[before[1] : after[0]] for before, after in pairwise(edges)]

@@ -54,7 +54,7 @@ SENTENCES = {
     "moving_in.no_such_member": (
         "{name} finns inte bland förbundets medlemmar. Välj en medlem i listan, eller skriv "
         "kommunens eller regionens hela namn."
-    ),
+    )
 }
 
 _OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
@@ -88,13 +88,9 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
     if group:
         # A term stated once for the file applies only to the board
         facts = entry.above | entry.own_facts
-    member = mentions.resolve_member_name(
-        clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context
-    )
+    member = mentions.resolve_member_name(clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context)
     email = facts.get(MentionKind.EMAIL, "")
-    given_name, family_name, is_split_certain = mentions.split_name(
-        clean_line(facts.get(MentionKind.NAME, "")), email
-    )
+    given_name, family_name, is_split_certain = mentions.split_name(clean_line(facts.get(MentionKind.NAME, "")), email)
     values: dict[str, Any] = {
         "given_name": given_name,
         "family_name": family_name,
@@ -116,9 +112,7 @@ def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_list_missing_field_doubts(values, context)) | doubts
-    row = ImportRow(
-        SEATS.name, values, source_text, entry.where, doubts, left_out="former" in facts
-    )
+    row = ImportRow(SEATS.name, values, source_text, entry.where, doubts, left_out="former" in facts)
     return row if role else _ask_for_role(row, group, context)
 
 
@@ -135,17 +129,13 @@ def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
         "Utan uppdrag läggs personen bara in i personregistret."
     )
     if body != heading:
-        doubts["body"] = (
-            f"Filen nämner {heading}. Är det {body}? Ett annat namn ger ett nytt organ."
-        )
+        doubts["body"] = f"Filen nämner {heading}. Är det {body}? Ett annat namn ger ett nytt organ."
     elif is_new:
         doubts["body"] = f"{body} finns inte ännu och läggs till om personen får ett uppdrag."
     return replace(row, values={**row.values, "body": body}, doubts=doubts)
 
 
-def _parse_term(
-    facts: Facts, own_facts: Facts, doubts: dict[str, str], board: Context | None
-) -> dict[str, Any]:
+def _parse_term(facts: Facts, own_facts: Facts, doubts: dict[str, str], board: Context | None) -> dict[str, Any]:
     """Return a seat's first and last day, adding to ``doubts`` if only years are given.
 
     ``board`` is given for a seat in the board.
@@ -153,12 +143,7 @@ def _parse_term(
     days = {kind: facts.get(kind, "") for kind in (MentionKind.FROM, MentionKind.TO)}
     if years := facts.get(MentionKind.YEARS):
         year_bounds = {MentionKind.FROM: years[:4], MentionKind.TO: f"20{years[-2:]}"}
-        days = {
-            a: own_facts.get(a)
-            or (MentionKind.YEARS not in own_facts and days[a])
-            or year_bounds[a]
-            for a in days
-        }
+        days = {a: own_facts.get(a) or (MentionKind.YEARS not in own_facts and days[a]) or year_bounds[a] for a in days}
     if board and re.fullmatch(r"(?:19|20)\d\d", days[MentionKind.FROM]):
         days, questions = _fit_board_term(int(days[MentionKind.FROM]), days[MentionKind.TO], board)
         doubts |= questions
@@ -166,14 +151,10 @@ def _parse_term(
         if re.fullmatch(r"\d{4}", days[kind]):
             days[kind] += f"-{day}"
             doubts[kind] = "Bara året står i filen. Kontrollera dagen."
-    return {
-        kind: "" if comparison_key(text) in _OPEN_ENDED else text for kind, text in days.items()
-    }
+    return {kind: "" if comparison_key(text) in _OPEN_ENDED else text for kind, text in days.items()}
 
 
-def _fit_board_term(
-    year: int, end: str, context: Context
-) -> tuple[dict[MentionKind, str], dict[str, str]]:
+def _fit_board_term(year: int, end: str, context: Context) -> tuple[dict[MentionKind, str], dict[str, str]]:
     """Fit bare years to the association's term of office (rule F11); return days and doubts.
 
     Before this year's term begins, only the office knows whether the board is in office already.
@@ -188,15 +169,11 @@ def _fit_board_term(
         doubts[MentionKind.TO] = "Bara året står i filen. Kontrollera dagen."
     if year == context.today.year and context.today < first:
         days[MentionKind.FROM] = f"år {year}"  # no date, so it has to be answered
-        doubts[MentionKind.FROM] = (
-            f"Vilken dag börjar uppdraget? {setting} Ändra där om det är fel."
-        )
+        doubts[MentionKind.FROM] = f"Vilken dag börjar uppdraget? {setting} Ändra där om det är fel."
     return days, doubts
 
 
-def _list_missing_field_doubts(
-    values: dict[str, Any], context: Context
-) -> Iterator[tuple[str, str]]:
+def _list_missing_field_doubts(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:
     """Yield a warning for each field that the file lacks, with the consequence."""
     body, member = values["body"], values["member_organisation"]
     if not values["email"]:
@@ -213,10 +190,7 @@ def _list_missing_field_doubts(
     if values["role"] == Role.SUBSTITUTE and not values["order_of_call"]:
         yield "order_of_call", "Ordningen för inkallelse står inte i filen."
     if body == context.board and not member:
-        yield (
-            "member_organisation",
-            "Står inte i filen. Ett uppdrag i styrelsen hör till en medlem.",
-        )
+        yield ("member_organisation", "Står inte i filen. Ett uppdrag i styrelsen hör till en medlem.")
     if context.members and body and member and member not in context.members:
         new = "ännu och läggs till" if guess_party_type(member) else "i förbundet. Välj i listan"
         yield "member_organisation", f"{member} är inte medlem {new}."
@@ -238,9 +212,7 @@ def guess_party_type(member: str) -> PartyType | None:
 def guess_body_kind(body: str) -> BodyKind:
     """Guess the kind of a body other than the board from its name."""
     words = {"presidi": BodyKind.PRESIDIUM, "utskott": BodyKind.COMMITTEE}
-    return next(
-        (kind for word, kind in words.items() if word in body.lower()), BodyKind.PREPARATORY
-    )
+    return next((kind for word, kind in words.items() if word in body.lower()), BodyKind.PREPARATORY)
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
@@ -249,13 +221,9 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
 
     def list_sorted_json(group: Group) -> list[dict[str, Any]]:
         sorted_rows = sorted(
-            list_included_rows(rows, group.name),
-            key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0),
+            list_included_rows(rows, group.name), key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0)
         )
         names = [field.name for field in group.fields if field.type is not Type.ANSWER]
-        return [
-            row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0}
-            for row in sorted_rows
-        ]
+        return [row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0} for row in sorted_rows]
 
     return {group.name: list_sorted_json(group) for group in (SEATS, VACANT)}

@@ -6,16 +6,8 @@ from itertools import pairwise
 
 from app.kernel.core.actor import Role
 from app.site.imports.domain.grant_facts import PARTY_PATTERN
-from app.site.imports.domain.headers import (
-    TableHeader,
-    build_synonyms,
-    find_header,
-    transpose_if_sideways,
-)
-from app.site.imports.domain.source import (
-    SourceTable,
-    comparison_key,
-)
+from app.site.imports.domain.headers import TableHeader, build_synonyms, find_header, transpose_if_sideways
+from app.site.imports.domain.source import SourceTable, comparison_key
 
 COLUMNS = build_synonyms(
     given="förnamn, tilltalsnamn, first name, fnamn",
@@ -24,10 +16,8 @@ COLUMNS = build_synonyms(
     "förtroendevald, representant, kontaktperson",
     email="e-post, e-postadress, e-mail, mejl, mejladress, mail, mailadress, epost*",
     mobile="mobil, mobiltelefon, mobilnummer, mobilnr, mobile, mobil*",
-    telephone="telefon, direkt, tel, tfn, telefonnummer, telefonnr, telnr, arbetstelefon, phone, "
-    "telefon*",
-    role="uppdrag, roll, funktion, post, ord/ers, o/e, ordinarie/ersättare, ledamot/ersättare, "
-    "uppdragstyp",
+    telephone="telefon, direkt, tel, tfn, telefonnummer, telefonnr, telnr, arbetstelefon, phone, telefon*",
+    role="uppdrag, roll, funktion, post, ord/ers, o/e, ordinarie/ersättare, ledamot/ersättare, uppdragstyp",
     title="ytterligare uppdrag, uppdrag, roll, funktion, presidium, befattning, titel, title*",
     note="anmärkning, anm, kommentar, notering, anteckning*, övrigt, status",
     order="ordning, inkallelseordning, inkallandeordning, turordning, inträdesordning, "
@@ -56,14 +46,10 @@ _NAMING = ("name", "family", *SIDES)
 
 def transpose_people_table(table: SourceTable) -> SourceTable:
     """Transpose a table that has a column for each person or member."""
-    has_member_columns = any(
-        sum(map(bool, map(PARTY_PATTERN.fullmatch, line.filled))) > 1 for line in table.lines
-    )
+    has_member_columns = any(sum(map(bool, map(PARTY_PATTERN.fullmatch, line.filled))) > 1 for line in table.lines)
     if has_member_columns:
         return transpose_if_sideways(table, COLUMNS, min_columns=2)
-    return transpose_if_sideways(
-        table, {name: words for name, words in COLUMNS.items() if name not in SIDES}
-    )
+    return transpose_if_sideways(table, {name: words for name, words in COLUMNS.items() if name not in SIDES})
 
 
 def find_people_header(table: SourceTable) -> TableHeader | None:
@@ -80,17 +66,9 @@ def _map_paired_name_columns(head: TableHeader) -> TableHeader:
     """Map two name columns by the "Ordinarie" and "Ersättare" headings above them."""
     rows = [*head.above[-1:], head.line, *head.below[:1]]
     for upper, lower in pairwise(rows):
-        names = [
-            n
-            for n, cell in enumerate(lower.cells)
-            if comparison_key(cell.text) in {"namn", "förnamn"}
-        ]
+        names = [n for n, cell in enumerate(lower.cells) if comparison_key(cell.text) in {"namn", "förnamn"}]
         upper_header = find_header(SourceTable((upper,)), COLUMNS)
-        if (
-            len(names) > 1
-            and upper_header
-            and upper_header.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}
-        ):
+        if len(names) > 1 and upper_header and upper_header.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}:
             below = tuple(line for line in head.below if line is not lower)
             above = tuple(line for line in head.above if line is not upper)
             return replace(head, line=lower, columns=upper_header.columns, above=above, below=below)

@@ -10,12 +10,7 @@ from app.site.imports.domain import flow, mentions
 from app.site.imports.domain.headers import TableHeader, split_stacked_tables
 from app.site.imports.domain.mapping import Mapper
 from app.site.imports.domain.mentions import Mention, MentionKind, find_mentions
-from app.site.imports.domain.people_columns import (
-    COLUMNS,
-    SIDES,
-    find_people_header,
-    transpose_people_table,
-)
+from app.site.imports.domain.people_columns import COLUMNS, SIDES, find_people_header, transpose_people_table
 from app.site.imports.domain.rows import Context
 from app.site.imports.domain.source import (
     Source,
@@ -36,20 +31,14 @@ ROLES = {
     )
 }
 _NOTES = {"seated": "Har uppdraget", "former": "Har inte uppdraget"}
-_FORMER = re.compile(
-    r"(?i)avgång|avgått|tidigare|slutat|\bf\.? ?d\b|före detta|gamla|historik|avslut"
-)
-_IN_A_NOTE = re.compile(
-    r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|slut|avg[åi]|(?:v\.|vice)? ?ordf"
-)
+_FORMER = re.compile(r"(?i)avgång|avgått|tidigare|slutat|\bf\.? ?d\b|före detta|gamla|historik|avslut")
+_IN_A_NOTE = re.compile(r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|slut|avg[åi]|(?:v\.|vice)? ?ordf")
 _HAS_LEFT = re.compile(r"(?i)(?:har )?(?:slutat|avgått|avgick|entledigad|avliden|avslutad|inaktiv)")
 _LIST_METADATA_PATTERN = re.compile(
     r"(?i)(?:från|from|skickat|sent|ämne|subject):|(?:senast )?(?:uppdaterad|reviderad|upprättad)"
     r"|samordningsförbundet[^@]*(?:kansli|info)\w*@"
 )
-_IRRELEVANT_COLUMN_PATTERN = re.compile(
-    r"(?i)fax|växel|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
-)
+_IRRELEVANT_COLUMN_PATTERN = re.compile(r"(?i)fax|växel|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra")
 _CONTACT_KINDS = {MentionKind.EMAIL, MentionKind.TELEPHONE}
 _BROKEN_EMAIL_PATTERN = re.compile(r"@\S*\n(?:[a-z]{1,3}|[a-z-]*\.[a-z]+)$")
 _NO_SEATS = re.compile(r"(?i)kontaktpersoner|adjungerade|tjänste(?:män|personer)")
@@ -76,10 +65,7 @@ class PersonEntry:
     def add_mentions(self, new_mentions: Iterable[Mention]) -> None:
         """Store each mention of a new kind; a later role also replaces "ledamot"."""
         for mention in new_mentions:
-            if (
-                mention.about is MentionKind.ROLE
-                and self.own_facts.get(mention.about) == Role.REGULAR
-            ):
+            if mention.about is MentionKind.ROLE and self.own_facts.get(mention.about) == Role.REGULAR:
                 del self.own_facts[mention.about]  # "ledamot och ordförande"
             self.own_facts.setdefault(mention.about, mention.value)
 
@@ -103,14 +89,8 @@ class _Reader:
         With ``ask``, the user is asked whether people under an unknown heading still hold their
         seats.
         """
-        values_by_kind = {
-            mention.about: mention.value for mention in reversed(find_mentions(text, self.context))
-        }
-        if (
-            MentionKind.FROM not in values_by_kind
-            or MentionKind.TO in values_by_kind
-            or "mandat" in text.lower()
-        ):
+        values_by_kind = {mention.about: mention.value for mention in reversed(find_mentions(text, self.context))}
+        if MentionKind.FROM not in values_by_kind or MentionKind.TO in values_by_kind or "mandat" in text.lower():
             self.once |= {kind: values_by_kind[kind] for kind in _TERM & values_by_kind.keys()}
         is_short = len(text) <= _LONGEST_HEADING
         if _TERM & values_by_kind.keys() or (is_short and (values_by_kind or _FORMER.search(text))):
@@ -125,19 +105,11 @@ class _Reader:
             self.above = {}
         self.above |= {kind: values_by_kind[kind] for kind in _SHARED & values_by_kind.keys()}
         if (
-            len(
-                {
-                    mention.value
-                    for mention in find_mentions(text, self.context)
-                    if mention.about is MentionKind.ROLE
-                }
-            )
+            len({mention.value for mention in find_mentions(text, self.context) if mention.about is MentionKind.ROLE})
             > 1
         ):
             del self.above[MentionKind.ROLE]  # "Ledamöter och ersättare"
-        if MentionKind.ORDER in values_by_kind and re.fullmatch(
-            r"(?i)ers\w+ \d\d?:?", text
-        ):  # of the next one
+        if MentionKind.ORDER in values_by_kind and re.fullmatch(r"(?i)ers\w+ \d\d?:?", text):  # of the next one
             self.above[MentionKind.ORDER] = values_by_kind[MentionKind.ORDER]
         self.above.pop("unsure", None)
         if _FORMER.search(text):
@@ -154,16 +126,12 @@ class _Reader:
         """
         previous_above, previous_defaults = dict(self.above), dict(self.once)
         self._read_heading(table.name, ask=self.has_sheets and not aside)
-        own_term = {
-            about: text for about, text in self.once.items() if about not in previous_defaults
-        }
+        own_term = {about: text for about, text in self.once.items() if about not in previous_defaults}
         if self.has_sheets:  # a sheet's name says nothing of the other sheets
             self.above, self.once = self.above | own_term, previous_defaults
         if years := re.fullmatch(r"\D*(20\d\d ?[-–] ?(20\d\d))\D*", table.name):
             self.above[MentionKind.YEARS] = years[1]
-            aside = aside or int(years[2]) < max(
-                self.latest, self.context.today.year * self.has_sheets
-            )
+            aside = aside or int(years[2]) < max(self.latest, self.context.today.year * self.has_sheets)
         if aside or table.hidden:
             self.above["former"] = table.name
         for part in split_stacked_tables(transpose_people_table(table), COLUMNS):
@@ -183,11 +151,7 @@ class _Reader:
                 else:
                     self._read_row(head, line)
         else:
-            rows = (
-                card.replace("\n", "\t")
-                for line in table.lines
-                for card in self._split_row_by_person(line)
-            )
+            rows = (card.replace("\n", "\t") for line in table.lines for card in self._split_row_by_person(line))
             count = len(self.entries)
             self.text([SourceParagraph(row) for row in rows], where=table.name)
             names = {
@@ -207,8 +171,7 @@ class _Reader:
 
     def _contains_name(self, text: str) -> bool:
         return any(
-            mention.about is MentionKind.NAME
-            for mention in find_mentions(text.replace("\n", "\t"), self.context)
+            mention.about is MentionKind.NAME for mention in find_mentions(text.replace("\n", "\t"), self.context)
         )
 
     def _split_row_by_person(self, line: SourceLine) -> list[str]:
@@ -238,21 +201,11 @@ class _Reader:
             self._infer_order_from_row_number(head, line, entry)
             self.mapper.use_cells(cells)
             entry.doubts |= {"": doubt} if doubt else {}
-            previous_member = (
-                self.entries[count - 1].own_facts.get(MentionKind.MEMBER) if count else None
-            )
-            lacks_member = (
-                MentionKind.MEMBER not in entry.above | entry.own_facts and "member" in head.columns
-            )
-            if (
-                previous_member
-                and lacks_member
-                and entry.own_facts.get(MentionKind.ROLE) not in NON_BODY_ROLES
-            ):
+            previous_member = self.entries[count - 1].own_facts.get(MentionKind.MEMBER) if count else None
+            lacks_member = MentionKind.MEMBER not in entry.above | entry.own_facts and "member" in head.columns
+            if previous_member and lacks_member and entry.own_facts.get(MentionKind.ROLE) not in NON_BODY_ROLES:
                 entry.own_facts[MentionKind.MEMBER] = previous_member
-                entry.doubts[MentionKind.MEMBER] = (
-                    "Rutan är tom. Medlemmen är hämtad från raden ovanför."
-                )
+                entry.doubts[MentionKind.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
 
     def _merge_contact_row(self, head: TableHeader, line: SourceLine) -> bool:
         """Add a row of only contact details to the people above; return whether it was one."""
@@ -264,50 +217,32 @@ class _Reader:
             return True
         if self.entries and contact_kinds and not re.search(r"[^\W\d]", line.text):
             ends = (
-                mention._replace(about=MentionKind.TO)
-                for mention in row_mentions
-                if mention.about is MentionKind.FROM
+                mention._replace(about=MentionKind.TO) for mention in row_mentions if mention.about is MentionKind.FROM
             )
             self.entries[-1].add_mentions([*row_mentions, *ends])
             return True
         return False
 
-    def _infer_order_from_row_number(
-        self, head: TableHeader, line: SourceLine, entry: PersonEntry
-    ) -> None:
+    def _infer_order_from_row_number(self, head: TableHeader, line: SourceLine, entry: PersonEntry) -> None:
         """Use a row number that only substitutes have as their order of call, with a doubt."""
         unnamed = "" if head.line.at(0).text else line.at(0).text
         is_substitute_numbering = self.above.get(MentionKind.ROLE) == Role.SUBSTITUTE or (
-            entry.own_facts.get(MentionKind.ROLE) == Role.SUBSTITUTE
-            and not head.text(head.below[0], "number")
+            entry.own_facts.get(MentionKind.ROLE) == Role.SUBSTITUTE and not head.text(head.below[0], "number")
         )
         number = re.fullmatch(r"(\d\d?)\.?", head.text(line, "number") or unnamed)
         self.mapper.use_cells([line.at(0)] if number and unnamed else ())
         if number and is_substitute_numbering and MentionKind.ORDER not in entry.own_facts:
             entry.own_facts[MentionKind.ORDER] = number[1]
-            entry.doubts[MentionKind.ORDER] = (
-                "Det är radens nummer i listan. Är det också ordningen?"
-            )
+            entry.doubts[MentionKind.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
 
-    def _read_columns(
-        self, head: TableHeader, line: SourceLine
-    ) -> tuple[Facts, list[SourceCell], str]:
+    def _read_columns(self, head: TableHeader, line: SourceLine) -> tuple[Facts, list[SourceCell], str]:
         """Return a row's facts other than the name, the cells used, and any doubt."""
-        entry, cells = (
-            PersonEntry({}, {}, []),
-            {name: line.at(n) for name, n in head.columns.items()},
-        )
+        entry, cells = (PersonEntry({}, {}, []), {name: line.at(n) for name, n in head.columns.items()})
         earlier = re.search(r"20\d\d", head.text(head.line, "title"))  # "Roll 2024", of two
         for column in ("role", "title", "term", "note"):
             text = head.text(line, column)
-            is_read = not (column == "title" and earlier) and (
-                column != "note" or _IN_A_NOTE.match(text)
-            )
-            facts = [
-                m
-                for m in find_mentions(text, self.context)
-                if m.about is not MentionKind.NAME and is_read
-            ]
+            is_read = not (column == "title" and earlier) and (column != "note" or _IN_A_NOTE.match(text))
+            facts = [m for m in find_mentions(text, self.context) if m.about is not MentionKind.NAME and is_read]
             entry.add_mentions(facts)
             if column in {"title", "term"} and not facts:
                 cells.pop(column, None)
@@ -329,9 +264,7 @@ class _Reader:
             MentionKind.FROM: head.text(line, "starts"),
             MentionKind.TO: head.text(line, "ends"),
         }
-        entry.own_facts |= {
-            kind: text for kind, text in column_facts.items() if comparison_key(text)
-        }
+        entry.own_facts |= {kind: text for kind, text in column_facts.items() if comparison_key(text)}
         doubt = self._ask_status(head, line, entry.own_facts)
         unnamed = list(self._read_unmapped_columns(head, line))
         entry.add_mentions(mention for _, mention in unnamed)
@@ -348,17 +281,10 @@ class _Reader:
             if column not in {"note", "active"}:  # only what is said beside the name or the role
                 text = self._find_aside(text, is_role=column == "role")
             if not comparison_key(text) or (
-                _IN_A_NOTE.match(text)
-                and facts.keys() & {m.about for m in find_mentions(text, self.context)}
+                _IN_A_NOTE.match(text) and facts.keys() & {m.about for m in find_mentions(text, self.context)}
             ):
                 continue
-            has_left = _HAS_LEFT.match(text) or comparison_key(text) in {
-                "nej",
-                "n",
-                "0",
-                "falskt",
-                "false",
-            }
+            has_left = _HAS_LEFT.match(text) or comparison_key(text) in {"nej", "n", "0", "falskt", "false"}
             is_seated = comparison_key(text) in {*_TICKS, "j", "1", "sant", "true", "aktiv"} or (
                 has_left and MentionKind.TO in facts
             )
@@ -375,17 +301,11 @@ class _Reader:
         flat = text.replace("\n", "\t")
         understood = find_mentions(flat, self.context)
         if not understood:
-            return (
-                " ".join(re.findall(r"\((.*)\)", flat))
-                if not is_role and _FORMER.search(flat)
-                else ""
-            )
+            return " ".join(re.findall(r"\((.*)\)", flat)) if not is_role and _FORMER.search(flat) else ""
         rest = " ".join(mentions.list_text_between_mentions(flat, understood))
         return " ".join(re.findall(r"(?i:\bf\.? ?d\b\.?)|\b[a-zåäö]{5,}", rest))
 
-    def _read_unmapped_columns(
-        self, head: TableHeader, line: SourceLine
-    ) -> Iterable[tuple[SourceCell, Mention]]:
+    def _read_unmapped_columns(self, head: TableHeader, line: SourceLine) -> Iterable[tuple[SourceCell, Mention]]:
         """Yield the unambiguous mentions in columns with unknown names."""
         sides = Role.SUBSTITUTE in head.columns and not head.columns.keys() & {"name", "family"}
         shared = line.cells[: head.columns.get(Role.REGULAR)] if sides else line.cells
@@ -406,34 +326,21 @@ class _Reader:
         cell = head.text(line, "name") or head.text(line, Role.REGULAR) or f"{given_name} {family}"
         entry = PersonEntry(facts, dict(self.above), [line.text])
         name_mentions = find_mentions(cell.replace("\n", "\t"), self.context)
-        if (
-            all(mention.value != mentions.VACANT for mention in name_mentions)
-            and given_name
-            and family
-        ):
+        if all(mention.value != mentions.VACANT for mention in name_mentions) and given_name and family:
             facts[MentionKind.NAME] = f"{family}, {given_name}"
         entry.add_mentions(name_mentions)
         for role in SIDES:  # a column that is ticked
             if (mark := comparison_key(head.text(line, role))) in _TICKS or mark.isdecimal():
                 facts.setdefault(MentionKind.ROLE, role)
                 facts.setdefault(MentionKind.ORDER, mark.strip("xja"))
-        is_count = (
-            MentionKind.NAME not in facts
-            and line.filled[1:]
-            and all(map(str.isdecimal, line.filled[1:]))
-        )
-        if (
-            comparison_key(cell) or MentionKind.ROLE in facts or MentionKind.EMAIL in facts
-        ) and not is_count:
+        is_count = MentionKind.NAME not in facts and line.filled[1:] and all(map(str.isdecimal, line.filled[1:]))
+        if (comparison_key(cell) or MentionKind.ROLE in facts or MentionKind.EMAIL in facts) and not is_count:
             facts.setdefault(
-                MentionKind.NAME,
-                cell if comparison_key(cell) or MentionKind.EMAIL in facts else mentions.VACANT,
+                MentionKind.NAME, cell if comparison_key(cell) or MentionKind.EMAIL in facts else mentions.VACANT
             )
             self.entries.append(entry)
 
-    def _read_role_column(
-        self, head: TableHeader, line: SourceLine, role: Role, shared: Facts
-    ) -> None:
+    def _read_role_column(self, head: TableHeader, line: SourceLine, role: Role, shared: Facts) -> None:
         """Read the regular members' or substitutes' column, with adjacent contact details."""
         start = head.columns.get(role)
         if start is None:
@@ -442,18 +349,13 @@ class _Reader:
         end = min((column for column in ends if column > start), default=len(line.cells))
         beside = "\t".join(line.at(n).text for n in range(start + 1, end))
         inner = _Reader(self.context, Mapper())
-        has_two_name_columns = comparison_key(head.line.at(start + 1).text) in {
-            "förnamn",
-            "efternamn",
-        }
+        has_two_name_columns = comparison_key(head.line.at(start + 1).text) in {"förnamn", "efternamn"}
         name = [line.at(start).text, line.at(start + 1).text if has_two_name_columns else ""]
         separator = ", " if comparison_key(head.line.at(start + 1).text) == "förnamn" else " "
         inner.text([SourceParagraph(separator.join(filter(None, name)))], titled=False)
         for entry in inner.entries:
             adjacent_mentions = find_mentions(beside, self.context)
-            entry.add_mentions(
-                mention for mention in adjacent_mentions if mention.about is not MentionKind.NAME
-            )
+            entry.add_mentions(mention for mention in adjacent_mentions if mention.about is not MentionKind.NAME)
             self.mapper.use_cells(
                 cell
                 for n, cell in enumerate(line.cells[start:end])
@@ -464,34 +366,25 @@ class _Reader:
                     if m.about is not MentionKind.NAME
                 )
             )
-            shared_facts = {
-                about: text for about, text in shared.items() if about not in _CONTACT_KINDS
-            }
+            shared_facts = {about: text for about, text in shared.items() if about not in _CONTACT_KINDS}
             entry.above = self.above | shared_facts | {MentionKind.ROLE: role} | entry.above
             entry.read += filter(None, [head.text(line, "member")])
             self.entries.append(entry)
             self.sides[role] = entry
 
-    def text(
-        self, paragraphs: Sequence[SourceParagraph], where: str = "", *, titled: bool = True
-    ) -> None:
+    def text(self, paragraphs: Sequence[SourceParagraph], where: str = "", *, titled: bool = True) -> None:
         """Read people from text; a nameless line is a heading or adds to the last person."""
         lines = [
             (sentence, paragraph, find_mentions(sentence, self.context))
             for paragraph in paragraphs
-            for sentence in re.split(
-                r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole
-            )
-            if 0 < len(sentence.strip()) < _LONGEST_LINE
-            and not _LIST_METADATA_PATTERN.match(sentence)
+            for sentence in re.split(r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole)
+            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _LIST_METADATA_PATTERN.match(sentence)
         ]
         terms = sum("mandat" in text.lower() for text, _, _ in lines)
         last: PersonEntry | None = None
         for text, paragraph, line_mentions in lines:
             kinds = {mention.about for mention in line_mentions}
-            is_new_email = MentionKind.EMAIL in kinds and (
-                last is None or MentionKind.EMAIL in last.own_facts
-            )
+            is_new_email = MentionKind.EMAIL in kinds and (last is None or MentionKind.EMAIL in last.own_facts)
             if MentionKind.NAME in kinds or is_new_email:
                 last = self._split_line_into_people(text, line_mentions, where)
                 self.mapper.use_text(text)
@@ -504,12 +397,7 @@ class _Reader:
                 self.mapper.use_text(text if line_mentions else "")
 
     def _is_heading(
-        self,
-        text: str,
-        paragraph: SourceParagraph,
-        kinds: set[MentionKind],
-        last: PersonEntry,
-        terms: int,
+        self, text: str, paragraph: SourceParagraph, kinds: set[MentionKind], last: PersonEntry, terms: int
     ) -> bool:
         if kinds & _CONTACT_KINDS:
             return False
@@ -518,13 +406,9 @@ class _Reader:
         marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")
         plural = re.search(r"(?i)ledamöter|suppleanter|revisorer", text) or _FORMER.search(text)
         repeated_kinds = kinds & _SHARED & (last.own_facts.keys() | self.above.keys())
-        return bool(
-            marked or plural or _NO_SEATS.match(text) or repeated_kinds or MentionKind.BODY in kinds
-        )
+        return bool(marked or plural or _NO_SEATS.match(text) or repeated_kinds or MentionKind.BODY in kinds)
 
-    def _split_line_into_people(
-        self, text: str, line_mentions: list[Mention], where: str
-    ) -> PersonEntry | None:
+    def _split_line_into_people(self, text: str, line_mentions: list[Mention], where: str) -> PersonEntry | None:
         """Create an entry for each person named in a line; return the last one."""
         gaps = mentions.list_text_between_mentions(text, line_mentions)
         pending_facts, line_entries = dict(self.above), list[PersonEntry]()
@@ -535,9 +419,7 @@ class _Reader:
                 not line_entries or mention.about in line_entries[-1].own_facts
             )
             if mention.about is MentionKind.NAME or new_address:
-                line_entries.append(
-                    PersonEntry({mention.about: mention.value}, dict(pending_facts), [text], where)
-                )
+                line_entries.append(PersonEntry({mention.about: mention.value}, dict(pending_facts), [text], where))
                 starts.append(mention.start if starts else 0)
                 pending_facts.pop(MentionKind.ORDER, None)
                 if pending_facts.get(MentionKind.ROLE) in {Role.CHAIR, Role.VICE_CHAIR}:
@@ -555,36 +437,26 @@ class _Reader:
 
 def _belongs_to_next_name(remaining: Sequence[Mention], gaps: Sequence[str]) -> bool:
     """Say whether a mention belongs to the next name, as in "…, ersättare Björn"."""
-    name_index = next(
-        (n for n, mention in enumerate(remaining) if mention.about is MentionKind.NAME), None
-    )
+    name_index = next((n for n, mention in enumerate(remaining) if mention.about is MentionKind.NAME), None)
     if name_index is None or remaining[0].about not in {*_SHARED, MentionKind.ORDER}:
         return False
     between = "".join(gaps[1 : name_index + 1])
     return ":" in between or not re.search(r"[,;)\t]| och | med | samt ", between)
 
 
-def read_entries(
-    source: Source, context: Context, mapper: Mapper
-) -> tuple[list[PersonEntry], Facts]:
+def read_entries(source: Source, context: Context, mapper: Mapper) -> tuple[list[PersonEntry], Facts]:
     """Return every person in the source, and the facts stated once for all of them."""
     reader, source = (
         _Reader(context, mapper),
-        flow.reflow_paragraphs(
-            flow.strip_email_wrapping(_rejoin_broken_emails(source)), _starts_new_person
-        ),
+        flow.reflow_paragraphs(flow.strip_email_wrapping(_rejoin_broken_emails(source)), _starts_new_person),
     )
     tables = [block for block in source.blocks if isinstance(block, SourceTable)]
     years = (int(year) for table in tables for year in re.findall(r"20\d\d", table.name))
     reader.latest = max(years, default=0)
-    people_tables = [
-        table for table in source.tables if find_people_header(transpose_people_table(table))
-    ]
+    people_tables = [table for table in source.tables if find_people_header(transpose_people_table(table))]
     reader.has_sheets = source.form is SourceFormat.WORKBOOK and len(people_tables) > 1
     if not tables and (people_tables or (source.separated and mapper.answers)):
-        reader.table(
-            (people_tables or source.tables)[0], loose=source.form is not SourceFormat.TEXT
-        )
+        reader.table((people_tables or source.tables)[0], loose=source.form is not SourceFormat.TEXT)
     else:
         run: list[SourceParagraph] = []
         for block in source.blocks:
@@ -594,10 +466,7 @@ def read_entries(
             reader.text(run)
             run = []
             reader.table(
-                block,
-                aside=source.form is SourceFormat.WORKBOOK
-                and bool(people_tables)
-                and block not in people_tables,
+                block, aside=source.form is SourceFormat.WORKBOOK and bool(people_tables) and block not in people_tables
             )
         reader.text(run)
     return _merge_duplicate_people(_fold_presidium_into_board(reader.entries)), reader.once
@@ -605,13 +474,8 @@ def read_entries(
 
 def _fold_presidium_into_board(entries: list[PersonEntry]) -> list[PersonEntry]:
     """Treat "Presidium" as part of the board if substitutes are listed under it too."""
-    presidium_entries = [
-        entry for entry in entries if "presidi" in entry.above.get(MentionKind.BODY, "").lower()
-    ]
-    if any(
-        (entry.above | entry.own_facts).get(MentionKind.ROLE) == Role.SUBSTITUTE
-        for entry in presidium_entries
-    ):
+    presidium_entries = [entry for entry in entries if "presidi" in entry.above.get(MentionKind.BODY, "").lower()]
+    if any((entry.above | entry.own_facts).get(MentionKind.ROLE) == Role.SUBSTITUTE for entry in presidium_entries):
         for entry in presidium_entries:
             del entry.above[MentionKind.BODY]
     return entries
@@ -642,9 +506,7 @@ def _starts_new_person(line: str, following: str) -> bool:
 def _is_chair_mention(entry: PersonEntry) -> bool:
     """Say whether the entry is only a mention in running text as chair or vice chair."""
     role = entry.own_facts.get(MentionKind.ROLE)
-    return role in {Role.CHAIR, Role.VICE_CHAIR} and not (
-        entry.where or MentionKind.BODY in entry.own_facts
-    )
+    return role in {Role.CHAIR, Role.VICE_CHAIR} and not (entry.where or MentionKind.BODY in entry.own_facts)
 
 
 def _merge_duplicate_people(entries: Sequence[PersonEntry]) -> list[PersonEntry]:
@@ -654,26 +516,14 @@ def _merge_duplicate_people(entries: Sequence[PersonEntry]) -> list[PersonEntry]
     for entry in entries:
         name = entry.own_facts.get(MentionKind.NAME, "")
         first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
-        roles = [
-            MentionKind.ROLE in candidate.above | candidate.own_facts
-            for candidate in (first, entry)
-        ]
+        roles = [MentionKind.ROLE in candidate.above | candidate.own_facts for candidate in (first, entry)]
         if first.own_facts.get(MentionKind.ROLE) == Role.REGULAR and _is_chair_mention(entry):
             first.own_facts[MentionKind.ROLE], roles = entry.own_facts[MentionKind.ROLE], [False]
-        if (
-            first is not entry
-            and first.where
-            and not entry.where
-            and not all(roles)
-            and entry.own_facts.keys() & _TERM
-        ):
+        if first is not entry and first.where and not entry.where and not all(roles) and entry.own_facts.keys() & _TERM:
             first.doubts[""] = f"Det står också ”{entry.read[0][:120]}”. Stämmer uppdraget?"
         elif first is entry or all(roles) or name in {"", mentions.VACANT} or entry.where:
             merged.append(entry)
         else:
-            first.own_facts, first.above = (
-                entry.own_facts | first.own_facts,
-                entry.above | first.above,
-            )
+            first.own_facts, first.above = (entry.own_facts | first.own_facts, entry.above | first.above)
             first.read += entry.read
     return merged

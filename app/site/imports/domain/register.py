@@ -15,27 +15,14 @@ from app.kernel.text import parsing
 from app.kernel.text.cleaning import clean_line
 from app.site.imports.domain import register_outline, times
 from app.site.imports.domain.case_numbers import is_excel_month_serial, parse_case_number
-from app.site.imports.domain.headers import (
-    TableHeader,
-    build_synonyms,
-    find_header,
-    split_stacked_tables,
-)
+from app.site.imports.domain.headers import TableHeader, build_synonyms, find_header, split_stacked_tables
 from app.site.imports.domain.mapping import Mapper
 from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, list_included_rows
-from app.site.imports.domain.source import (
-    SECRECY,
-    Source,
-    SourceCell,
-    SourceLine,
-    SourceTable,
-    comparison_key,
-)
+from app.site.imports.domain.source import SECRECY, Source, SourceCell, SourceLine, SourceTable, comparison_key
 
 SENTENCES = {
     "moving_in.case_taken": (
-        "Numret {number} är redan ett annat ärende här: {heading}. Ändra numret, eller ta inte "
-        "med ärendet."
+        "Numret {number} är redan ett annat ärende här: {heading}. Ändra numret, eller ta inte med ärendet."
     ),
     "moving_in.case_undated": "Fyll i när ärendet öppnades. Det har ingen handling med datum.",
 }
@@ -67,10 +54,7 @@ _NAMES = {
     "state": "Status, Ärendestatus, Läge",
     "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
     "in": "Inkom den, Inkom, Ankom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
-    "out": (
-        "Skickad den, Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, "
-        "Expedierat, Expedierad, Utg, Ut"
-    ),
+    "out": ("Skickad den, Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Expedierad, Utg, Ut"),
     "made": "Upprättad den, Upprättad, Upprättat, Uppr",
     "dated": (
         "Datum, Handlingsdatum, Dokumentdatum, Dat, Registrerad, Registreringsdatum, Regdatum, "
@@ -102,12 +86,8 @@ _DIRECTION_PATTERNS = (
 _NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen", "hävd", "na"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
 _STILL_OPEN = re.compile(r"(?:ej|inte|under|pågå|öpp|aktiv|vänt|vilande|inkom|ny|bered|handlägg)")
-_CLOSED = re.compile(
-    r"(?!avslutas)(?:\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul)"
-)
-_RECORD_NUMBER_PATTERN = re.compile(
-    r"(.*\d+[-/:]\d+)[-:.](?!0\d\d)\d{1,3}"
-)  # "-042" is a class, and stays
+_CLOSED = re.compile(r"(?!avslutas)(?:\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul)")
+_RECORD_NUMBER_PATTERN = re.compile(r"(.*\d+[-/:]\d+)[-:.](?!0\d\d)\d{1,3}")  # "-042" is a class, and stays
 _YEARLESS = re.compile(rf"\d\d?(?:/\d\d?| {times.MONTH.pattern})", re.IGNORECASE)
 _PERIOD_PATTERN = re.compile(rf"(?:{times.MONTH.pattern})? ?(?:20\d\d)?", re.IGNORECASE)
 _OURSELVES = re.compile(r"(?:samordnings)?förbundet|kansliet|förbundschefen")
@@ -157,9 +137,7 @@ def _map_headers(source: Source, mapper: Mapper) -> list[TableHeader]:
     parts = [part for table in source.tables for part in split_stacked_tables(table, _COLUMNS)]
     suggested = [_suggest_header(part) for part in parts]
     is_numbered = any(head and head.columns.keys() & {"number", "year"} for head in suggested)
-    if not is_numbered and (
-        outline := register_outline.convert_outline_to_table(source, _COLUMNS, mapper)
-    ):
+    if not is_numbered and (outline := register_outline.convert_outline_to_table(source, _COLUMNS, mapper)):
         return [outline]  # where "Nr" is that of a record
     mapped = (mapper.map_columns(*pair, _COLUMNS) for pair in zip(parts, suggested, strict=True))
     return [_repair_cells(head, source) for head in mapped if head and _is_register(head)]
@@ -167,11 +145,7 @@ def _map_headers(source: Source, mapper: Mapper) -> list[TableHeader]:
 
 def _suggest_header(table: SourceTable) -> TableHeader | None:
     head = find_header(table, _COLUMNS, min_columns=3)
-    return (
-        _detect_direction_column(head)
-        if head and _is_register(head := _detect_number_column(head))
-        else None
-    )
+    return _detect_direction_column(head) if head and _is_register(head := _detect_number_column(head)) else None
 
 
 def _is_register(head: TableHeader) -> bool:
@@ -192,9 +166,7 @@ def _detect_number_column(head: TableHeader) -> TableHeader:
 
 def _repair_cells(head: TableHeader, source: Source) -> TableHeader:
     """Add the title's year to yearless dates, and restore zeros that Excel dropped."""
-    titles = [title_line.text for title_line in head.above] + [
-        paragraph.text for paragraph in source.paragraphs[:2]
-    ]
+    titles = [title_line.text for title_line in head.above] + [paragraph.text for paragraph in source.paragraphs[:2]]
     year = None if source.separated else times.find_year(head.table.name, *titles)
     days = {head.columns.get(name) for name in ("dated", "opened_on", "closed_on", *_DIRECTIONS)}
     headings: dict[str, str] = {}
@@ -210,10 +182,7 @@ def _repair_cells(head: TableHeader, source: Source) -> TableHeader:
         return cell
 
     lines = (
-        replace(
-            line,
-            cells=tuple(repair_cell(line, *indexed_cell) for indexed_cell in enumerate(line.cells)),
-        )
+        replace(line, cells=tuple(repair_cell(line, *indexed_cell) for indexed_cell in enumerate(line.cells)))
         for line in head.below
     )
     return replace(head, below=tuple(lines))
@@ -225,17 +194,9 @@ def _detect_direction_column(head: TableHeader) -> TableHeader:
     for column in range(len(head.line.cells)):
         words = {comparison_key(line.at(column).text) for line in head.below} - {""}
         free = "direction" not in head.columns and column not in others.values()
-        if (
-            free
-            and words
-            and all(
-                any(pattern.fullmatch(word) for _, pattern in _DIRECTION_PATTERNS) for word in words
-            )
-        ):
+        if free and words and all(any(pattern.fullmatch(word) for _, pattern in _DIRECTION_PATTERNS) for word in words):
             return replace(
-                head,
-                columns={name: n for name, n in head.columns.items() if n != column}
-                | {"direction": column},
+                head, columns={name: n for name, n in head.columns.items() if n != column} | {"direction": column}
             )
     return head
 
@@ -255,15 +216,11 @@ def read_register(source: Source, _context: Context, mapper: Mapper) -> Iterator
                 number = line_number or number
                 cases.setdefault(number, []).append((head, line))
                 mapper.use_line(head, line)
-    rows = _flag_unusual_numbers(
-        [_build_case_row(number, lines, mapper) for number, lines in cases.items()]
-    )
+    rows = _flag_unusual_numbers([_build_case_row(number, lines, mapper) for number, lines in cases.items()])
     if next_number := _compute_next_number(rows):
         pattern = format_pattern_for_display(_infer_number_pattern(rows))
         explanation = f"Efter filens sista nummer kommer {next_number}."
-        latest = max(
-            parsed_number.year for parsed_number in filter(None, map(_parse_row_number, rows))
-        )
+        latest = max(parsed_number.year for parsed_number in filter(None, map(_parse_row_number, rows)))
         yield ImportRow("numbering", {"pattern": pattern}, explanation, extra={"year": latest})
     rows.sort(key=lambda row: (_parse_row_number(row) or (0, 0))[:2])
     rows[1:] = [_flag_number_gap(before, case_row) for before, case_row in pairwise(rows)]
@@ -278,15 +235,10 @@ def _flag_number_gap(previous_row: ImportRow, row: ImportRow) -> ImportRow:
     """Flag a large gap from the previous case number, since numbering continues after it."""
     previous, current = _parse_row_number(previous_row), _parse_row_number(row)
     if not (
-        previous
-        and current
-        and current.year == previous.year
-        and current.serial - previous.serial > _MAX_SERIAL_GAP
+        previous and current and current.year == previous.year and current.serial - previous.serial > _MAX_SERIAL_GAP
     ):
         return row
-    doubt = (
-        f"Numret före är {previous_row['number']}. Stämmer det? Nya ärenden får nummer efter detta."
-    )
+    doubt = f"Numret före är {previous_row['number']}. Stämmer det? Nya ärenden får nummer efter detta."
     return row.with_doubts({"number": doubt})
 
 
@@ -294,10 +246,7 @@ def _flag_unusual_numbers(rows: Sequence[ImportRow]) -> list[ImportRow]:
     """Flag case numbers without year and serial when the others have them."""
     typical_number = next((row["number"] for row in rows if _parse_row_number(row)), None)
     doubt = {"number": f"Numret liknar inte de andra, som {typical_number}. Har Excel ändrat det?"}
-    return [
-        row.with_doubts(doubt) if typical_number and not _parse_row_number(row) else row
-        for row in rows
-    ]
+    return [row.with_doubts(doubt) if typical_number and not _parse_row_number(row) else row for row in rows]
 
 
 def _read_case_number(head: TableHeader, line: SourceLine) -> str:
@@ -309,11 +258,7 @@ def _read_case_number(head: TableHeader, line: SourceLine) -> str:
         day = times.parse_or_keep_text(parsing.parse_date, _get_date_cell(head, line).text)
         year = head.text(line, "year").replace(" ", "")  # "2 025"
         years = re.findall(r"\b(?:19|20)\d\d\b", f"{year} {title} {day}")
-        return (
-            format_case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text))
-            if years
-            else text
-        )
+        return format_case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
     if cell.text.isdecimal() and _has_adjacent_number(head, int(cell.text)):
         return cell.text
     record_match = _RECORD_NUMBER_PATTERN.fullmatch(text)
@@ -323,9 +268,7 @@ def _read_case_number(head: TableHeader, line: SourceLine) -> str:
 def _has_adjacent_number(head: TableHeader, number: int) -> bool:
     """Say whether an adjacent number exists too, so that this is not an Excel date."""
     near = {str(number - 1), str(number + 1)}
-    return is_excel_month_serial(str(number)) and any(
-        head.text(n, "number") in near for n in head.below
-    )
+    return is_excel_month_serial(str(number)) and any(head.text(n, "number") in near for n in head.below)
 
 
 def _get_date_cell(head: TableHeader, line: SourceLine) -> SourceCell:
@@ -333,9 +276,7 @@ def _get_date_cell(head: TableHeader, line: SourceLine) -> SourceCell:
     return next((cell for cell in cells if cell.text), SourceCell())
 
 
-def _build_case_row(
-    number: str, lines: Sequence[tuple[TableHeader, SourceLine]], mapper: Mapper
-) -> ImportRow:
+def _build_case_row(number: str, lines: Sequence[tuple[TableHeader, SourceLine]], mapper: Mapper) -> ImportRow:
     """Build a case's review row from its lines, with its records, status and secrecy."""
 
     def first_text(name: str) -> str:
@@ -359,29 +300,16 @@ def _build_case_row(
     counterpart = first_text("counterpart")
     if not ("counterpart" in head.columns and _has_parties(head)):
         first_incoming = records[0] if records and records[0]["direction"] == "in" else None
-        counterpart = (
-            first_incoming["counterpart"] if first_incoming else counterpart if not records else ""
-        )
-    others = {clean_line(head.text(line, "heading")) for head, line in lines} - {
-        "",
-        first_text("heading"),
-    }
+        counterpart = first_incoming["counterpart"] if first_incoming else counterpart if not records else ""
+    others = {clean_line(head.text(line, "heading")) for head, line in lines} - {"", first_text("heading")}
     if others and not shared:
-        doubts["heading"] = (
-            f"Samma nummer har också ärendemeningen ”{'”, ”'.join(sorted(others))}”."
-        )
-    closed, closed_on = _parse_closed_state(
-        first_text("closed_on") or first_text("state"), doubts, mapper
-    )
+        doubts["heading"] = f"Samma nummer har också ärendemeningen ”{'”, ”'.join(sorted(others))}”."
+    closed, closed_on = _parse_closed_state(first_text("closed_on") or first_text("state"), doubts, mapper)
     secrecy = next((t for h, line in lines if not _is_public(t := h.text(line, "secrecy"))), "")
-    not_public = any(
-        comparison_key(head.text(line, "public")) in {"nej", "n", "0"} for head, line in lines
-    )
+    not_public = any(comparison_key(head.text(line, "public")) in {"nej", "n", "0"} for head, line in lines)
     secrecy = secrecy or marked or ("ja" if not_public else "")
     if secrecy and not re.search(r"\d ?(?:kap|:\d)", secrecy):
-        secrecy = (
-            secrecy if mapper.ask("Sekretess", secrecy, _SECRECY, "secret") == "secret" else ""
-        )
+        secrecy = secrecy if mapper.ask("Sekretess", secrecy, _SECRECY, "secret") == "secret" else ""
     elif not secrecy and (noted := _find_secrecy_remark(lines)):
         secrecy = noted if re.search(r"\d ?(?:kap|:\d)", noted) else "ja"
         doubts["confidential"] = "Filen nämner sekretess. Ta bort krysset om det är offentligt."
@@ -418,12 +346,8 @@ def _is_public(mark: str) -> bool:
 def _parse_closed_state(state: str, doubts: dict[str, str], mapper: Mapper) -> tuple[bool, str]:
     """Return whether a case is closed, and when; an unknown status adds to ``doubts``."""
     day = times.DAY.search(times.normalize_text(state))
-    if not comparison_key(state) or (
-        not _STILL_OPEN.match(comparison_key(state)) and re.search(r"\d\d", state)
-    ):
-        return bool(comparison_key(state)), day[0] if day else state if comparison_key(
-            state
-        ) else ""
+    if not comparison_key(state) or (not _STILL_OPEN.match(comparison_key(state)) and re.search(r"\d\d", state)):
+        return bool(comparison_key(state)), day[0] if day else state if comparison_key(state) else ""
     is_open = comparison_key(state) in _NO or _STILL_OPEN.match(comparison_key(state))
     suggestion = "open" if is_open else "closed" if _CLOSED.match(comparison_key(state)) else ""
     meaning = mapper.ask("Status", state, _STATES, suggestion)
@@ -449,27 +373,18 @@ def _has_parties(head: TableHeader) -> bool:
     return bool({"party", "sender", "receiver"} & {*head.columns})
 
 
-def _build_record_rows(
-    head: TableHeader, line: SourceLine, heading: str, mapper: Mapper
-) -> list[ImportRow]:
+def _build_record_rows(head: TableHeader, line: SourceLine, heading: str, mapper: Mapper) -> list[ImportRow]:
     """Return a line's record, or each one of a cell that lists them with their days."""
     inner_header = (
-        None
-        if _get_date_cell(head, line).text
-        else register_outline.parse_records_in_cell(head.text(line, "content"))
+        None if _get_date_cell(head, line).text else register_outline.parse_records_in_cell(head.text(line, "content"))
     )
     if inner_header is None:
         return list(filter(None, [_build_record_row(head, line, heading, mapper)]))
-    records = filter(
-        None,
-        (_build_record_row(inner_header, entry, heading, mapper) for entry in inner_header.below),
-    )
+    records = filter(None, (_build_record_row(inner_header, entry, heading, mapper) for entry in inner_header.below))
     return [replace(entry, where=head.table.where(line)) for entry in records]
 
 
-def _build_record_row(
-    head: TableHeader, line: SourceLine, heading: str, mapper: Mapper
-) -> ImportRow | None:
+def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper: Mapper) -> ImportRow | None:
     """Return the record on a line; None when the line only names the case."""
     day, doubts = _get_date_cell(head, line), {}
     content = clean_line(head.text(line, "content") or head.text(line, "both"))
@@ -479,19 +394,14 @@ def _build_record_row(
         content = (content or clean_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
     direction, text = _suggest_direction(head, line), head.text(line, "direction")
     if text and not head.columns.keys() & {*_DIRECTIONS, "sender"}:
-        direction = (
-            mapper.ask("Riktning", text, _DIRECTIONS, direction if direction in _DIRECTIONS else "")
-            or text
-        )
+        direction = mapper.ask("Riktning", text, _DIRECTIONS, direction if direction in _DIRECTIONS else "") or text
     names = ("party", "receiver" if direction == "out" else "sender")
     party = next(filter(None, (head.text(line, name) for name in names)), "")
     party = party if _has_parties(head) else head.text(line, "counterpart")
     is_own_record = direction == "made" and not _is_external_party(party)
     party = "" if is_own_record or not comparison_key(party) else party  # a dash
     if not party and direction in ("in", "out"):
-        doubts["counterpart"] = (
-            f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
-        )
+        doubts["counterpart"] = f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
     values = {
         "dated": times.parse_or_keep_text(parsing.parse_date, day.text),
         "direction": direction,
@@ -512,9 +422,7 @@ def _suggest_direction(head: TableHeader, line: SourceLine) -> str:
     filled = [name for name in _DIRECTIONS if head.text(line, name)]
     if not filled and {"sender", "receiver"} <= {*head.columns}:
         sides = (("in", "sender"), ("out", "receiver"))
-        others = (
-            candidate for candidate, name in sides if _is_external_party(head.text(line, name))
-        )
+        others = (candidate for candidate, name in sides if _is_external_party(head.text(line, name)))
         filled = list(others) or ["made"]
     if not filled and not text:  # a sheet for each direction
         filled = [
@@ -531,11 +439,7 @@ def _is_external_party(party: str) -> bool:
 
 def compute_opening_date(row: ImportRow) -> date | None:
     """Return a case's stated opening date, or else the date of its first record."""
-    days = (
-        [row["opened_on"]],
-        [record["dated"] for record in row.list_children("record")],
-        [row["closed_on"]],
-    )
+    days = ([row["opened_on"]], [record["dated"] for record in row.list_children("record")], [row["closed_on"]])
     valid_days = ([day for day in candidates if isinstance(day, date)] for candidates in days)
     return next((min(candidates) for candidates in valid_days if candidates), None)
 
@@ -565,11 +469,7 @@ def _format_number(pattern: str, number: ForeignNumber) -> str:
 
 def _compute_next_number(cases: Sequence[ImportRow]) -> str | None:
     last = max(filter(None, map(_parse_row_number, cases)), default=None)
-    return (
-        _format_number(_infer_number_pattern(cases), last._replace(serial=last.serial + 1))
-        if last
-        else None
-    )
+    return _format_number(_infer_number_pattern(cases), last._replace(serial=last.serial + 1)) if last else None
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
@@ -578,8 +478,7 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     field_names = ("number", "heading", "counterpart", "closed_on", "confidential")
     return {
         "cases": [
-            row.as_json(*field_names)
-            | {"records": [record.as_json() for record in row.list_children("record")]}
+            row.as_json(*field_names) | {"records": [record.as_json() for record in row.list_children("record")]}
             for row in cases
         ],
         "next_number": _compute_next_number(cases),

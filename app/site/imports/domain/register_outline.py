@@ -6,13 +6,7 @@ from collections.abc import Iterator
 from app.site.imports.domain import flow, times
 from app.site.imports.domain.headers import Synonyms, TableHeader, find_header
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.source import (
-    Source,
-    SourceParagraph,
-    SourceTable,
-    build_table,
-    comparison_key,
-)
+from app.site.imports.domain.source import Source, SourceParagraph, SourceTable, build_table, comparison_key
 
 OutlineRow = dict[str, str]
 """What is said of a case or a record, by the names of a register's columns."""
@@ -24,9 +18,7 @@ _CASE = re.compile(
     re.DOTALL,
 )
 _SECRET = re.compile(r"[\s,–-]*[(\[](sekretess|[^()]*OSL[^()]*)[)\]]$", re.IGNORECASE)
-_CLOSED = re.compile(
-    r"(?i)[\s,.(–-]*\b(?:(?:ärendet )?avsluta(?:t|d|des)|ad acta):? (?:den )?(\d[^)]*?)[).]*$"
-)
+_CLOSED = re.compile(r"(?i)[\s,.(–-]*\b(?:(?:ärendet )?avsluta(?:t|d|des)|ad acta):? (?:den )?(\d[^)]*?)[).]*$")
 _LABELLED = re.compile(r"([^:\t\d]{2,25})[:\t]\s*(.+)", re.DOTALL)
 _BEFORE = re.compile(r"(?:[•*-]|\d\d?[.)\t])?\s*")
 _DIRECTION_FIRST_PATTERN = re.compile(
@@ -43,9 +35,7 @@ _DIRECTIONS_BY_PREPOSITION = {"från": "in", "till": "ut"}
 _CASE_COLUMNS = {"number", "heading", "counterpart", "closed_on", "opened_on", "state", "secrecy"}
 
 
-def convert_outline_to_table(
-    source: Source, columns: Synonyms, mapper: Mapper
-) -> TableHeader | None:
+def convert_outline_to_table(source: Source, columns: Synonyms, mapper: Mapper) -> TableHeader | None:
     """Convert a register in outline form to a table with a row per case and record."""
     labels = {comparison_key(word): name for name in _CASE_COLUMNS for word in columns[name]}
     rows: list[OutlineRow] = []
@@ -89,16 +79,12 @@ def parse_records_in_cell(cell: str) -> TableHeader | None:
 def _build_table(rows: list[OutlineRow]) -> TableHeader:
     names = list(dict.fromkeys(["number", "heading", "content", *(n for r in rows for n in r)]))
     table = build_table([row.get(name, "") for name in names] for row in [{}, *rows])
-    return TableHeader(
-        table, table.lines[0], {name: n for n, name in enumerate(names)}, (), table.lines
-    )
+    return TableHeader(table, table.lines[0], {name: n for n, name in enumerate(names)}, (), table.lines)
 
 
 def _list_lines_and_rows(source: Source, columns: Synonyms) -> Iterator[str | OutlineRow]:
     """Yield lines of text, and the rows of tables that name their columns."""
-    reflowed = flow.reflow_paragraphs(
-        source, lambda _, text: text[0].isdigit() or text[0].isupper()
-    )
+    reflowed = flow.reflow_paragraphs(source, lambda _, text: text[0].isdigit() or text[0].isupper())
     header = source.separated and find_header(source.separated, columns, min_columns=3)
     for block in [header.table] if header else reflowed.blocks:
         if isinstance(block, SourceParagraph):
@@ -113,18 +99,10 @@ def _flatten_table(table: SourceTable, head: TableHeader | None) -> Iterator[str
             continue
         texts_by_column = {name: head.text(line, name) for name in head.columns} if head else {}
         if len(line.filled) > 1 and texts_by_column and not _CASE.fullmatch(line.filled[0]):
-            texts_by_column.setdefault(
-                "content", texts_by_column.pop("heading", "") or texts_by_column.pop("both", "")
-            )
+            texts_by_column.setdefault("content", texts_by_column.pop("heading", "") or texts_by_column.pop("both", ""))
             texts_by_column.setdefault("party", texts_by_column.pop("counterpart", ""))
-            yield {
-                name: text
-                for name, text in texts_by_column.items()
-                if name not in {"serial", "number"}
-            } | {
-                "read": " ".join([*head.line.filled, *(head.text(line, n) for n in head.columns)])
-                if head
-                else ""
+            yield {name: text for name, text in texts_by_column.items() if name not in {"serial", "number"}} | {
+                "read": " ".join([*head.line.filled, *(head.text(line, n) for n in head.columns)]) if head else ""
             }
         elif len(line.cells) % 2 == 0 and line.cells[2:] and line.at(0).text[:1].isalpha():
             texts = [cell.text for cell in line.cells]  # labels and values, two and two
@@ -135,9 +113,7 @@ def _flatten_table(table: SourceTable, head: TableHeader | None) -> Iterator[str
 
 def _parse_heading(text: str) -> OutlineRow:
     closed = _CLOSED.search(text)
-    return (
-        {"heading": text[: closed.start()], "closed_on": closed[1]} if closed else {"heading": text}
-    )
+    return {"heading": text[: closed.start()], "closed_on": closed[1]} if closed else {"heading": text}
 
 
 def split_secrecy_mark(heading: str) -> tuple[str, str]:

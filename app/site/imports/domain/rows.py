@@ -150,18 +150,13 @@ def format_field_value(row_field: Field, value: Any) -> str:
         return "ja" if value else ""
     if row_field.type is Type.MONEY:
         return money.format_kronor(value)
-    return (
-        "\n".join(map(clean_line, value))
-        if row_field.type is Type.LINES
-        else str(to_json_value(value))
-    )
+    return "\n".join(map(clean_line, value)) if row_field.type is Type.LINES else str(to_json_value(value))
 
 
 def format_row_fields(group: Group, row: ImportRow) -> dict[str, str]:
     """Return the form text of every field of a row, by field name."""
     return {
-        row_field.name: row.unread.get(row_field.name)
-        or format_field_value(row_field, row.values.get(row_field.name))
+        row_field.name: row.unread.get(row_field.name) or format_field_value(row_field, row.values.get(row_field.name))
         for row_field in group.fields
     }
 
@@ -175,9 +170,7 @@ def parse_day(text: str) -> date:
     return parsing.parse_date(text)
 
 
-_AMBIGUOUS_DATE_PATTERN = re.compile(
-    r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}"
-)  # 10/1/2024
+_AMBIGUOUS_DATE_PATTERN = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
 _CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
@@ -214,26 +207,20 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
     doubts = dict(row.doubts)
-    for row_field, raw_text in zip(
-        group.fields, format_row_fields(group, row).values(), strict=True
-    ):
+    for row_field, raw_text in zip(group.fields, format_row_fields(group, row).values(), strict=True):
         text = clean_text(_CONTROL.sub("", clean_text(raw_text)))
         if row_field.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
             text = sensitive.mask_personal_numbers(text)
         if row_field.type is Type.DAY and _AMBIGUOUS_DATE_PATTERN.fullmatch(text):
-            doubts[row_field.name] = (
-                f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
-            )
+            doubts[row_field.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
         values[row_field.name] = _EMPTY.get(row_field.type)
         try:
             if text:
                 values[row_field.name] = _parse_field_value(row_field, text)
             elif row_field.required:
-                faults[row_field.name] = (
-                    f"Fyll i {row_field.label[0].lower()}{row_field.label[1:]}."
-                )
+                faults[row_field.name] = f"Fyll i {row_field.label[0].lower()}{row_field.label[1:]}."
         except parsing.ParseError as error:
             unread[row_field.name], faults[row_field.name] = text, str(error)
     return replace(

@@ -82,9 +82,7 @@ class SourceLine:
 
     def at(self, column: int | None) -> SourceCell:
         """Return the cell of a column, an empty one where there is none."""
-        return (
-            self.cells[column] if column is not None and column < len(self.cells) else SourceCell()
-        )
+        return self.cells[column] if column is not None and column < len(self.cells) else SourceCell()
 
     @property
     def filled(self) -> list[str]:
@@ -168,9 +166,7 @@ def _split_at_tabs(paragraph: SourceParagraph) -> list[SourceCell]:
     return [SourceCell(text, origin=(paragraph.origin, column)) for column, text in parts]
 
 
-_PERSONAL_NUMBER_LABEL = re.compile(
-    r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b"
-)
+_PERSONAL_NUMBER_LABEL = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
 _TELEPHONE_PATTERN = re.compile(r"0\d{9}")
 _AT = re.compile(r"(?<=\w) ?[(\[](?:at|snabel-?a)[)\]] ?(?=[\w-]+\.\w)")  # as on the web
 _NEAR = 20  # characters in which a word names the number after it
@@ -194,22 +190,15 @@ def sanitize_text(text: str) -> str:
     return text
 
 
-def build_table(
-    rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False
-) -> SourceTable:
+def build_table(rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False) -> SourceTable:
     """Build a table from rows, masking any personnummer column whatever its format."""
     lines: list[SourceLine] = []
     masked_columns: set[int] = set()
     for number, row in enumerate(rows, start=1):
         if not row:
             continue
-        cells = [
-            _sanitize_cell(raw_cell, masked=column in masked_columns)
-            for column, raw_cell in enumerate(row)
-        ]
-        masked_columns |= {
-            n for n, cell in enumerate(cells) if _PERSONAL_NUMBER_LABEL.match(cell.text.lower())
-        }
+        cells = [_sanitize_cell(raw_cell, masked=column in masked_columns) for column, raw_cell in enumerate(row)]
+        masked_columns |= {n for n, cell in enumerate(cells) if _PERSONAL_NUMBER_LABEL.match(cell.text.lower())}
         if any(cell.text for cell in cells):
             lines.append(SourceLine(number, tuple(cells)))
     return SourceTable(_normalize_us_dates(lines), sanitize_text(name), hidden)

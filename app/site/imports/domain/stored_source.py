@@ -4,14 +4,7 @@ from collections.abc import Mapping
 from datetime import date
 from typing import Any
 
-from app.site.imports.domain.source import (
-    Source,
-    SourceCell,
-    SourceFormat,
-    SourceLine,
-    SourceParagraph,
-    SourceTable,
-)
+from app.site.imports.domain.source import Source, SourceCell, SourceFormat, SourceLine, SourceParagraph, SourceTable
 
 _Block = SourceParagraph | SourceTable
 
@@ -34,9 +27,7 @@ def load_source(data: Mapping[str, Any]) -> Source:
     return Source(
         data["name"],
         SourceFormat(data["form"]),
-        tuple(
-            SourceParagraph(*b) if isinstance(b, list) else _load_table(b) for b in data["blocks"]
-        ),
+        tuple(SourceParagraph(*b) if isinstance(b, list) else _load_table(b) for b in data["blocks"]),
         separated=data["separated"] and _load_table(data["separated"]),
         raw=data["raw"],
         remarks=tuple(data["remarks"]),
@@ -59,11 +50,7 @@ def _dump_cell(cell: SourceCell) -> list[Any]:
 
 def _load_table(data: Mapping[str, Any]) -> SourceTable:
     def load_cell(text: str, value: str | float | None, *marks: Any) -> SourceCell:
-        return SourceCell(
-            text, date.fromisoformat(value) if isinstance(value, str) else value, *marks
-        )
+        return SourceCell(text, date.fromisoformat(value) if isinstance(value, str) else value, *marks)
 
-    lines = (
-        SourceLine(number, tuple(load_cell(*c) for c in cells)) for number, *cells in data["lines"]
-    )
+    lines = (SourceLine(number, tuple(load_cell(*c) for c in cells)) for number, *cells in data["lines"])
     return SourceTable(tuple(lines), data["name"], data["hidden"])

@@ -70,9 +70,7 @@ def find_year(*texts: str) -> int | None:
 
 def parse_date_or_text(text: str, year: int | None = None) -> date | str:
     """Parse a date, in ``year`` if it names none; return the text if that fails."""
-    full_text = (
-        f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text
-    )  # as Excel shows it
+    full_text = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
     return parse_or_keep_text(lambda date_text: parsing.parse_date(date_text, year=year), full_text)
 
 
@@ -112,9 +110,5 @@ def extract_times(text: str) -> tuple[time | str, time | str, str]:
             continue
         if not _STREET_OR_ROOM_PATTERN.search(text[: match.start()]) or not match[0][0].isdigit():
             rest = f"{text[: match.start()]}\t{text[match.end() :]}"
-            return (
-                parse_time_or_text(match[1]),
-                parse_time_or_text(match[2]) if match[2] else "",
-                rest,
-            )
+            return (parse_time_or_text(match[1]), parse_time_or_text(match[2]) if match[2] else "", rest)
     return "", "", text

@@ -10,13 +10,7 @@ from typing import Any
 from app.kernel.core.money import format_kronor
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.site.imports.domain import flow, grant_facts, times
-from app.site.imports.domain.source import (
-    Source,
-    SourceCell,
-    SourceLine,
-    SourceParagraph,
-    SourceTable,
-)
+from app.site.imports.domain.source import Source, SourceCell, SourceLine, SourceParagraph, SourceTable
 
 _MAX_TITLES = 4  # lines before the first that is read
 _MAX_TITLE_LENGTH = 120
@@ -67,9 +61,7 @@ class Usage:
     def has_text(self, text: str) -> bool:
         """Say whether every line of a text occurs in a passage marked as read."""
         for line in text.split("\n"):
-            passages = [
-                self._passages.get(word, set()) for word in _split_words(_LEAD.sub("", line))
-            ]
+            passages = [self._passages.get(word, set()) for word in _split_words(_LEAD.sub("", line))]
             if passages and not set.intersection(*sorted(passages, key=len)):
                 return False
         return bool(self._count) or not _split_words(text)
@@ -79,17 +71,11 @@ class Usage:
         tables = [block for block in source.blocks if isinstance(block, SourceTable)]
         delimited = source.tables[len(tables) :]
         if any(self.is_used(line) for table in delimited for line in table.lines):
-            return [
-                entry
-                for table in (*delimited, *tables)
-                for entry in self._list_unread_in_table(table)
-            ]
+            return [entry for table in (*delimited, *tables) for entry in self._list_unread_in_table(table)]
         blocks = flow.reflow_paragraphs(source, lambda line, _: not flow.ends_mid_word(line)).blocks
         return list(self._list_unread_in_blocks(blocks))
 
-    def _list_unread_in_blocks(
-        self, blocks: Sequence[SourceParagraph | SourceTable]
-    ) -> Iterator[Unread]:
+    def _list_unread_in_blocks(self, blocks: Sequence[SourceParagraph | SourceTable]) -> Iterator[Unread]:
         """Yield unread blocks, skipping opening titles and later repeats of their words."""
         is_opening, title_words = bool(self.cells or self._count), set[str]()
         tables = 0
@@ -97,9 +83,7 @@ class Usage:
             is_opening &= index < _MAX_TITLES and isinstance(block, SourceParagraph)
             if isinstance(block, SourceTable):
                 tables += 1
-                yield from self._list_unread_in_table(
-                    replace(block, name=block.name or f"Tabell {tables}")
-                )
+                yield from self._list_unread_in_table(replace(block, name=block.name or f"Tabell {tables}"))
                 continue
             words = {word for word in _split_words(block.text) if not word.isdecimal()}
             if self.has_text(block.text):
@@ -116,9 +100,7 @@ class Usage:
     def _list_unread_in_table(self, table: SourceTable) -> Iterator[Unread]:
         """Yield a table's unread rows and columns, marking its title rows as read."""
         used = [self.is_used(line) or self.has_text(line.text) for line in table.lines]
-        is_data = (
-            is_used and line.filled[1:] for is_used, line in zip(used, table.lines, strict=True)
-        )
+        is_data = (is_used and line.filled[1:] for is_used, line in zip(used, table.lines, strict=True))
         start = next((index for index, mark in enumerate(is_data) if mark), 0)
         for index, line in enumerate(table.lines[: min(start, _MAX_TITLES)]):
             if _is_title(line.text) and not line.filled[2:]:
@@ -136,9 +118,7 @@ class Usage:
             else:
                 last = f"–{lines[-1].number}" if lines[1:] else ""
                 cells = [cell for line in lines for cell in line.cells]
-                yield self._build_entry(
-                    table.where(lines[0]) + last, [n.text for n in lines], cells
-                )
+                yield self._build_entry(table.where(lines[0]) + last, [n.text for n in lines], cells)
         for name, entries in columns.items():
             where = f"{table.name}, kolumnen ”{name}”" if table.name else f"Kolumnen ”{name}”"
             quotes = list(dict.fromkeys(cell.text for _, cell in entries))
@@ -146,9 +126,7 @@ class Usage:
                 quotes = [f"{cell.text} (rad {line.number})" for line, cell in entries]
             yield self._build_entry(where, quotes, [cell for _, cell in entries], name)
 
-    def _build_entry(
-        self, where: str, quotes: Sequence[str], cells: Sequence[SourceCell], name: str = ""
-    ) -> Unread:
+    def _build_entry(self, where: str, quotes: Sequence[str], cells: Sequence[SourceCell], name: str = "") -> Unread:
         """Build an ``Unread`` with shortened quotes and the sum of the cells' amounts."""
         short_quotes = [_shorten(quote) for quote in quotes[:_MAX_QUOTES]]
         suffix = f" och {len(quotes) - len(short_quotes)} till" if quotes[_MAX_QUOTES:] else ""
@@ -174,9 +152,7 @@ def _split_words(text: str) -> list[str]:
 def _is_title(text: str) -> bool:
     """Say whether a text is short and has no final full stop, "@" or amount."""
     is_short = len(text) <= _MAX_TITLE_LENGTH and not text.endswith(".")
-    return (
-        is_short and "@" not in text and not grant_facts.contains_amount(times.normalize_text(text))
-    )
+    return is_short and "@" not in text and not grant_facts.contains_amount(times.normalize_text(text))
 
 
 def _shorten(text: str) -> str:

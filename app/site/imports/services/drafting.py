@@ -30,11 +30,7 @@ def get_draft_for_update(session: Session, move_id: int) -> Move:
 
 
 def add_to_draft(
-    session: Session,
-    *,
-    actor: Actor | None,
-    readings: Iterable[Reading],
-    move_id: int | None = None,
+    session: Session, *, actor: Actor | None, readings: Iterable[Reading], move_id: int | None = None
 ) -> Move:
     """Add parsed files to a draft import, creating one unless ``move_id`` is given."""
     if move_id is None:
@@ -62,9 +58,7 @@ def add_to_draft(
 
 def list_parts_in_save_order(move: Move) -> list[tuple[MovePart, Kind]]:
     """List an import's readable files with their kinds, in the order they are saved."""
-    return [
-        (part, kind) for kind in KINDS.values() for part in move.parts if part.kind == kind.name
-    ]
+    return [(part, kind) for kind in KINDS.values() for part in move.parts if part.kind == kind.name]
 
 
 def save_corrections(
@@ -97,17 +91,12 @@ def remap(session: Session, *, move_id: int, answers: Mapping[int, Mapping[str, 
             read_source(source, context, kind, answer_set)
             for answer_set in (previous_answers, {**previous_answers, **answers[part.id]})
         ]
-        before, after = (
-            [drafts.serialize_row(kind.by_name, row) for row in reading.rows]
-            for reading in readings
-        )
+        before, after = ([drafts.serialize_row(kind.by_name, row) for row in reading.rows] for reading in readings)
         orphans = part.mapping.get("orphans", [])  # in case a later mapping brings them back
         before += [old for old, _ in orphans]
         edited = [*part.rows, *(new for _, new in orphans)]
         part.rows = drafts.carry_over_corrections(before, edited, after)
-        part.mapping = readings[-1].dump_mapping() | {
-            "orphans": drafts.list_orphans(before, edited, after)
-        }
+        part.mapping = readings[-1].dump_mapping() | {"orphans": drafts.list_orphans(before, edited, after)}
 
 
 def total_by_year(move: Move) -> dict[int, int]:
@@ -115,9 +104,7 @@ def total_by_year(move: Move) -> dict[int, int]:
     totals: Counter[int] = Counter()
     for part, kind in list_parts_in_save_order(move):
         if kind.totals:
-            totals.update(
-                kind.totals([drafts.deserialize_row(kind.by_name, row) for row in part.rows])
-            )
+            totals.update(kind.totals([drafts.deserialize_row(kind.by_name, row) for row in part.rows]))
     return dict(sorted(totals.items()))
 
 
@@ -126,11 +113,7 @@ def require_confirmed(session: Session, *, move_id: int, confirmed_totals: str) 
     move = get_draft_for_update(session, move_id)
     for part in move.parts:
         choices = part.mapping.get("choices", ())
-        if texts := [
-            f"”{choice['text']}”"
-            for choice in choices
-            if choice["required"] and not choice["meaning"]
-        ]:
+        if texts := [f"”{choice['text']}”" for choice in choices if choice["required"] and not choice["meaning"]]:
             raise DomainError("moving_in.unanswered", texts=join_words(texts), name=part.name)
     if (totals := total_by_year(move)) and confirmed_totals != drafts.format_totals(totals):
         raise DomainError("moving_in.unconfirmed")

@@ -19,9 +19,7 @@ from app.site.imports.domain import case_numbers, initiatives, source
 from app.site.imports.domain.rows import ImportRow
 from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
-GENERATED_HEADING_PREFIX = (
-    "Medfinansiering av "  # the heading of a case that no register has brought yet
-)
+GENERATED_HEADING_PREFIX = "Medfinansiering av "  # the heading of a case that no register has brought yet
 
 
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
@@ -30,10 +28,7 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
         is_same = (
             source.comparison_key(initiative.name),
             source.comparison_key(initiative.application.organisation),
-        ) == (
-            source.comparison_key(row["name"]),
-            source.comparison_key(row["owner"]),
-        )
+        ) == (source.comparison_key(row["name"]), source.comparison_key(row["owner"]))
         first, last = row["starts_on"] or initiative.starts_on, row["ends_on"] or initiative.ends_on
         if is_same and first <= initiative.ends_on and initiative.starts_on <= last:
             return f"Insatsen {initiative.name} finns redan."
@@ -44,9 +39,7 @@ def _save_initiative(saving: SaveContext, row: ImportRow) -> None:
     """Import an initiative into its case, and mark its past reports as imported."""
     grant = initiatives.build_grant(row, clock.today())
     case_id = _find_or_open_case(saving, grant, row["case"])
-    initiative = initiative_services.import_initiative(
-        saving.session, actor=saving.actor, grant=grant, case_id=case_id
-    )
+    initiative = initiative_services.import_initiative(saving.session, actor=saving.actor, grant=grant, case_id=case_id)
     reports.mark_past_reports_imported(saving.session, initiative)
 
 
@@ -57,21 +50,11 @@ def _find_or_open_case(saving: SaveContext, grant: EarlierGrant, number: str) ->
     """
     session = saving.session
     if not register.find_case(session, number):
-        similar_cases = register.find_cases(
-            session, case_numbers.list_alternative_spellings(number)
-        )
+        similar_cases = register.find_cases(session, case_numbers.list_alternative_spellings(number))
         number = next(
-            (
-                similar_case.number
-                for similar_case in similar_cases
-                if _is_about(similar_case.heading, grant)
-            ),
-            number,
+            (similar_case.number for similar_case in similar_cases if _is_about(similar_case.heading, grant)), number
         )
-    numbers = (
-        f"{number or 'Insats'}-{n}" if n or not number else number
-        for n in count(0 if number else 1)
-    )
+    numbers = (f"{number or 'Insats'}-{n}" if n or not number else number for n in count(0 if number else 1))
     while existing_case := register.find_case(session, candidate := next(numbers)):
         application = applications.find_application_for_case(session, existing_case.id)
         if (
@@ -81,9 +64,7 @@ def _find_or_open_case(saving: SaveContext, grant: EarlierGrant, number: str) ->
         ):
             return existing_case.id
     if parsed_number := parse_foreign_number(number, grant.starts_on.year):
-        counters.continue_from(
-            session, build_counter_name(parsed_number.year), parsed_number.serial
-        )
+        counters.continue_from(session, build_counter_name(parsed_number.year), parsed_number.serial)
     return register_services.adopt_case(
         session,
         actor=saving.actor,

@@ -71,9 +71,7 @@ class Kind:
         """Return the groups by their names."""
         return {group.name: group for group in self.groups}
 
-    def rows(
-        self, source: Source, context: Context, mapper: Mapper | None = None
-    ) -> list[ImportRow]:
+    def rows(self, source: Source, context: Context, mapper: Mapper | None = None) -> list[ImportRow]:
         """Parse a source into validated rows."""
         groups = self.by_name
         return [validate_row(groups, row) for row in self.read(source, context, mapper or Mapper())]

@@ -28,9 +28,7 @@ def _get_body_id(session: Session, row: ImportRow) -> int:
 
 def _check_body(context: Context, row: ImportRow) -> dict[str, str]:
     """Return an error for the ``body`` field if the association has no such body."""
-    if not row["body"] or source.comparison_key(row["body"]) in map(
-        source.comparison_key, context.bodies
-    ):
+    if not row["body"] or source.comparison_key(row["body"]) in map(source.comparison_key, context.bodies):
         return {}
     error = DomainError("moving_in.minutes_body", body=row["body"], known=", ".join(context.bodies))
     return {"body": format_error(error)}
@@ -52,49 +50,32 @@ def _save_minutes(saving: SaveContext, row: ImportRow) -> None:
     counters.lock(session, series)
     numbers = {paragraph.number for paragraph in facts.paragraphs}
     if taken_numbers := numbers & minutes_queries.list_used_numbers(session, body_id, year):
-        raise DomainError(
-            "moving_in.minutes_number", number=min(taken_numbers), body=row["body"], year=year
-        )
+        raise DomainError("moving_in.minutes_number", number=min(taken_numbers), body=row["body"], year=year)
     legacy_services.import_minutes(
-        session,
-        actor=saving.actor,
-        body_id=body_id,
-        facts=facts,
-        filename=saving.name,
-        content=saving.content,
+        session, actor=saving.actor, body_id=body_id, facts=facts, filename=saving.name, content=saving.content
     )
     counters.continue_from(session, series, _get_highest_paragraph_number(session, body_id, year))
 
 
 def _get_highest_paragraph_number(session: Session, body_id: int, year: int) -> int:
-    used_numbers = legacy_minutes.list_paragraph_numbers(
+    used_numbers = legacy_minutes.list_paragraph_numbers(session, body_id, year) | minutes_queries.list_used_numbers(
         session, body_id, year
-    ) | minutes_queries.list_used_numbers(session, body_id, year)
+    )
     return max(used_numbers, default=0)
 
 
 def _undo_import(session: Session, _actor: Actor | None, created_ids: CreatedIds) -> None:
     """Delete the imported minutes and their §§, and turn the § counters back."""
     imported_minutes = [
-        legacy_minutes.get_minutes(session, minutes_id)
-        for minutes_id in created_ids.get("earlier_minutes", ())
+        legacy_minutes.get_minutes(session, minutes_id) for minutes_id in created_ids.get("earlier_minutes", ())
     ]
-    imported_paragraphs = legacy_minutes.list_paragraphs(
-        session, created_ids.get("earlier_paragraph", ())
-    )
-    series = sorted(
-        {
-            (paragraph.minutes.body_id, paragraph.minutes.held_on.year)
-            for paragraph in imported_paragraphs
-        }
-    )
+    imported_paragraphs = legacy_minutes.list_paragraphs(session, created_ids.get("earlier_paragraph", ()))
+    series = sorted({(paragraph.minutes.body_id, paragraph.minutes.held_on.year) for paragraph in imported_paragraphs})
     for row in (*imported_paragraphs, *imported_minutes):
         session.delete(row)
     for body_id, year in series:
         name = counter_name(series_of(body_id, year))
-        counters.release_imported(
-            session, name, partial(_get_highest_paragraph_number, session, body_id, year)
-        )
+        counters.release_imported(session, name, partial(_get_highest_paragraph_number, session, body_id, year))
 
 
 KIND = Kind(

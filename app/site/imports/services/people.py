@@ -34,9 +34,7 @@ def _resolve_body_name(session: Session, row: ImportRow) -> str | None:
 
 def _match_person(session: Session, row: ImportRow) -> matching.Match:
     facts = _build_person_facts(row)
-    return matching.match_person(
-        accounts.list_people(session), facts.name, facts.email, row["same_as"]
-    )
+    return matching.match_person(accounts.list_people(session), facts.name, facts.email, row["same_as"])
 
 
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
@@ -111,9 +109,7 @@ def _find_or_create_member(saving: SaveContext, member_name: str) -> int | None:
     party = people.guess_party_type(name)
     if party is None:
         raise DomainError("moving_in.no_such_member", field="member_organisation", name=name)
-    return organisation_services.add_member(
-        saving.session, actor=saving.actor, name=name, party_type=party
-    ).id
+    return organisation_services.add_member(saving.session, actor=saving.actor, name=name, party_type=party).id
 
 
 def _list_undo_blockers(session: Session, created_ids: CreatedIds) -> Iterator[str]:

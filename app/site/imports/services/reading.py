@@ -45,11 +45,7 @@ class Reading:
 
 
 def read_file(
-    filename: str,
-    content: bytes,
-    context: Context,
-    kind: Kind,
-    answers: Mapping[str, str] | None = None,
+    filename: str, content: bytes, context: Context, kind: Kind, answers: Mapping[str, str] | None = None
 ) -> Reading:
     """Read a file. One that gives no rows is refused, unless it has columns to be mapped."""
     name = mask_personal_numbers(clean_filename(filename))
@@ -65,18 +61,14 @@ def read_file(
     return Reading(name, refusal=refusal if is_scan else explain_no_rows(name, kind))
 
 
-def read_source(
-    source: Source, context: Context, kind: Kind, answers: Mapping[str, str]
-) -> Reading:
+def read_source(source: Source, context: Context, kind: Kind, answers: Mapping[str, str]) -> Reading:
     """Parse a source with the user's mapping answers, and list what was left unread."""
     mapper = Mapper(answers)
     rows = kind.rows(source, context, mapper)
     choices = mapper.list_choices()
     unread = [] if kind.keeps_file else mapper.list_unread(source)
     unread += [Unread("", text) for text in source.unread]
-    return Reading(
-        source.name, kind, rows, source=source, answers=answers, choices=choices, unread=unread
-    )
+    return Reading(source.name, kind, rows, source=source, answers=answers, choices=choices, unread=unread)
 
 
 def explain_no_rows(name: str, kind: Kind) -> str:

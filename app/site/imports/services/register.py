@@ -10,11 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation import services as organisation_services
-from app.association.organisation.domain import (
-    Charter,
-    format_pattern_for_display,
-    parse_typed_pattern,
-)
+from app.association.organisation.domain import Charter, format_pattern_for_display, parse_typed_pattern
 from app.association.register import queries as cases
 from app.association.register import services as register_services
 from app.association.register.domain import (
@@ -39,11 +35,7 @@ if TYPE_CHECKING:
     from app.association.register.models import Case
 
 _BATCH_SIZE = 500  # cases
-_DIRECTIONS = {
-    "in": RecordDirection.IN,
-    "out": RecordDirection.OUT,
-    "made": RecordDirection.INTERNAL,
-}
+_DIRECTIONS = {"in": RecordDirection.IN, "out": RecordDirection.OUT, "made": RecordDirection.INTERNAL}
 
 
 def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
@@ -58,9 +50,7 @@ def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[
     )
     missing = []
     for record_row in row.list_children("record"):
-        existing_counts[
-            record_key := (record_row["dated"], source.comparison_key(record_row["content"]))
-        ] -= 1
+        existing_counts[record_key := (record_row["dated"], source.comparison_key(record_row["content"]))] -= 1
         if existing_counts[record_key] < 0:
             missing.append(record_row)
     is_other_case = missing == row.list_children("record") and source.comparison_key(
@@ -69,9 +59,7 @@ def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[
     if is_other_case and not initiatives.find_imported_application_id(
         session, case.id
     ):  # Such a case has a generated heading
-        raise DomainError(
-            "moving_in.case_taken", field="number", number=case.number, heading=case.heading
-        )
+        raise DomainError("moving_in.case_taken", field="number", number=case.number, heading=case.heading)
     return missing
 
 
@@ -81,9 +69,7 @@ def _find_matching_case(session: Session, row: ImportRow) -> Case | None:
         return case
     similar_cases = (
         case
-        for case in cases.find_cases(
-            session, case_numbers.list_alternative_spellings(row["number"])
-        )
+        for case in cases.find_cases(session, case_numbers.list_alternative_spellings(row["number"]))
         if source.comparison_key(case.heading) == source.comparison_key(row["heading"])
         or _has_generated_heading(session, case)
     )
@@ -102,20 +88,11 @@ def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     if row.group == "numbering":
         pattern = organisation.get_charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, parse_typed_pattern(row["pattern"], "serial")):
-            return (
-                f"Förbundet har redan valt mönstret {format_pattern_for_display(pattern)}. Det "
-                "ändras inte."
-            )
+            return f"Förbundet har redan valt mönstret {format_pattern_for_display(pattern)}. Det ändras inte."
         year = clock.today().year
-        if row.extra.get("year", year) < year and counters.get_last(
-            saving.session, build_counter_name(year)
-        ):
+        if row.extra.get("year", year) < year and counters.get_last(saving.session, build_counter_name(year)):
             return "Årets ärenden har redan nummer, så ett äldre diarium ändrar inte mönstret."
-        return (
-            "Så numreras ärendena redan."
-            if format_pattern_for_display(pattern) == row["pattern"]
-            else ""
-        )
+        return "Så numreras ärendena redan." if format_pattern_for_display(pattern) == row["pattern"] else ""
     existing_case = _find_matching_case(saving.session, row)
     if (
         existing_case is None

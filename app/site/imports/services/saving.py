@@ -56,9 +56,7 @@ def track_created_rows(session: Session) -> Iterator[dict[str, list[Any]]]:
         yield created_keys
         session.flush()
         if batched[before:]:
-            created_keys[queries.LOG] = sorted(
-                [*created_keys.get(queries.LOG, ()), *batched[before:]]
-            )
+            created_keys[queries.LOG] = sorted([*created_keys.get(queries.LOG, ()), *batched[before:]])
     finally:
         event.remove(session, "after_flush", record_new_rows)
 
@@ -74,10 +72,7 @@ def count_processed_rows(move_id: int) -> int:
 
 
 def _is_large(move: Move) -> bool:
-    return (
-        sum(1 + len(row["children"]) for part in move.parts for row in part.rows)
-        > drafts.MAX_SYNCHRONOUS_ROWS
-    )
+    return sum(1 + len(row["children"]) for part in move.parts for row in part.rows) > drafts.MAX_SYNCHRONOUS_ROWS
 
 
 def blocks_others(move: Move) -> bool:
@@ -101,11 +96,7 @@ def save_or_enqueue(session: Session, *, actor: Actor, move_id: int) -> None:
 
 
 def save_import(
-    session: Session,
-    *,
-    actor: Actor | None,
-    move: Move,
-    on_progress: Callable[[int], None] = lambda _done: None,
+    session: Session, *, actor: Actor | None, move: Move, on_progress: Callable[[int], None] = lambda _done: None
 ) -> None:
     """Save the new, included rows and clear the draft's data; raise if any row fails."""
     queries.get_import(session, move.id, locked=True)
@@ -114,18 +105,14 @@ def save_import(
     with track_created_rows(session) as created_keys:
         for part, kind in list_parts_in_save_order(move):
             with track_created_rows(session) as part_keys:
-                refusals |= _save_part(
-                    session, actor, part, kind, lambda: on_progress(counter.advance())
-                )
+                refusals |= _save_part(session, actor, part, kind, lambda: on_progress(counter.advance()))
             created_by_part[part] = part_keys
         if refusals:
             raise RowsRefusedError(refusals)
         if not any(part.saved or part.known for part in move.parts):
             raise DomainError("moving_in.nothing_to_save")
         saved = sum(part.saved for part in move.parts)
-        record_audit(
-            session, actor, move, "save", f"importerade {describe_contents(move)}", rows=saved
-        )
+        record_audit(session, actor, move, "save", f"importerade {describe_contents(move)}", rows=saved)
     move.state, move.made = drafts.MoveState.SAVED, created_keys
     for part in move.parts:
         part.rows, part.content, part.made = [], b"", created_by_part.get(part, {})
@@ -138,9 +125,7 @@ def _save_part(
     """Save a file's rows; all are tried, so that every error is reported at once."""
     saving, groups = SaveContext(session, actor, part.name, part.content), kind.by_name
     refusals: dict[tuple[int, int], Mapping[str, str]] = {}
-    saved_count = duplicate_count = (
-        0  # not on the part: each change would write its whole file of rows again
-    )
+    saved_count = duplicate_count = 0  # not on the part: each change would write its whole file of rows again
     new_cases = register.NewCaseBatch(saving) if kind is register.KIND else None
     for n, stored_row in enumerate(part.rows):
         advance()
@@ -171,9 +156,7 @@ def describe_contents(move: Move) -> str:
     rows: Counter[str] = Counter()
     for part, kind in list_parts_in_save_order(move):
         rows[kind.label.lower()] += part.saved
-    return join_words(
-        [f"{label} ({pluralize(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()]
-    )
+    return join_words([f"{label} ({pluralize(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()])
 
 
 def store_save_errors(session: Session, *, move_id: int, error: DomainError) -> None:
@@ -184,18 +167,13 @@ def store_save_errors(session: Session, *, move_id: int, error: DomainError) -> 
     refusals = error.refusals if isinstance(error, RowsRefusedError) else {}
     move.state, move.trouble = drafts.MoveState.DRAFT, format_error(error)
     for part in move.parts:
-        part.rows = [
-            {**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)
-        ]
+        part.rows = [{**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)]
 
 
 def save_next_queued_import() -> None:
     """Save the oldest queued import. If the worker is killed, none of it is saved."""
     with db.new_session(read_only=True) as session:
-        queued_ids = [
-            queued_import.id
-            for queued_import in queries.list_imports(session, drafts.MoveState.SAVING)
-        ]
+        queued_ids = [queued_import.id for queued_import in queries.list_imports(session, drafts.MoveState.SAVING)]
     if not queued_ids:
         return
     move_id = queued_ids[-1]

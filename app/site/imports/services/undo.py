@@ -47,9 +47,7 @@ def _list_tables_in_delete_order(move: Move) -> list[Table]:
 def list_undo_blockers(session: Session, move: Move) -> list[str]:
     """List a Swedish message for each thing that depends on a saved import."""
     blockers = [
-        message
-        for kind in _list_kinds_in_undo_order(move)
-        for message in kind.list_undo_obstacles(session, move.made)
+        message for kind in _list_kinds_in_undo_order(move) for message in kind.list_undo_obstacles(session, move.made)
     ]
     return list(dict.fromkeys([*blockers, *_describe_dependents(session, move)]))
 
@@ -57,23 +55,12 @@ def list_undo_blockers(session: Session, move: Move) -> list[str]:
 def _describe_dependents(session: Session, move: Move) -> Iterator[str]:
     """Yield a message for each later import, row or user action that uses the import."""
     own_keys = queries.flatten_keys(move.made) | queries.list_sealed_undone_keys(session)
-    other_imports = [
-        other for other in queries.list_imports(session, MoveState.SAVED) if other.id != move.id
-    ]
-    file_names = {
-        key: other.parts[0].name
-        for other in other_imports
-        for key in queries.flatten_keys(other.made)
-    }
+    other_imports = [other for other in queries.list_imports(session, MoveState.SAVED) if other.id != move.id]
+    file_names = {key: other.parts[0].name for other in other_imports for key in queries.flatten_keys(other.made)}
     file_names |= {
-        key: part.name
-        for other in other_imports
-        for part in other.parts
-        for key in queries.flatten_keys(part.made)
+        key: part.name for other in other_imports for part in other.parts for key in queries.flatten_keys(part.made)
     }
-    for table in (
-        other for other in _list_tables_in_delete_order(move) if len(other.primary_key) == 1
-    ):
+    for table in (other for other in _list_tables_in_delete_order(move) if len(other.primary_key) == 1):
         rows_by_key = {
             queries.get_primary_key(row): row
             for row in queries.list_existing_rows(session, table, move.made[table.name])
@@ -96,9 +83,7 @@ def _describe_dependents(session: Session, move: Move) -> Iterator[str]:
 
 
 def _format_row_name(row: Any) -> str:
-    return next(
-        (str(label) for name in _NAMED_BY if (label := getattr(row, name, None))), "Något av det"
-    )
+    return next((str(label) for name in _NAMED_BY if (label := getattr(row, name, None))), "Något av det")
 
 
 def undo_import(session: Session, *, actor: Actor | None, move_id: int) -> None:
@@ -120,14 +105,9 @@ def undo_import(session: Session, *, actor: Actor | None, move_id: int) -> None:
                 _delete_rows(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
         register.void_imported(session, actor=actor, case_ids=cases, record_ids=records)
-        sentence = (
-            f"ångrade importen {clock.local_date(move.changed_at)} av {describe_contents(move)}"
-        )
+        sentence = f"ångrade importen {clock.local_date(move.changed_at)} av {describe_contents(move)}"
         record_audit(session, actor, move, "take_back", sentence)
-    move.made = {
-        name: [*move.made.get(name, ()), *created_keys.get(name, ())]
-        for name in {*move.made, *created_keys}
-    }
+    move.made = {name: [*move.made.get(name, ()), *created_keys.get(name, ())] for name in {*move.made, *created_keys}}
     move.state, move.changed_at = MoveState.TAKEN_BACK, clock.now()
 
 
@@ -138,20 +118,13 @@ def undo_file_import(session: Session, *, actor: Actor | None, move_id: int, par
         DomainError: it is not saved, or something builds on it, another of the files too.
     """
     move = queries.get_import(session, move_id, locked=True)
-    part = db.or_404(
-        next(
-            (candidate for candidate in move.parts if candidate.id == part_id and candidate.made),
-            None,
-        )
-    )
+    part = db.or_404(next((candidate for candidate in move.parts if candidate.id == part_id and candidate.made), None))
     part_keys = queries.flatten_keys(part.made)
     move.made = {
         name: [key for key in keys if not queries.flatten_keys({name: [key]}) & part_keys]
         for name, keys in move.made.items()
     }
-    split_import = Move(
-        state=move.state, user_id=move.user_id, changed_at=move.changed_at, made=part.made
-    )
+    split_import = Move(state=move.state, user_id=move.user_id, changed_at=move.changed_at, made=part.made)
     session.add(split_import)
     session.flush()
     part.move_id = split_import.id
@@ -165,23 +138,17 @@ def _delete_rows(session: Session, actor: Actor | None, table: Table, keys: list
     session.flush()
     session.expire_all()
     referenced_keys = {
-        target
-        for name, _, target in queries.list_referring_rows(session, table, keys)
-        if name != table.name
+        target for name, _, target in queries.list_referring_rows(session, table, keys) if name != table.name
     }
     rows = queries.list_existing_rows(
         session, table, [key for key in keys if isinstance(key, list) or key not in referenced_keys]
     )
     logged_ids = {
         entry.subject_id
-        for entry in queries.list_later_log_entries(
-            session, table.name, {getattr(row, "id", 0) for row in rows}, 0
-        )
+        for entry in queries.list_later_log_entries(session, table.name, {getattr(row, "id", 0) for row in rows}, 0)
     }
     for row in reversed(rows):
         if getattr(row, "id", None) in logged_ids:
-            record_audit(
-                session, actor, row, "remove", "tog bort det som hade importerats", gone=True
-            )
+            record_audit(session, actor, row, "remove", "tog bort det som hade importerats", gone=True)
         session.delete(row)
     session.flush()

@@ -43,13 +43,9 @@ def start() -> ViewResponse:
     session, today = db.session(), clock.today()
     minutes = public_minutes.list_published_minutes(session, today, limit=_START_PAGE_MEETINGS)
     since = min((published.meeting_on for published in minutes), default=date(today.year, 1, 1))
-    decision_lines = build_decision_lines(
-        session, today, minutes, queries.list_awards(session, since=since)
-    )
+    decision_lines = build_decision_lines(session, today, minutes, queries.list_awards(session, since=since))
     return render_template(
-        "site/public/start.html",
-        lines=decision_lines[:_START_PAGE_LINES],
-        **_build_sidebar_context(session, today),
+        "site/public/start.html", lines=decision_lines[:_START_PAGE_LINES], **_build_sidebar_context(session, today)
     )
 
 
@@ -136,9 +132,7 @@ def show(day: date, place: str) -> ViewResponse:
     )
     if minutes is not None:
         return _render_published_decision(session, minutes, place, rows)
-    for row in filter_announced_grants(
-        rows, map_appeal_periods(session, {row.meeting_id for row in rows})
-    ):
+    for row in filter_announced_grants(rows, map_appeal_periods(session, {row.meeting_id for row in rows})):
         if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place):
             return _render_decision_page(row, row.label, row.immediate, [row.award])
     # Unpublished: the minutes' own page says since when.
@@ -155,9 +149,7 @@ def _render_published_decision(
             break
     else:
         raise NotFound
-    corrected = public_minutes.list_corrected_since(
-        session, minutes.minutes_version_id, minutes.published_at
-    )
+    corrected = public_minutes.list_corrected_since(session, minutes.minutes_version_id, minutes.published_at)
     return _render_decision_page(
         minutes,
         paragraph["nummer"],
@@ -249,20 +241,12 @@ def _build_meeting_lines(
 def list_announced_grants(session: Session) -> list[DecisionLine]:
     """List the last year's grants that are announced but not in published minutes."""
     today = clock.today()
-    return build_decision_lines(
-        session, today, (), queries.list_awards(session, since=today - timedelta(days=366))
-    )
+    return build_decision_lines(session, today, (), queries.list_awards(session, since=today - timedelta(days=366)))
 
 
-def map_announced_grant_urls(
-    session: Session, cited: Collection[DecisionCited]
-) -> dict[DecisionCited, str]:
+def map_announced_grant_urls(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Map cited grants whose minutes are not yet published to their public URLs."""
-    rows = (
-        queries.list_awards(session, record_ids={citation.record_id for citation in cited})
-        if cited
-        else []
-    )
+    rows = queries.list_awards(session, record_ids={citation.record_id for citation in cited}) if cited else []
     appeal_periods = map_appeal_periods(session, {row.meeting_id for row in rows})
     return {
         key: build_decision_url(row.meeting_on, row.label)
@@ -280,9 +264,7 @@ def map_appeal_periods(session: Session, meeting_ids: Collection[int]) -> Appeal
     return {(row.meeting_id, row.number): row.period for row in rows}
 
 
-def find_appeal_period(
-    appeal_periods: AppealPeriods, meeting_id: int, number: int | None
-) -> AppealPeriod | None:
+def find_appeal_period(appeal_periods: AppealPeriods, meeting_id: int, number: int | None) -> AppealPeriod | None:
     """Find a §'s appeal period; its own notice takes precedence over that of the minutes."""
     return appeal_periods.get((meeting_id, number), appeal_periods.get((meeting_id, None)))
 
@@ -296,24 +278,16 @@ def describe_paragraph_appeal(
     return domain.describe_appeal(period, today, last_day_text=last_day_text)
 
 
-def filter_announced_grants(
-    rows: Iterable[queries.AwardRow], appeal_periods: AppealPeriods
-) -> list[queries.AwardRow]:
+def filter_announced_grants(rows: Iterable[queries.AwardRow], appeal_periods: AppealPeriods) -> list[queries.AwardRow]:
     """Return the grants whose notice has gone up before any minutes were published."""
-    return [
-        row
-        for row in rows
-        if row.public_immediately and (row.meeting_id, row.immediate) in appeal_periods
-    ]
+    return [row for row in rows if row.public_immediately and (row.meeting_id, row.immediate) in appeal_periods]
 
 
 def build_decision_lines(
     session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[queries.AwardRow]
 ) -> list[DecisionLine]:
     """Return a line for each decision, the latest meeting first and then in the order of the §§."""
-    meeting_ids = {published.meeting_id for published in minutes} | {
-        award.meeting_id for award in awards
-    }
+    meeting_ids = {published.meeting_id for published in minutes} | {award.meeting_id for award in awards}
     appeal_periods = map_appeal_periods(session, meeting_ids)
     sortable_lines = [
         (
@@ -325,12 +299,7 @@ def build_decision_lines(
         for decision in public_minutes.list_decisions(session, minutes)
     ]
     sortable_lines += [
-        (
-            row.meeting_on,
-            row.meeting_id,
-            row.immediate or 0,
-            _build_grant_line(row, appeal_periods, today),
-        )
+        (row.meeting_on, row.meeting_id, row.immediate or 0, _build_grant_line(row, appeal_periods, today))
         for row in filter_announced_grants(awards, appeal_periods)
     ]
     sortable_lines.sort(key=lambda entry: (-entry[0].toordinal(), -entry[1], entry[2]))
@@ -338,24 +307,17 @@ def build_decision_lines(
 
 
 def _build_decision_line(
-    decision: PublishedDecision,
-    awards: Iterable[queries.AwardRow],
-    appeal_periods: AppealPeriods,
-    today: date,
+    decision: PublishedDecision, awards: Iterable[queries.AwardRow], appeal_periods: AppealPeriods, today: date
 ) -> DecisionLine:
     minutes, paragraph, clauses = decision
     paragraph_awards = list_paragraph_awards(minutes.meeting_id, paragraph, awards)
-    correction_note = (
-        "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
-    )
+    correction_note = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
     return DecisionLine(
         when=_format_date_and_label(minutes.meeting_on, paragraph["nummer"], today),
         text=domain.format_decision_title(paragraph["rubrik"], paragraph_awards),
         href=build_decision_url(minutes.meeting_on, paragraph["nummer"]),
         note=correction_note + domain.format_decision_note(clauses, paragraph_awards),
-        **describe_paragraph_appeal(
-            appeal_periods, minutes.meeting_id, paragraph["tal"], today
-        )._asdict(),
+        **describe_paragraph_appeal(appeal_periods, minutes.meeting_id, paragraph["tal"], today)._asdict(),
     )
 
 
@@ -369,9 +331,7 @@ def list_paragraph_awards(
     )
 
 
-def _build_grant_line(
-    row: queries.AwardRow, appeal_periods: AppealPeriods, today: date
-) -> DecisionLine:
+def _build_grant_line(row: queries.AwardRow, appeal_periods: AppealPeriods, today: date) -> DecisionLine:
     return DecisionLine(
         when=_format_date_and_label(row.meeting_on, row.label, today),
         text=row.award.headline,

@@ -31,9 +31,7 @@ def ask() -> ViewResponse:
     if form.validate_on_submit():
         try:
             with db.transaction() as session:
-                services.request_subscription(
-                    session, email=form.email.data or "", network=client_network()
-                )
+                services.request_subscription(session, email=form.email.data or "", network=client_network())
         except DomainError as error:
             form.add_domain_error(error)
         else:
@@ -53,9 +51,7 @@ def asked() -> ViewResponse:
 def answer(key: str) -> ViewResponse:
     """Show the confirm or unsubscribe button; mail scanners open the link too."""
     subscription = queries.find_subscription_by_key(db.session(), key)
-    page = render_template(
-        "site/public/answer.html", subscription=subscription, key=key, form=Form()
-    )
+    page = render_template("site/public/answer.html", subscription=subscription, key=key, form=Form())
     return page, HTTPStatus.OK if subscription else HTTPStatus.GONE
 
 
@@ -64,9 +60,7 @@ def answer(key: str) -> ViewResponse:
 def confirm(key: str) -> ViewResponse:
     """Confirm an e-mail subscription."""
     return _run_subscription_action(
-        services.confirm_subscription,
-        key,
-        "Klart. Du får ett e-postmeddelande nästa gång ett protokoll är justerat.",
+        services.confirm_subscription, key, "Klart. Du får ett e-postmeddelande nästa gång ett protokoll är justerat."
     )
 
 
@@ -81,10 +75,7 @@ def leave(key: str) -> ViewResponse:
 
 def _run_subscription_action(service: Callable[..., None], key: str, message: str) -> ViewResponse:
     """Run the service for a subscription, or show the link's page if it is used up."""
-    if (
-        not Form().validate_on_submit()
-        or queries.find_subscription_by_key(db.session(), key) is None
-    ):
+    if not Form().validate_on_submit() or queries.find_subscription_by_key(db.session(), key) is None:
         return answer(key)
     with db.transaction() as session:
         service(session, key=key)

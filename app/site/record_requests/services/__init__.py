@@ -43,9 +43,7 @@ def receive_request(
 ) -> RecordRequest:
     """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §)."""
     domain.require_valid_day(received_on, field="received_on", today=clock.today())
-    case = register.open_case(
-        session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id
-    )
+    case = register.open_case(session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id)
     session.flush()
     record = register.register_record(
         session,
@@ -60,21 +58,14 @@ def receive_request(
     )
     session.flush()
     request = RecordRequest(
-        case=case,
-        record_id=record.id,
-        received_on=received_on,
-        subject=subject,
-        email=email,
-        reply_note=reply_note,
+        case=case, record_id=record.id, received_on=received_on, subject=subject, email=email, reply_note=reply_note
     )
     session.add(request)
     session.flush()
     return request
 
 
-def add_records(
-    session: Session, *, actor: Actor, request_id: int, record_ids: Collection[int]
-) -> None:
+def add_records(session: Session, *, actor: Actor, request_id: int, record_ids: Collection[int]) -> None:
     request = queries.get_request(session, request_id, lock=True)
     for record in queries.list_unlisted_records(session, request.id, record_ids):
         session.add(RequestedRecord(request_id=request.id, record_id=record.id))
@@ -166,9 +157,7 @@ def sync_case_state(session: Session, actor: Actor, request: RecordRequest) -> N
         register.close_case(session, actor=actor, case_id=request.case_id)
 
 
-def send_email(
-    session: Session, request: RecordRequest, email: Email, attached: Sequence[FileVersion]
-) -> None:
+def send_email(session: Session, request: RecordRequest, email: Email, attached: Sequence[FileVersion]) -> None:
     """Queue an e-mail to the requester with the files and an explanation of any seal."""
     queue_rendered(
         session,

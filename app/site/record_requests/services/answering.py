@@ -112,19 +112,13 @@ def answer_request(
         "record_ids": [request.record_id, *sorted(answer.record_ids)],
         "file_version_ids": [file.id for file in (letter, *copies, *released_files)],
     }
-    services.record_audit(
-        session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts
-    )
-    services.register_in_case(
-        session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies]
-    )
+    services.record_audit(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
+    services.register_in_case(session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies])
     if answer.delivery is Delivery.EMAIL:
         services.send_email(session, request, email, [*released_files, *copies])
 
 
-def _require_sendable_attachments(
-    released_records: Sequence[Record], uploads: Sequence[Upload]
-) -> None:
+def _require_sendable_attachments(released_records: Sequence[Record], uploads: Sequence[Upload]) -> None:
     """Refuse records without files unless there are uploads, and too large a total."""
     on_paper = [record for record in released_records if not list_files(record)]
     if on_paper and not uploads:
@@ -135,10 +129,7 @@ def _require_sendable_attachments(
 
 
 def _scan_email(
-    request: RecordRequest,
-    answer: Answer,
-    released_records: Sequence[Record],
-    uploads: Sequence[Upload],
+    request: RecordRequest, answer: Answer, released_records: Sequence[Record], uploads: Sequence[Upload]
 ) -> Iterator[SensitiveFinding]:
     """Scan the answer for sensitive content; an approval holds for this request and address."""
     from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above

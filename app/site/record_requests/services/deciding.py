@@ -43,20 +43,12 @@ def ask_for_decision(session: Session, *, actor: Actor, request_id: int) -> None
 
 
 def decide_by_delegation(
-    session: Session,
-    *,
-    actor: Actor,
-    request_id: int,
-    decided_on: date,
-    decided_by_id: int,
-    ground: str,
+    session: Session, *, actor: Actor, request_id: int, decided_on: date, decided_by_id: int, ground: str
 ) -> str:
     """Register a refusal as a delegated decision, and return its key for ``send_decision``."""
     request, outcome = _get_refused_request(session, request_id)
     today = clock.today()
-    domain.require_valid_day(
-        decided_on, field="decided_on", today=today, earliest=request.received_on
-    )
+    domain.require_valid_day(decided_on, field="decided_on", today=today, earliest=request.received_on)
     decision = delegated.register_decision(
         session,
         actor=actor,
@@ -99,9 +91,7 @@ def send_decision(
     )
     sentence = "expedierade beslutet om utlämnande"
     services.record_audit(session, actor, request.case, "decide", sentence, delivery=delivery)
-    services.register_in_case(
-        session, actor, request, RecordDirection.OUT, _HEADING, attached=[document]
-    )
+    services.register_in_case(session, actor, request, RecordDirection.OUT, _HEADING, attached=[document])
     if delivery is Delivery.EMAIL:
         note = documents.build_cover_note(request)
         services.send_email(session, request, note, [document])
@@ -115,12 +105,7 @@ def _get_decision(session: Session, request: RecordRequest, key: str) -> Decisio
 
 
 def receive_appeal(
-    session: Session,
-    *,
-    actor: Actor,
-    request_id: int,
-    received_on: date,
-    uploads: Sequence[Upload] = (),
+    session: Session, *, actor: Actor, request_id: int, received_on: date, uploads: Sequence[Upload] = ()
 ) -> None:
     """Register an appeal against the written decision, without judging if it is in time.
 
@@ -132,19 +117,11 @@ def receive_appeal(
     if request.appealed_on is not None:
         raise DomainError("record_request.appeal_waiting")
     today = clock.today()
-    domain.require_valid_day(
-        received_on, field="received_on", today=today, earliest=request.decided_on
-    )
+    domain.require_valid_day(received_on, field="received_on", today=today, earliest=request.decided_on)
     request.appealed_on, request.appeal_result = received_on, None
     attached = services.store_uploads(session, actor, uploads)
     services.register_in_case(
-        session,
-        actor,
-        request,
-        RecordDirection.IN,
-        "Överklagande",
-        attached=attached,
-        dated=received_on,
+        session, actor, request, RecordDirection.IN, "Överklagande", attached=attached, dated=received_on
     )
 
 
@@ -152,9 +129,7 @@ def forward_appeal(session: Session, *, actor: Actor, request_id: int) -> None:
     """Record that the office has sent the appeal to the court."""
     request = _end_appeal(session, request_id, AppealResult.FORWARDED)
     content = "Överklagande överlämnat till kammarrätten"
-    services.register_in_case(
-        session, actor, request, RecordDirection.OUT, content, counterpart=request.court
-    )
+    services.register_in_case(session, actor, request, RecordDirection.OUT, content, counterpart=request.court)
 
 
 def dismiss_appeal(session: Session, *, actor: Actor, request_id: int) -> None:

@@ -16,8 +16,7 @@ SENTENCES = {
     "retention.no_term": "Inget gallras förrän en gallringsfrist är registrerad med sitt beslut.",
     "retention.nothing_chosen": "Kryssa i det som ska gallras.",
     "retention.not_due": (
-        "Inget är gallrat, eftersom något av det som du valde inte längre kan gallras. Läs listan "
-        "och försök igen."
+        "Inget är gallrat, eftersom något av det som du valde inte längre kan gallras. Läs listan och försök igen."
     ),
 }
 

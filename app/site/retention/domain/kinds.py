@@ -99,10 +99,7 @@ KINDS = (
         "Sökandens kontaktpersoner och de som yttrar sig",
         "Namn, kontaktuppgifter och det som står i ansökan och yttranden",
         "Kansli, styrelse, revisorer, sökanden och beredande grupper",
-        (
-            *("application_collaborator", "section_comment", "application_question"),
-            *("opinion", "opinion_link"),
-        ),
+        (*("application_collaborator", "section_comment", "application_question"), *("opinion", "opinion_link")),
     ),
     RecordKind(
         "Utkast till ansökningar",
@@ -116,8 +113,7 @@ KINDS = (
         Disposal(
             Disposable.DRAFTS,
             "den senaste ändringen",
-            "Utkastet tas bort med text, kommentarer och bilagor. Ett utkast med en fråga till "
-            "kansliet ligger kvar.",
+            "Utkastet tas bort med text, kommentarer och bilagor. Ett utkast med en fråga till kansliet ligger kvar.",
             proposed_years=1,
         ),
     ),
@@ -175,8 +171,7 @@ KINDS = (
         disposal=Disposal(
             Disposable.OTHER_CASES,
             "ärendets sista handling",
-            "De handlingar som kansliet väljer i avslutade ärenden gallras. Nummer, datum och "
-            "ärendemening bevaras.",
+            "De handlingar som kansliet väljer i avslutade ärenden gallras. Nummer, datum och ärendemening bevaras.",
             proposed_years=None,
         ),
     ),

@@ -15,9 +15,7 @@ def list_term_rows(session: Session) -> Sequence[RetentionTerm]:
 
 
 def get_terms(session: Session) -> Terms:
-    return {
-        row.kind: Term(row.years, row.decision, row.decided_on) for row in list_term_rows(session)
-    }
+    return {row.kind: Term(row.years, row.decision, row.decided_on) for row in list_term_rows(session)}
 
 
 def is_review_due(session: Session, year: int) -> bool:

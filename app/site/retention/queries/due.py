@@ -75,9 +75,7 @@ def _select_summons_files() -> Select[int, int]:
 
 
 def get_summons_file_id(session: Session, record_id: int) -> int:
-    _, file_id = session.execute(
-        _select_summons_files().where(RecordFile.record_id == record_id)
-    ).one()
+    _, file_id = session.execute(_select_summons_files().where(RecordFile.record_id == record_id)).one()
     return file_id
 
 

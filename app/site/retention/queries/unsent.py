@@ -12,12 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation.models import Seat
-from app.funding.applications.models import (
-    Application,
-    ApplicationFile,
-    ApplicationSection,
-    Collaborator,
-)
+from app.funding.applications.models import Application, ApplicationFile, ApplicationSection, Collaborator
 from app.funding.applying.models import SectionComment
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
@@ -90,13 +85,9 @@ def _has_value(answer: object) -> bool:
 def _is_draft_empty(session: Session, draft: Application, person_id: int) -> bool:
     """Say whether a draft has no answers, files, comments or other collaborators."""
     draft_filter = {"application_id": draft.id}
-    other_collaborators = (
-        select(Collaborator.id).filter_by(**draft_filter).where(Collaborator.person_id != person_id)
-    )
+    other_collaborators = select(Collaborator.id).filter_by(**draft_filter).where(Collaborator.person_id != person_id)
     return not (
-        _has_value(
-            list(session.scalars(select(ApplicationSection.content).filter_by(**draft_filter)))
-        )
+        _has_value(list(session.scalars(select(ApplicationSection.content).filter_by(**draft_filter))))
         or session.scalar(select(ApplicationFile.id).filter_by(**draft_filter, removed_at=None))
         or session.scalar(select(SectionComment.id).filter_by(**draft_filter))
         or session.scalar(other_collaborators)
@@ -122,9 +113,7 @@ def list_unused_logins(session: Session, before: datetime) -> list[UnusedLogin]:
     for user in users:
         collaborations = select(Collaborator.application_id).filter_by(person_id=user.person_id)
         application_ids = set(session.scalars(collaborations))
-        if application_ids <= idle_drafts.keys() and not _has_acted_elsewhere(
-            session, user, application_ids
-        ):
+        if application_ids <= idle_drafts.keys() and not _has_acted_elsewhere(session, user, application_ids):
             drafts = [idle_drafts[draft_id] for draft_id in sorted(application_ids)]
             if all(_is_draft_empty(session, draft, user.person_id) for draft in drafts):
                 logins.append(UnusedLogin(user, drafts))
@@ -135,10 +124,7 @@ def _has_acted_elsewhere(session: Session, user: User, draft_ids: Collection[int
     """Say whether the user is in the log of a case or of any other application."""
     others = select(Application.id).where(Application.id.not_in(draft_ids))
     is_application = AuditEntry.subject_type == Application.__tablename__
-    elsewhere = or_(
-        is_application & AuditEntry.subject_id.in_(others),
-        AuditEntry.subject_type == "case_file",
-    )
+    elsewhere = or_(is_application & AuditEntry.subject_id.in_(others), AuditEntry.subject_type == "case_file")
     statement = select(AuditEntry.id).where(AuditEntry.user_id == user.id, elsewhere)
     return session.scalar(statement.limit(1)) is not None
 

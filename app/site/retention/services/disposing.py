@@ -28,12 +28,7 @@ def hash_items(key: Disposable, items: Sequence[DueItem]) -> str:
 
 
 def dispose_items(
-    session: Session,
-    *,
-    actor: Actor,
-    key: Disposable,
-    item_ids: Collection[int],
-    credentials: Mapping[str, str],
+    session: Session, *, actor: Actor, key: Disposable, item_ids: Collection[int], credentials: Mapping[str, str]
 ) -> list[Erasure]:
     """Re-authenticate, erase the chosen due items (rule O7), and notify the chair."""
     term = queries.get_terms(session).get(key)
@@ -53,9 +48,7 @@ def dispose_items(
     request_compaction(session)
     association = organisation.get_association(session)
     sentence = f"gallrade {ground.words}"
-    services.record_audit(
-        session, actor, association, "dispose", sentence, kind=key, count=len(acts)
-    )
+    services.record_audit(session, actor, association, "dispose", sentence, kind=key, count=len(acts))
     erasure.notify_chair(session, acts)
     return acts
 
@@ -67,9 +60,7 @@ def _erase_record(session: Session, actor: Actor, record_id: int, ground: Ground
 def _erase_summons(session: Session, actor: Actor, record_id: int, ground: Ground) -> Erasure:
     """Erase only the summons file; the annexes, which the board decided on, stay."""
     file_id = due.get_summons_file_id(session, record_id)
-    return erasure.erase_file(
-        session, actor=actor, record_id=record_id, file_version_id=file_id, ground=ground
-    )
+    return erasure.erase_file(session, actor=actor, record_id=record_id, file_version_id=file_id, ground=ground)
 
 
 def _erase_emails(session: Session, actor: Actor, year: int, ground: Ground) -> Erasure:

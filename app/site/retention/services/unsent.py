@@ -58,18 +58,14 @@ def delete_draft(session: Session, act: Erasure, draft: Application) -> None:
     an id that SQLite may give to another application.
     """
     file_ids = queries.list_file_ids(session, draft)
-    for message in outbox.messages_about(
-        session, subject_type=draft.__tablename__, subject_id=draft.id
-    ):
+    for message in outbox.messages_about(session, subject_type=draft.__tablename__, subject_id=draft.id):
         message.subject_id = 0
     _blank_log_and_record_deletion(session, act, draft)
     _delete_with_owned_rows(session, draft)
     erasure_services.erase_unsent_files(session, None, file_ids)
 
 
-def _blank_log_and_record_deletion(
-    session: Session, act: Erasure, row: Application | Person | Seat | User
-) -> None:
+def _blank_log_and_record_deletion(session: Session, act: Erasure, row: Application | Person | Seat | User) -> None:
     for entry in audit_log.list_entries(session, row, limit=_ALL_ENTRIES):
         erasure.blank_log_entry(session, act, entry)
     services.record_audit(session, None, row, "deleted", f"tog bort {act.subject}", gone=True)

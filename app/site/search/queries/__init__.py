@@ -57,12 +57,7 @@ def list_stale(session: Session) -> list[tuple[Kind, int]]:
 
 
 def search_index(
-    session: Session,
-    actor: Actor | None,
-    words: Sequence[WordToken],
-    kinds: Collection[Kind] = (),
-    *,
-    page: int = 1,
+    session: Session, actor: Actor | None, words: Sequence[WordToken], kinds: Collection[Kind] = (), *, page: int = 1
 ) -> SearchResults:
     """Return a page of readable hits that contain every word, best match first.
 
@@ -72,18 +67,12 @@ def search_index(
         return SearchResults([], Counter())
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
     shape, today = (actor, bodies, tuple(map(_choose_match_mode, words))), clock.today()
-    word_params = {
-        name: value
-        for place, word in enumerate(words)
-        for name, value in _list_word_params(place, word)
-    }
+    word_params = {name: value for place, word in enumerate(words) for name, value in _list_word_params(place, word)}
     ((kinds_text,),) = db.fetch_rows(session, _select_hit_kinds(*shape, today=today, **word_params))
     counts = Counter({Kind(kind): n for kind, n in Counter((kinds_text or "").split()).items()})
     masked_calls: dict[int, SearchDocument | None] = {}
     if counts[Kind.CALL] and not MANAGE_CALLS.allows(actor) and list_secret_names(session):
-        calls = _select_best_hits(
-            *shape, (Kind.CALL,), today=today, limit=_MAX_CALLS, **word_params
-        )
+        calls = _select_best_hits(*shape, (Kind.CALL,), today=today, limit=_MAX_CALLS, **word_params)
         ids = {row.subject_id for row in db.fetch_rows(session, calls)}
         masked_calls = _mask_calls(session, ids, words)
     hidden = {(Kind.CALL, call_id) for call_id, call in masked_calls.items() if call is None}
@@ -92,26 +81,19 @@ def search_index(
     while True:
         limit *= _FORMS
         rows = list(
-            db.fetch_rows(
-                session,
-                _select_best_hits(*shape, tuple(kinds), today=today, limit=limit, **word_params),
-            )
+            db.fetch_rows(session, _select_best_hits(*shape, tuple(kinds), today=today, limit=limit, **word_params))
         )
         hit_keys = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
         hit_keys = [hit_key for hit_key in hit_keys if hit_key not in hidden]
         if len(hit_keys) >= end or len(rows) < limit:
             hits = [
                 (kind, (masked_calls.get(hit.id) or hit) if kind == Kind.CALL else hit)
-                for kind, hit in _load_hit_documents(
-                    session, actor, words, hit_keys[end - PAGE_SIZE : end]
-                )
+                for kind, hit in _load_hit_documents(session, actor, words, hit_keys[end - PAGE_SIZE : end])
             ]
             return SearchResults(hits, counts)
 
 
-def _mask_calls(
-    session: Session, ids: Collection[int], words: Sequence[WordToken]
-) -> dict[int, SearchDocument | None]:
+def _mask_calls(session: Session, ids: Collection[int], words: Sequence[WordToken]) -> dict[int, SearchDocument | None]:
     """Mask secret initiative names in calls; None if it then stops matching (rule O3)."""
     names, masked_calls = list_secret_names(session), dict[int, SearchDocument | None]()
     for call in sources.load_documents(session, Kind.CALL, list(ids)).values():
@@ -134,9 +116,7 @@ def _choose_match_mode(word: WordToken) -> _MatchMode:
     first = word.keys[0]
     if not word.begins or len(first) < _MIN_PREFIX_LENGTH:
         return _MatchMode.SAME
-    return (
-        _MatchMode.BEGINS if all(key.startswith(first) for key in word.keys) else _MatchMode.EITHER
-    )
+    return _MatchMode.BEGINS if all(key.startswith(first) for key in word.keys) else _MatchMode.EITHER
 
 
 def _list_word_params(position: int, word: WordToken) -> Iterator[tuple[str, Any]]:
@@ -152,18 +132,11 @@ def _list_word_params(position: int, word: WordToken) -> Iterator[tuple[str, Any
 
 @prepared
 def _select_hit_kinds(
-    actor: Actor | None,
-    bodies: tuple[int, ...],
-    ways: tuple[_MatchMode, ...],
-    *,
-    today: date,
-    **word_params: Any,
+    actor: Actor | None, bodies: tuple[int, ...], ways: tuple[_MatchMode, ...], *, today: date, **word_params: Any
 ) -> Statement:
     """Select the kind of every hit as one string; GROUP BY would sort them all."""
     kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
-    return kinds.where(
-        *_contains_all(ways, word_params), _build_readable_condition(actor, bodies, today)
-    )
+    return kinds.where(*_contains_all(ways, word_params), _build_readable_condition(actor, bodies, today))
 
 
 @prepared
@@ -183,9 +156,7 @@ def _select_best_hits(
     would sort all matches, which takes longer than the rest of the search.
     """
     entry = SearchEntry
-    statement = select(entry.kind, entry.subject_id).where(
-        _build_readable_condition(actor, bodies, today, kinds)
-    )
+    statement = select(entry.kind, entry.subject_id).where(_build_readable_condition(actor, bodies, today, kinds))
     forms = [_build_word_match(mode, place, word_params) for place, mode in enumerate(ways)]
     rank: ColumnElement[int]
     if len(forms) == 1:
@@ -221,37 +192,26 @@ class _WordMatch(NamedTuple):
     in_files: list[ColumnElement[bool]]
 
 
-def _build_word_match(
-    mode: _MatchMode, position: int, word_params: Mapping[str, Any]
-) -> _WordMatch:
+def _build_word_match(mode: _MatchMode, position: int, word_params: Mapping[str, Any]) -> _WordMatch:
     word, weight = SearchWord.word, SearchWord.weight
     is_exact = word.in_(word_params[f"keys_{position}"])
     ranges: list[ColumnElement[bool]] = [] if mode is _MatchMode.BEGINS else [is_exact]
     if mode is not _MatchMode.SAME:
-        ranges.append(
-            and_(word >= word_params[f"from_{position}"], word < word_params[f"to_{position}"])
-        )
+        ranges.append(and_(word >= word_params[f"from_{position}"], word < word_params[f"to_{position}"]))
     rank = case((is_exact, weight), else_=weight - 1)  # a beginning tells less
     return _WordMatch(ranges, rank, list(_list_file_ranges(mode, position, word_params)))
 
 
-def _list_file_ranges(
-    mode: _MatchMode, position: int, word_params: Mapping[str, Any]
-) -> Iterator[ColumnElement[bool]]:
+def _list_file_ranges(mode: _MatchMode, position: int, word_params: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
     word, shared = SearchFileWord.word, SearchFileWord.shared
     if mode is not _MatchMode.BEGINS:
-        yield and_(
-            shared.in_(word_params[f"any_shared_{position}"]),
-            word.in_(word_params[f"keys_{position}"]),
-        )
+        yield and_(shared.in_(word_params[f"any_shared_{position}"]), word.in_(word_params[f"keys_{position}"]))
     if mode is not _MatchMode.SAME:
         begins = word >= word_params[f"from_{position}"], word < word_params[f"to_{position}"]
         yield and_(shared.in_(word_params[f"less_shared_{position}"]), *begins)
 
 
-def _contains_all(
-    modes: Iterable[_MatchMode], word_params: Mapping[str, Any]
-) -> Iterator[ColumnElement[bool]]:
+def _contains_all(modes: Iterable[_MatchMode], word_params: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
     """Yield one condition per search word: the entry or its file contains that word."""
     for place, mode in enumerate(modes):
         forms = _build_word_match(mode, place, word_params)
@@ -263,9 +223,7 @@ def _contains_all(
 def _select_best_rank(forms: _WordMatch) -> ColumnElement[int]:
     """Select a word's best rank within an entry; a lookup is cheaper than grouping."""
     is_same_entry = SearchWord.entry_id == SearchEntry.id
-    best = (
-        select(func.max(forms.rank)).where(is_same_entry, or_(*forms.stretches)).scalar_subquery()
-    )
+    best = select(func.max(forms.rank)).where(is_same_entry, or_(*forms.stretches)).scalar_subquery()
     return case((SearchEntry.kind == Kind.FILE, _FILE_RANK), else_=best)
 
 
@@ -283,18 +241,13 @@ def _select_matches_newest_first(forms: _WordMatch) -> Subquery:
 
 
 def _load_hit_documents(
-    session: Session,
-    actor: Actor | None,
-    words: Sequence[WordToken],
-    hit_keys: Sequence[tuple[Kind, int]],
+    session: Session, actor: Actor | None, words: Sequence[WordToken], hit_keys: Sequence[tuple[Kind, int]]
 ) -> Iterator[tuple[Kind, SearchDocument]]:
     ids: dict[Kind, list[int]] = defaultdict(list)
     for kind, subject_id in hit_keys:
         ids[kind].append(subject_id)
     file_ids = ids.pop(Kind.FILE, None)
-    documents_by_kind = {
-        kind: sources.load_documents(session, kind, kind_ids) for kind, kind_ids in ids.items()
-    }
+    documents_by_kind = {kind: sources.load_documents(session, kind, kind_ids) for kind, kind_ids in ids.items()}
     if file_ids and actor:
         documents_by_kind[Kind.FILE] = describe_files(
             session, actor, file_ids, list(map(_list_passage_patterns, words))
@@ -315,9 +268,7 @@ def _list_passage_patterns(word: WordToken) -> list[str]:
 def find_match_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
     """Return the spans of a text that match any of the words."""
     keys = {key for word in words for key in word.keys}
-    prefixes = tuple(
-        word.keys[0] for word in words if word.begins and len(word.keys[0]) >= _MIN_PREFIX_LENGTH
-    )
+    prefixes = tuple(word.keys[0] for word in words if word.begins and len(word.keys[0]) >= _MIN_PREFIX_LENGTH)
     return [
         (token.start, token.end)
         for token in tokenize(text)

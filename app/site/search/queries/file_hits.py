@@ -35,13 +35,7 @@ def describe_files(
         if remaining := set(ids) - hits.keys():
             for hit in list_holders(session, actor, remaining):
                 hits.setdefault(hit.id, hit)
-    score = reduce(
-        add,
-        (
-            case((or_(*map(SearchPassage.words.contains, choices)), 1), else_=0)
-            for choices in patterns
-        ),
-    )
+    score = reduce(add, (case((or_(*map(SearchPassage.words.contains, choices)), 1), else_=0) for choices in patterns))
     order = score.desc(), SearchPassage.id
     best = (
         select(SearchPassage.id)
@@ -78,14 +72,10 @@ def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Itera
     )
     for row in rows:
         place = Holder.RECORD, row.id, row.serial
-        yield SearchDocument(
-            row.file_version_id, "", row.dated, f"{row.number}-{row.serial}", place=place
-        )
+        yield SearchDocument(row.file_version_id, "", row.dated, f"{row.number}-{row.serial}", place=place)
 
 
-def _list_earlier_minutes(
-    session: Session, actor: Actor, ids: Collection[int]
-) -> Iterator[SearchDocument]:
+def _list_earlier_minutes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:
     rows = session.execute(
         select(RecordFile.file_version_id, EarlierMinutes)
         .join_from(RecordFile, Record)
@@ -95,9 +85,7 @@ def _list_earlier_minutes(
     )
     for file_id, minutes in rows:
         if READ_EARLIER.allows(actor, minutes):
-            yield SearchDocument(
-                file_id, "", minutes.held_on, place=(Holder.EARLIER_MINUTES, minutes.id)
-            )
+            yield SearchDocument(file_id, "", minutes.held_on, place=(Holder.EARLIER_MINUTES, minutes.id))
 
 
 def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:

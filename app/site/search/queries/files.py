@@ -82,8 +82,7 @@ def _select_scanned_pages_left() -> Select[int]:
 
 _IS_INCOMPLETE = and_(
     (SearchFile.problem != "") | (SearchFile.state == FileState.SCANNING),
-    SearchFile.id.in_(select_registered_file_ids())
-    | SearchFile.id.in_(select(Annex.file_version_id)),
+    SearchFile.id.in_(select_registered_file_ids()) | SearchFile.id.in_(select(Annex.file_version_id)),
 )
 _COUNT = select(func.count()).select_from(SearchFile)
 _PROGRESS = select(
@@ -108,20 +107,13 @@ def list_incomplete(session: Session) -> list[UnreadFile]:
         .scalar_subquery()
     )
     rows = session.execute(
-        select(
-            FileVersion.filename,
-            case_number.label("number"),
-            SearchFile.problem,
-            SearchFile.scans_left,
-        )
+        select(FileVersion.filename, case_number.label("number"), SearchFile.problem, SearchFile.scans_left)
         .join_from(SearchFile, FileVersion, FileVersion.id == SearchFile.id)
         .where(_IS_INCOMPLETE)
         .order_by(SearchFile.problem == "", SearchFile.id.desc())
         .limit(MAX_LISTED)
     )
     return [
-        UnreadFile(
-            mask_personal_numbers(row.filename), row.number or "", row.problem, len(row.scans_left)
-        )
+        UnreadFile(mask_personal_numbers(row.filename), row.number or "", row.problem, len(row.scans_left))
         for row in rows
     ]

@@ -49,9 +49,7 @@ from app.site.search.queries.files import select_registered_file_ids
 Ids = Select[int]
 
 
-def map_readable_ids(
-    actor: Actor | None, bodies: tuple[int, ...], today: date
-) -> dict[Kind, Ids | None]:
+def map_readable_ids(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[Kind, Ids | None]:
     """Map each kind to a select of the ids that the actor may find; None is the public.
 
     None instead of ids means all of a kind whose rows the database lets nobody remove, so that
@@ -70,9 +68,7 @@ def map_readable_ids(
     if actor is None:
         return ids_by_kind
     is_minute_taker = Meeting.id.in_(select_meetings_minuted_by(actor.person_id))
-    minutes = select(Meeting.id).where(
-        or_(_build_meeting_condition(READ_MINUTES, actor, bodies), is_minute_taker)
-    )
+    minutes = select(Meeting.id).where(or_(_build_meeting_condition(READ_MINUTES, actor, bodies), is_minute_taker))
     minutes_cte = minutes.cte("minutes_read")
     readable_meeting_ids = select(minutes_cte.c.id)
     # The same § is found once: where one reads all of it.
@@ -81,24 +77,16 @@ def map_readable_ids(
             select(MinutesVersion.id).where(MinutesVersion.meeting_id.in_(readable_meeting_ids))
         )
     )
-    ids_by_kind[Kind.MEETING] = select(Meeting.id).where(
-        _build_meeting_condition(READ_MEETINGS, actor, bodies)
-    )
-    ids_by_kind[Kind.PARAGRAPH] = select(Paragraph.id).where(
-        Paragraph.meeting_id.in_(readable_meeting_ids)
-    )
+    ids_by_kind[Kind.MEETING] = select(Meeting.id).where(_build_meeting_condition(READ_MEETINGS, actor, bodies))
+    ids_by_kind[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(readable_meeting_ids))
     ids_by_kind |= _map_readable_agendas(
         actor, _build_meeting_condition(READ_AGENDA, actor, bodies), readable_meeting_ids
     )
     ids_by_kind |= _map_readable_legacy_minutes(actor, bodies)
-    ids_by_kind[Kind.APPLICATION] = select(Application.id).where(
-        application_queries.build_visibility_filter(actor)
-    )
+    ids_by_kind[Kind.APPLICATION] = select(Application.id).where(application_queries.build_visibility_filter(actor))
     ids_by_kind[Kind.INITIATIVE] = select(Initiative.id).where(_build_initiative_condition(actor))
     ids_by_kind |= _map_readable_reports_and_requests(actor)
-    ids_by_kind[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(
-        _build_per_capsulam_condition(actor)
-    )
+    ids_by_kind[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_build_per_capsulam_condition(actor))
     ids_by_kind[Kind.FILE] = _select_readable_files(actor, bodies)
     for kind, ids, permission in (
         (Kind.CALL, select(Call.id), MANAGE_CALLS),
@@ -113,9 +101,7 @@ def map_readable_ids(
     return {kind: ids_by_kind[kind] for kind in (Kind.RECORD, *ids_by_kind) if kind in ids_by_kind}
 
 
-def _map_readable_agendas(
-    actor: Actor, agenda: ColumnElement[bool], readable_meeting_ids: Ids
-) -> dict[Kind, Ids]:
+def _map_readable_agendas(actor: Actor, agenda: ColumnElement[bool], readable_meeting_ids: Ids) -> dict[Kind, Ids]:
     """Select the agenda items as written or the agendas as sent, whichever the actor reads.
 
     This mirrors ``agenda.queries.sent.load_papers``. An item that has become a readable § is found
@@ -133,11 +119,7 @@ def _map_readable_agendas(
     )
     if can_plan:
         return {Kind.ITEM: items}
-    newest = (
-        select(func.max(Summons.id))
-        .where(Summons.file_version_id.is_not(None))
-        .group_by(Summons.meeting_id)
-    )
+    newest = select(func.max(Summons.id)).where(Summons.file_version_id.is_not(None)).group_by(Summons.meeting_id)
     opened = select(Paragraph.meeting_id).where(Paragraph.meeting_id.in_(readable_meeting_ids))
     sent = (
         select(Summons.id)
@@ -159,24 +141,16 @@ def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
         .where(_build_meeting_condition(READ_AGENDA, actor, bodies))
     )
     if not PLAN_MEETINGS.allows(actor):
-        annexes = annexes.where(
-            _is_annex_sent(), Annex.file_version_id.not_in(_select_confidential_files())
-        )
+        annexes = annexes.where(_is_annex_sent(), Annex.file_version_id.not_in(_select_confidential_files()))
     if READ_REGISTER.allows(actor):
         record_files = select_registered_file_ids()
     else:
-        readable_bodies = [
-            body for body in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body))
-        ]
+        readable_bodies = [body for body in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body))]
         record_files = (
             select(RecordFile.file_version_id)
             .join(Record, Record.id == RecordFile.record_id)
             .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
-            .where(
-                EarlierMinutes.body_id.in_(readable_bodies),
-                Record.moved_in,
-                Record.struck_at.is_(None),
-            )
+            .where(EarlierMinutes.body_id.in_(readable_bodies), Record.moved_in, Record.struck_at.is_(None))
             .where(EarlierMinutes.id.not_in(legacy_minutes.select_secret_minutes_ids()))
             .where(RecordFile.file_version_id.not_in(_select_confidential_files()))
         )
@@ -212,13 +186,9 @@ def _select_confidential_files() -> Ids:
     """
     cases = select(Case.id).where(Case.confidentiality_provision != "")
     items = select(AgendaItem.id).where((AgendaItem.secrecy != "") | AgendaItem.case_id.in_(cases))
-    records = select(Record.id).where(
-        (Record.confidentiality_provision != "") | Record.case_id.in_(cases)
-    )
+    records = select(Record.id).where((Record.confidentiality_provision != "") | Record.case_id.in_(cases))
     marked = union_all(
-        select(Annex.file_version_id).where(
-            (Annex.secrecy != "") | Annex.agenda_item_id.in_(items)
-        ),
+        select(Annex.file_version_id).where((Annex.secrecy != "") | Annex.agenda_item_id.in_(items)),
         select(RecordFile.file_version_id).where(RecordFile.record_id.in_(records)),
         select(AttestedDocument.file_version_id),
         select(GroupMeeting.file_version_id),
@@ -229,34 +199,24 @@ def _select_confidential_files() -> Ids:
 
 
 def _map_readable_legacy_minutes(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
-    readable_bodies = [
-        body_id for body_id in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body_id))
-    ]
+    readable_bodies = [body_id for body_id in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body_id))]
     minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(readable_bodies))
     paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
     if not READ_REGISTER.allows(actor):
-        paragraphs = paragraphs.where(
-            EarlierParagraph.minutes_id.not_in(legacy_minutes.select_secret_minutes_ids())
-        )
+        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(legacy_minutes.select_secret_minutes_ids()))
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 
 def _build_initiative_condition(actor: Actor) -> ColumnElement[bool]:
     if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
         return true()
-    return (
-        initiatives.build_owned_filter(actor.person_id)
-        if READ_INITIATIVE.allows(actor)
-        else false()
-    )
+    return initiatives.build_owned_filter(actor.person_id) if READ_INITIATIVE.allows(actor) else false()
 
 
 def _map_readable_reports_and_requests(actor: Actor) -> dict[Kind, Ids]:
     """Select sent reports and payment requests; marked ones for register readers and writers."""
     may_open_marked = (
-        true()
-        if READ_REGISTER.allows(actor)
-        else initiatives.build_owned_filter(actor.person_id, writing=True)
+        true() if READ_REGISTER.allows(actor) else initiatives.build_owned_filter(actor.person_id, writing=True)
     )
     may_read = _build_initiative_condition(actor)
     return {
@@ -276,19 +236,13 @@ def _build_per_capsulam_condition(actor: Actor) -> ColumnElement[bool]:
     return PerCapsulamDecision.sent_at.is_not(None) if sent else false()
 
 
-def _build_meeting_condition(
-    permission: Permission, actor: Actor, bodies: tuple[int, ...]
-) -> ColumnElement[bool]:
+def _build_meeting_condition(permission: Permission, actor: Actor, bodies: tuple[int, ...]) -> ColumnElement[bool]:
     """Build the condition for meetings that a permission allows, by body, state and summons."""
     alternatives: list[ColumnElement[bool]] = [false()]
-    for (states, is_summoned), body_ids in _map_allowed_meeting_states(
-        permission, actor, bodies
-    ).items():
+    for (states, is_summoned), body_ids in _map_allowed_meeting_states(permission, actor, bodies).items():
         conditions: list[Any] = [Meeting.state.in_(states)]
         if is_summoned is not None:
-            conditions.append(
-                Meeting.calendar_sequence > 0 if is_summoned else Meeting.calendar_sequence == 0
-            )
+            conditions.append(Meeting.calendar_sequence > 0 if is_summoned else Meeting.calendar_sequence == 0)
         alternatives.append(and_(Meeting.body_id.in_(body_ids), *conditions))
     return or_(*alternatives)
 
@@ -298,17 +252,13 @@ def _map_allowed_meeting_states(
     permission: Permission, actor: Actor, bodies: tuple[int, ...]
 ) -> dict[tuple[tuple[MeetingState, ...], bool | None], list[int]]:
     """Map (meeting states, summoned or None for both) to the bodies that are permitted."""
-    bodies_by_states: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(
-        list
-    )
+    bodies_by_states: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(list)
     for body_id in bodies:
         summoned_states, unsummoned_states = (
             {
                 state
                 for state in MeetingState
-                if permission.allows(
-                    actor, Meeting(body_id=body_id, state=state, calendar_sequence=int(is_summoned))
-                )
+                if permission.allows(actor, Meeting(body_id=body_id, state=state, calendar_sequence=int(is_summoned)))
             }
             for is_summoned in (True, False)
         )

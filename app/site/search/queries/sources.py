@@ -54,11 +54,7 @@ class Source(NamedTuple):
 
 def load_documents(session: Session, kind: Kind, ids: Ids) -> dict[int, SearchDocument]:
     """Load the search documents of a kind by id, omitting rows that no longer exist."""
-    return (
-        {document.id: document for document in SOURCES[kind].load_documents(session, ids)}
-        if ids
-        else {}
-    )
+    return {document.id: document for document in SOURCES[kind].load_documents(session, ids)} if ids else {}
 
 
 def _join_texts(*texts: str | None) -> str:
@@ -83,9 +79,7 @@ def _format_meeting_label(body: str, day: Any) -> str:
 def _load_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Meeting, Body.name).join(Meeting.body).where(Meeting.id.in_(ids))
     for meeting, body in session.execute(rows):
-        heading = _format_meeting_label(
-            f"{capfirst(format_genitive(body))} sammanträde", meeting.day
-        )
+        heading = _format_meeting_label(f"{capfirst(format_genitive(body))} sammanträde", meeting.day)
         place = _join_texts(meeting.place, meeting.details)
         yield SearchDocument(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
 
@@ -110,13 +104,9 @@ def _load_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
             if paragraph.number
             else ""
         )
-        text = _join_texts(
-            *clauses[paragraph.id], paragraph.background, paragraph.notes, row.number
-        )
+        text = _join_texts(*clauses[paragraph.id], paragraph.background, paragraph.notes, row.number)
         note, draft = _format_meeting_label(row.body, row.day), row.state in WRITING_STATES
-        yield SearchDocument(
-            paragraph.id, paragraph.heading, row.held_on, name, note, text, (row.day, name), draft
-        )
+        yield SearchDocument(paragraph.id, paragraph.heading, row.held_on, name, note, text, (row.day, name), draft)
 
 
 def _load_legacy_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
@@ -129,30 +119,17 @@ def _load_legacy_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument
 def _load_legacy_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     for paragraph in session.scalars(select(EarlierParagraph).where(EarlierParagraph.id.in_(ids))):
         day, place = paragraph.minutes.held_on, (paragraph.minutes_id, paragraph.number)
-        body_texts = (
-            join_text(paragraph.blocks),
-            paragraph.background,
-            *_flatten_strings(paragraph.tables),
-        )
+        body_texts = (join_text(paragraph.blocks), paragraph.background, *_flatten_strings(paragraph.tables))
         text = _join_texts(*paragraph.clauses, *body_texts, paragraph.case_number)
         note = f"{paragraph.minutes.body.name} {day.isoformat()}"
         hit_label = "" if paragraph.confirmed else "Paragraf"
         yield SearchDocument(
-            paragraph.id,
-            paragraph.heading,
-            day,
-            f"§ {paragraph.number}",
-            note,
-            text,
-            place,
-            label=hit_label,
+            paragraph.id, paragraph.heading, day, f"§ {paragraph.number}", note, text, place, label=hit_label
         )
 
 
 def _load_agenda_items(session: Session, ids: Ids) -> Iterator[SearchDocument]:
-    clauses = _map_clauses_by_owner(
-        session, ProposalClause.agenda_item_id, ProposalClause.text, ids
-    )
+    clauses = _map_clauses_by_owner(session, ProposalClause.agenda_item_id, ProposalClause.text, ids)
     rows = (
         select(AgendaItem, *_MEETING, Case.number)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
@@ -163,9 +140,7 @@ def _load_agenda_items(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     for row in session.execute(rows):
         item, note = row.AgendaItem, _format_meeting_label(row.body, row.day)
         text = _join_texts(*clauses[item.id], item.background, item.presenter, row.number)
-        yield SearchDocument(
-            item.id, item.heading, row.held_on, note=note, text=text, place=(row.day, item.id)
-        )
+        yield SearchDocument(item.id, item.heading, row.held_on, note=note, text=text, place=(row.day, item.id))
 
 
 def _load_summonses(session: Session, ids: Ids) -> Iterator[SearchDocument]:
@@ -177,9 +152,7 @@ def _load_summonses(session: Session, ids: Ids) -> Iterator[SearchDocument]:
         .where(Summons.id.in_(ids))
     )
     for row in session.execute(rows):
-        text = _join_texts(
-            *(_format_summons_item(item) for item in (row.data or {}).get("arenden", ()))
-        )
+        text = _join_texts(*(_format_summons_item(item) for item in (row.data or {}).get("arenden", ())))
         heading = f"Dagordning, {_format_meeting_label(row.body, row.day)}"
         yield SearchDocument(row.id, heading, row.held_on, text=text, place=(row.day,))
 
@@ -202,17 +175,11 @@ def _flatten_strings(value: Any) -> Iterator[str]:
 
 
 def _load_delegated_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:
-    rows = (
-        select(DelegatedDecision, Case.number)
-        .join(DelegatedDecision.case)
-        .where(DelegatedDecision.id.in_(ids))
-    )
+    rows = select(DelegatedDecision, Case.number).join(DelegatedDecision.case).where(DelegatedDecision.id.in_(ids))
     for decision, case_number in session.execute(rows):
         name = delegated_label(decision.kind, decision.number, decision.year)
         text = _join_texts(*decision.clauses, decision.background, case_number)
-        yield SearchDocument(
-            decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text
-        )
+        yield SearchDocument(decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text)
 
 
 def _load_per_capsulam_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:
@@ -225,12 +192,7 @@ def _load_per_capsulam_decisions(session: Session, ids: Ids) -> Iterator[SearchD
         day = decision.decided_on or clock.local_date(decision.created_at)
         text = _join_texts(*decision.clauses, decision.background, case_number)
         yield SearchDocument(
-            decision.id,
-            decision.heading,
-            day,
-            decision.label,
-            text=text,
-            draft=decision.decided_on is None,
+            decision.id, decision.heading, day, decision.label, text=text, draft=decision.decided_on is None
         )
 
 
@@ -243,25 +205,17 @@ def _load_records(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Record, Case.number).join(Record.case).where(Record.id.in_(ids))
     for record, number in session.execute(rows.where(Record.struck_at.is_(None))):
         name, place = f"{number}-{record.serial}", (record.case_id, record.serial)
-        yield SearchDocument(
-            record.id, record.content, record.dated, name, record.counterpart, place=place
-        )
+        yield SearchDocument(record.id, record.content, record.dated, name, record.counterpart, place=place)
 
 
 def _load_applications(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield applications with their submitted answers only; drafts are private."""
     newest = (
-        select(func.max(Submission.id))
-        .where(Submission.application_id.in_(ids))
-        .group_by(Submission.application_id)
+        select(func.max(Submission.id)).where(Submission.application_id.in_(ids)).group_by(Submission.application_id)
     )
     submissions = session.scalars(select(Submission).where(Submission.id.in_(newest)))
-    submissions_by_application = {
-        submission.application_id: submission for submission in submissions
-    }
-    rows = (
-        select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
-    )
+    submissions_by_application = {submission.application_id: submission for submission in submissions}
+    rows = select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
     for application, number in session.execute(rows):
         day = clock.local_date(application.submitted_at or application.created_at)
         answers = (
@@ -269,14 +223,10 @@ def _load_applications(session: Session, ids: Ids) -> Iterator[SearchDocument]:
             if application.id in submissions_by_application
             else ()
         )
-        sums = [
-            format_kronor(ore) for ore in (application.applied_ore, application.granted_ore) if ore
-        ]
+        sums = [format_kronor(ore) for ore in (application.applied_ore, application.granted_ore) if ore]
         text = _join_texts(*answers, application.organisation_number, *sums)
         heading = application.name or "Ansökan utan namn"
-        yield SearchDocument(
-            application.id, heading, day, number or "", application.organisation, text
-        )
+        yield SearchDocument(application.id, heading, day, number or "", application.organisation, text)
 
 
 def _list_answer_texts(submission: Submission) -> Iterator[str]:
@@ -288,73 +238,42 @@ def _list_answer_texts(submission: Submission) -> Iterator[str]:
 def _load_initiatives(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
     for initiative, number in session.execute(rows):
-        text = _join_texts(
-            *_flatten_strings(initiative.goals), format_kronor(sum_granted(session, initiative))
-        )
-        yield SearchDocument(
-            initiative.id, initiative.name, initiative.starts_on, number, initiative.owner, text
-        )
+        text = _join_texts(*_flatten_strings(initiative.goals), format_kronor(sum_granted(session, initiative)))
+        yield SearchDocument(initiative.id, initiative.name, initiative.starts_on, number, initiative.owner, text)
 
 
 def _load_reports(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield progress reports with the free text of their last submitted version."""
     rows = select(ProgressReport, Initiative).join(Initiative).where(ProgressReport.id.in_(ids))
     for report, initiative in session.execute(rows):
-        versions = (
-            select(ReportVersion).filter_by(report_id=report.id).order_by(ReportVersion.id.desc())
-        )
+        versions = select(ReportVersion).filter_by(report_id=report.id).order_by(ReportVersion.id.desc())
         for version in session.scalars(versions.limit(1)):
             words = [text for name, text in version.answers.items() if is_prose(name)]
-            heading, place = (
-                f"{report.period.title}: {initiative.name}",
-                (initiative.id, report.number),
-            )
+            heading, place = (f"{report.period.title}: {initiative.name}", (initiative.id, report.number))
             day = clock.local_date(version.file_version.created_at)
-            yield SearchDocument(
-                report.id,
-                heading,
-                day,
-                note=initiative.owner,
-                text=_join_texts(*words),
-                place=place,
-            )
+            yield SearchDocument(report.id, heading, day, note=initiative.owner, text=_join_texts(*words), place=place)
 
 
 def _load_payment_requests(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield payment requests as submitted; a returned one may have been edited since."""
     rows = select(PaymentRequest).where(PaymentRequest.id.in_(ids))
     for payment_request in session.scalars(rows.where(PaymentRequest.sent_on.is_not(None))):
-        snapshot, place = (
-            payment_request.frozen,
-            (payment_request.initiative_id, payment_request.number),
-        )
-        text = _join_texts(
-            *_flatten_strings(snapshot["avser"]), snapshot["referens"], snapshot["summa"]["nu"]
-        )
+        snapshot, place = (payment_request.frozen, (payment_request.initiative_id, payment_request.number))
+        text = _join_texts(*_flatten_strings(snapshot["avser"]), snapshot["referens"], snapshot["summa"]["nu"])
         yield SearchDocument(
-            payment_request.id,
-            snapshot["rubrik"],
-            payment_request.sent_on,
-            "",
-            snapshot["mottagare"],
-            text,
-            place,
+            payment_request.id, snapshot["rubrik"], payment_request.sent_on, "", snapshot["mottagare"], text, place
         )
 
 
 def _load_calls(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     for call in session.scalars(select(Call).where(Call.id.in_(ids))):
-        yield SearchDocument(
-            call.id, call.title, call.opens_on, text=_join_texts(call.text, call.criteria)
-        )
+        yield SearchDocument(call.id, call.title, call.opens_on, text=_join_texts(call.text, call.criteria))
 
 
 def _load_people(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     for person in session.scalars(select(Person).where(Person.id.in_(ids))):
         note = ", ".join(filter(None, (person.title, person.organisation)))
-        yield SearchDocument(
-            person.id, person.name, note=note, text=_join_texts(person.email, person.telephone)
-        )
+        yield SearchDocument(person.id, person.name, note=note, text=_join_texts(person.email, person.telephone))
 
 
 def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
@@ -375,9 +294,7 @@ def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDoc
         paragraph = row.PublishedParagraph
         text = _join_texts(paragraph.text.removeprefix(paragraph.heading).strip(), row.number)
         note, place = _format_meeting_label(row.body_name, row.day), (row.day, paragraph.anchor)
-        yield SearchDocument(
-            paragraph.id, paragraph.heading, row.meeting_on, paragraph.label, note, text, place
-        )
+        yield SearchDocument(paragraph.id, paragraph.heading, row.meeting_on, paragraph.label, note, text, place)
 
 
 # The case number of a § as it was published, where it may have been masked.
@@ -391,11 +308,7 @@ def _select_meeting_body_id(meeting_id: InstrumentedAttribute[int]) -> Any:
     return select(Meeting.body_id).where(Meeting.id == meeting_id).scalar_subquery()
 
 
-_EARLIER_BODY = (
-    select(EarlierMinutes.body_id)
-    .where(EarlierMinutes.id == EarlierParagraph.minutes_id)
-    .scalar_subquery()
-)
+_EARLIER_BODY = select(EarlierMinutes.body_id).where(EarlierMinutes.id == EarlierParagraph.minutes_id).scalar_subquery()
 
 SOURCES: Mapping[Kind, Source] = {
     Kind.MEETING: Source(Meeting, _load_meetings, {Body: ("id", Meeting.body_id)}),
@@ -409,12 +322,8 @@ SOURCES: Mapping[Kind, Source] = {
             MinutesVersion: ("meeting_id", Paragraph.meeting_id),  # numbers are given then
         },
     ),
-    Kind.EARLIER_MEETING: Source(
-        EarlierMinutes, _load_legacy_meetings, {Body: ("id", EarlierMinutes.body_id)}
-    ),
-    Kind.EARLIER_PARAGRAPH: Source(
-        EarlierParagraph, _load_legacy_paragraphs, {Body: ("id", _EARLIER_BODY)}
-    ),
+    Kind.EARLIER_MEETING: Source(EarlierMinutes, _load_legacy_meetings, {Body: ("id", EarlierMinutes.body_id)}),
+    Kind.EARLIER_PARAGRAPH: Source(EarlierParagraph, _load_legacy_paragraphs, {Body: ("id", _EARLIER_BODY)}),
     Kind.ITEM: Source(
         AgendaItem,
         _load_agenda_items,
@@ -429,17 +338,12 @@ SOURCES: Mapping[Kind, Source] = {
     Kind.PER_CAPSULAM: Source(PerCapsulamDecision, _load_per_capsulam_decisions),
     Kind.CASE: Source(Case, _load_cases),
     Kind.RECORD: Source(Record, _load_records),
-    Kind.APPLICATION: Source(
-        Application, _load_applications, {Submission: ("application_id", Application.id)}
-    ),
+    Kind.APPLICATION: Source(Application, _load_applications, {Submission: ("application_id", Application.id)}),
     Kind.INITIATIVE: Source(Initiative, _load_initiatives),
     Kind.REPORT: Source(
         ProgressReport,
         _load_reports,
-        {
-            ReportVersion: ("report_id", ProgressReport.id),
-            Initiative: ("id", ProgressReport.initiative_id),
-        },
+        {ReportVersion: ("report_id", ProgressReport.id), Initiative: ("id", ProgressReport.initiative_id)},
     ),
     Kind.REQUISITION: Source(PaymentRequest, _load_payment_requests),
     Kind.CALL: Source(Call, _load_calls),

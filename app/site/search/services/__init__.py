@@ -54,9 +54,7 @@ def reindex(session: Session, kind: Kind, ids: Collection[int]) -> None:
     locked = db.execute(session, _lock_entries(kind, ids=list(ids))).scalars()
     entries = {entry.subject_id: entry for entry in locked}
     documents = sources.load_documents(session, kind, ids)
-    removed_entry_ids = [
-        entry.id for subject_id, entry in entries.items() if subject_id not in documents
-    ]
+    removed_entry_ids = [entry.id for subject_id, entry in entries.items() if subject_id not in documents]
     if removed_entry_ids:
         session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(removed_entry_ids)))
         session.execute(delete(SearchEntry).where(SearchEntry.id.in_(removed_entry_ids)))
@@ -68,22 +66,14 @@ def reindex(session: Session, kind: Kind, ids: Collection[int]) -> None:
         entries[subject_id].stale_since = None
     session.flush()
     _write_word_changes(
-        session,
-        {
-            entries[subject_id].id: compute_word_weights(document)
-            for subject_id, document in documents.items()
-        },
+        session, {entries[subject_id].id: compute_word_weights(document) for subject_id, document in documents.items()}
     )
 
 
 def compute_word_weights(document: SearchDocument) -> dict[str, int]:
     """Map each word that a document is found by to its weight."""
     weights: dict[str, int] = {}
-    texts = (
-        (document.text, Weight.TEXT),
-        (document.note, Weight.TEXT),
-        (document.heading, Weight.HEADING),
-    )
+    texts = ((document.text, Weight.TEXT), (document.note, Weight.TEXT), (document.heading, Weight.HEADING))
     day = document.day.isoformat() if document.day else ""
     for text, weight in (*texts, (day, Weight.TEXT), (document.name, Weight.NAME)):
         tokens = _tokenize_line(text) if len(text) <= _LINE else tuple(lemmas.tokenize(text))
@@ -105,19 +95,11 @@ def _tokenize_line(text: str) -> tuple[lemmas.WordToken, ...]:
 
 def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, int]]) -> None:
     """Write only the words that differ from those stored for each entry."""
-    before = {
-        tuple(row) for row in db.execute(session, _select_words(entry_ids=list(words_by_entry)))
-    }
-    after = {
-        (key, word, weight)
-        for key, words in words_by_entry.items()
-        for word, weight in words.items()
-    }
+    before = {tuple(row) for row in db.execute(session, _select_words(entry_ids=list(words_by_entry)))}
+    after = {(key, word, weight) for key, words in words_by_entry.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
     for keys in _split_batches([(key, word) for key, word, _ in old]):
-        session.execute(
-            delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys))
-        )
+        session.execute(delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys)))
     if new:
         names = ("entry_id", "word", "weight")
         rows = [dict(zip(names, row, strict=True)) for row in new]
@@ -159,9 +141,7 @@ def _backfill_batch(session: Session, kind: Kind) -> int:
     if state.whole:
         return 0
     key = db.get_table(sources.SOURCES[kind].table).c.id
-    ids = session.scalars(
-        select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)
-    ).all()
+    ids = session.scalars(select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)).all()
     if ids:
         reindex(session, kind, ids)
         state.reached = ids[-1]
@@ -212,9 +192,7 @@ def _index_touched(session: Session) -> None:
     session.info.pop(_TOUCHED, None)
 
 
-def _resolve_subject_ids(
-    session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]
-) -> list[int]:
+def _resolve_subject_ids(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:
     """Return the ids of the kind's rows that the changed (column, value) pairs affect."""
     id_column = db.get_table(sources.SOURCES[kind].table).c.id
     by_column: dict[Any, set[int]] = defaultdict(set)

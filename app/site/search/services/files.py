@@ -33,20 +33,14 @@ class IndexedText:
 
 def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> IndexedText:
     """Divide (label, text) into passages, and find their words and those of the file's name."""
-    indexed = IndexedText(
-        words=set(compute_word_weights(SearchDocument(0, mask_personal_numbers(filename))))
-    )
+    indexed = IndexedText(words=set(compute_word_weights(SearchDocument(0, mask_personal_numbers(filename)))))
     for label, text in pages:
         page = mask_personal_numbers(label)
         for passage in split_passages(text):
             words = compute_word_weights(SearchDocument(0, "", text=passage))
             if _DIGIT_AT_A_BREAK.search(passage):  # two numbers, or one amount or date
-                words |= compute_word_weights(
-                    SearchDocument(0, "", text=passage.replace("\n", " "))
-                )
-            indexed.passages.append(
-                {"page": page, "words": f" {' '.join(words)} ", "text": passage}
-            )
+                words |= compute_word_weights(SearchDocument(0, "", text=passage.replace("\n", " ")))
+            indexed.passages.append({"page": page, "words": f" {' '.join(words)} ", "text": passage})
             indexed.words.update(words)
     return indexed
 
@@ -104,8 +98,6 @@ def check_scans() -> Iterator[CheckResult]:
     waiting = f" Sidor som väntar: {pages}." if pages else ""
     if missing:
         message = f"Tesseract med svenska saknas: skannade sidor går inte att söka i.{waiting}"
-        yield CheckResult(
-            SCANS, HealthState.WARNING, message, f"Installera {' och '.join(missing)}."
-        )
+        yield CheckResult(SCANS, HealthState.WARNING, message, f"Installera {' och '.join(missing)}.")
     else:
         yield CheckResult(SCANS, HealthState.OK, f"Tesseract läser svenska.{waiting}")

@@ -140,15 +140,7 @@ def _claim_file(session: Session, file_id: int, state: FileState) -> _Claim | No
     row.attempts, row.due_at = row.attempts + 1, clock.now() + _LEASE
     is_generated = version.data is not None and not version.edited_by_hand
     is_skipped = version.is_erased or (is_generated and version.document.kind in _STRUCTURED_KINDS)
-    return _Claim(
-        file_id,
-        state,
-        version.sha256,
-        version.filename,
-        version.media_type,
-        row.scans_left,
-        is_skipped,
-    )
+    return _Claim(file_id, state, version.sha256, version.filename, version.media_type, row.scans_left, is_skipped)
 
 
 @contextmanager

@@ -51,14 +51,8 @@ def passkey(db_session: Session, actor: Actor) -> Authenticator:
     return authenticator
 
 
-def register_passkey(
-    session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen"
-) -> Any:
+def register_passkey(session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen") -> Any:
     options = passkeys.begin_registration(session, actor=actor)
     return factors.add_passkey(
-        session,
-        actor=actor,
-        password=factory.PASSWORD,
-        name=name,
-        credential=passkey.create(options),
+        session, actor=actor, password=factory.PASSWORD, name=name, credential=passkey.create(options)
     )

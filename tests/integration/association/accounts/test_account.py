@@ -70,51 +70,28 @@ class TestOwnAccount:
         ],
     )
     def test_a_change_that_is_refused_changes_nothing(
-        self,
-        client: HtmlClient,
-        new_client: NewClient,
-        own: User,
-        values: dict[str, str],
-        words: str,
+        self, client: HtmlClient, new_client: NewClient, own: User, values: dict[str, str], words: str
     ) -> None:
-        form = {
-            "present": factory.PASSWORD,
-            "password": NEW_PASSWORD,
-            "again": NEW_PASSWORD,
-        } | values
+        form = {"present": factory.PASSWORD, "password": NEW_PASSWORD, "again": NEW_PASSWORD} | values
         page = client.post("/mitt-konto", data=form)
         assert page.status_code == 422
         assert page.words.count(words) == 2
         assert self.log_in(new_client(), own).status_code == 303
 
     def test_user_sees_and_ends_only_own_sessions(
-        self,
-        client: HtmlClient,
-        new_client: NewClient,
-        db_session: Session,
-        own: User,
-        office: Actor,
+        self, client: HtmlClient, new_client: NewClient, db_session: Session, own: User, office: Actor
     ) -> None:
         elsewhere = new_client()
         self.log_in(elsewhere, own)
         page = client.get("/mitt-konto")
         assert page.words.count("Firefox på Windows") == 2
         [other_session_id] = [
-            row.id
-            for row in db_session.scalars(
-                select(LoginSession).order_by(LoginSession.id.desc()).limit(1)
-            )
+            row.id for row in db_session.scalars(select(LoginSession).order_by(LoginSession.id.desc()).limit(1))
         ]
-        assert (
-            client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
-        )
+        assert client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
         assert elsewhere.get("/mitt-konto").status_code == 303
-        assert (
-            client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
-        )
+        assert client.post(f"/mitt-konto/inloggningar/{other_session_id}/avsluta").status_code == 303
         foreign_session_id = db_session.scalars(
             select(LoginSession.id).where(LoginSession.user_id == office.user_id)
         ).first()
-        assert (
-            client.post(f"/mitt-konto/inloggningar/{foreign_session_id}/avsluta").status_code == 404
-        )
+        assert client.post(f"/mitt-konto/inloggningar/{foreign_session_id}/avsluta").status_code == 404

@@ -45,9 +45,7 @@ def is_logged_in(client):
 
 
 @pytest.mark.both_databases
-def test_an_invitation_binds_once_and_needs_no_password(
-    provider, new_client, db_session, bo, outbox
-):
+def test_an_invitation_binds_once_and_needs_no_password(provider, new_client, db_session, bo, outbox):
     link, browser, late = invite(db_session, bo), new_client(), new_client()
     button = find_provider_action(browser, f"{link}?next=/mitt-konto")
     assert provider.visit(browser, button, error="access_denied").request.path == link
@@ -93,9 +91,7 @@ def test_no_text_assumes_a_password(provider, client, new_client, db_session, of
     assert "du får e-post när du kan logga in" in browser.get(link).words
     assert "när kansliet har jämfört namnen" in client.get(f"/forbundet/personer/{bo.id}").words
 
-    identities.approve_binding(
-        db_session, actor=office, person_id=bo.id, binding_id=bo.user.bindings[0].id
-    )
+    identities.approve_binding(db_session, actor=office, person_id=bo.id, binding_id=bo.user.bindings[0].id)
     provider.visit(browser, EID, sub="bo")
     invite(db_session, bo, office)
 
@@ -104,17 +100,13 @@ def test_no_text_assumes_a_password(provider, client, new_client, db_session, of
     assert "; en ny inbjudan skickades " in strong.build_assurance(db_session, bo.user, "eid")
 
 
-def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(
-    provider, new_client, db_session, office, bo
-):
+def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(provider, new_client, db_session, office, bo):
     def issue():
         text = entry_links.issue_link(db_session, actor=None, person_id=bo.id, target="/mitt-konto")
         return urlsplit(text.split()[0]).path
 
     link, reminder, browser = issue(), issue(), new_client()
-    page = provider.visit(
-        browser, find_provider_action(browser, link, "kommun"), claims={"oid": "b"}
-    )
+    page = provider.visit(browser, find_provider_action(browser, link, "kommun"), claims={"oid": "b"})
 
     assert (page.request.path, issue()) == ("/mitt-konto", "/mitt-konto")
     assert new_client().post(reminder, data=NEW_PASSWORD).location == "/mitt-konto"
@@ -123,9 +115,7 @@ def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(
     assert bo.user.password_hash is None
 
 
-def test_a_mailbox_alone_binds_nothing_to_a_login_with_a_second_factor(
-    provider, client, db_session, asa, passkey
-):
+def test_a_mailbox_alone_binds_nothing_to_a_login_with_a_second_factor(provider, client, db_session, asa, passkey):
     code = code_for(db_session, asa)
     button = find_provider_action(client, invite(db_session, asa.person))
     form = client.post(button).form()
@@ -139,17 +129,13 @@ def test_a_mailbox_alone_binds_nothing_to_a_login_with_a_second_factor(
     assert list_bindings(db_session) == [(asa.id, "asa", True)]
 
 
-def test_binding_from_the_account_page_needs_password_and_second_factor(
-    provider, client, sign_in, db_session, asa
-):
+def test_binding_from_the_account_page_needs_password_and_second_factor(provider, client, sign_in, db_session, asa):
     sign_in(client, asa)
     form = client.get(BIND).form() | {"password": PASSWORD, "code": code_for(db_session, asa)}
     for fault in ({"password": "fel"}, {"code": ""}, {"password": "", "eid_reference": "1"}):
         assert client.post(BIND, data=form | fault).status_code == 422
 
-    provider.visit(
-        client, BIND, form, claims={"given_name": "Åsa", "family_name": "ÖBERG"}, name=""
-    )
+    provider.visit(client, BIND, form, claims={"given_name": "Åsa", "family_name": "ÖBERG"}, name="")
 
     assert list_bindings(db_session) == [(asa.id, "asa", True)]
     assert asa.password_hash is not None
@@ -178,9 +164,7 @@ def test_an_identity_belongs_to_one_login(provider, new_client, db_session, bo):
     assert list_bindings(db_session) == [(asa.id, "asa", True)]
 
 
-def test_identity_with_a_different_name_needs_office_approval(
-    provider, client, new_client, db_session, office, bo
-):
+def test_identity_with_a_different_name_needs_office_approval(provider, client, new_client, db_session, office, bo):
     browser, bosse = new_client(), {"sub": "bo", "name": "Bosse Bergström"}
     provider.visit(browser, find_provider_action(browser, invite(db_session, bo)), **bosse)
     assert "Kansliet jämför namnen" in provider.visit(browser, EID, **bosse).words
@@ -204,9 +188,7 @@ def test_identity_with_a_different_name_needs_office_approval(
     assert (is_logged_in(browser), list_bindings(db_session)) == (False, [])
 
 
-def test_office_user_cannot_approve_their_own_binding(
-    provider, client, sign_in, db_session, office
-):
+def test_office_user_cannot_approve_their_own_binding(provider, client, sign_in, db_session, office):
     user = queries.get_user(db_session, office.user_id)
     user.password_hash = strong.hasher.hash(PASSWORD)
     provider.visit(client, BIND, BIND_FORM, name="Någon Annan")
@@ -262,9 +244,7 @@ def test_closing_or_resetting_ends_the_bindings(provider, new_client, db_session
     assert bind(db_session, asa).accepted_at is not None
 
 
-def test_staff_without_a_password_bind_an_eid_from_a_fresh_login(
-    provider, client, db_session, asa, clock
-):
+def test_staff_without_a_password_bind_an_eid_from_a_fresh_login(provider, client, db_session, asa, clock):
     bind(db_session, asa, "a", "kommun")
     asa.password_hash = None
     provider.visit(client, "/logga-in/extern/kommun", claims={"oid": "a"})
@@ -278,9 +258,7 @@ def test_staff_without_a_password_bind_an_eid_from_a_fresh_login(
     assert list_bindings(db_session) == [(asa.id, "a", True), (asa.id, "asa", True)]
 
 
-def test_setting_a_first_password_cannot_overwrite_an_existing_one(
-    provider, client, sign_in, db_session, asa
-):
+def test_setting_a_first_password_cannot_overwrite_an_existing_one(provider, client, sign_in, db_session, asa):
     sign_in(client, asa)
     assert client.post("/mitt-konto/valj-losenord", data=NEW_PASSWORD).location == "/mitt-konto"
     with pytest.raises(DomainError, match="has_password"):

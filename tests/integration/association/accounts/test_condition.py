@@ -13,19 +13,13 @@ from tests.factories import people as factory
 from tests.support.second_factor import SECRET, enrol
 
 
-def test_health_check_reports_undecryptable_authenticator_secrets(
-    db_session: Session, asa: User
-) -> None:
+def test_health_check_reports_undecryptable_authenticator_secrets(db_session: Session, asa: User) -> None:
     totp = enrol(db_session, asa)
     db_session.commit()
     (healthy,) = check_authenticator_apps()
     assert healthy.state is HealthState.OK
 
-    totp.secret = (
-        get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT)
-        .encrypt(SECRET.encode())
-        .decode()
-    )
+    totp.secret = get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT).encrypt(SECRET.encode()).decode()
     db_session.commit()
     (stopped,) = check_authenticator_apps()
     assert stopped.state is HealthState.STOPPED

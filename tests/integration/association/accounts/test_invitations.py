@@ -45,9 +45,7 @@ def test_invitation_is_emailed_and_its_link_shown_without_a_mail_server(
     assert link in mail.body
     assert f"{office.name} har gett dig ett konto hos" in mail.body
     assert "Samordningsförbundet Älvbygden" in mail.heading
-    assert link.rpartition("/")[2] not in {
-        i.token_hash for i in db_session.scalars(select(Invitation))
-    }
+    assert link.rpartition("/")[2] not in {i.token_hash for i in db_session.scalars(select(Invitation))}
     assert "En inbjudan är skapad" in client.get(f"{REGISTER}/{bo.id}").words
 
 
@@ -132,15 +130,10 @@ def test_a_weak_password_leaves_the_link_unused(
     page = new_client().post(link, data={"password": password, "again": again})
     assert page.status_code == 422
     assert words in page.words
-    assert (
-        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
-        == 303
-    )
+    assert new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code == 303
 
 
-def test_a_link_lapses_after_a_fortnight(
-    client: HtmlClient, new_client: NewClient, bo: Person, clock: Clock
-) -> None:
+def test_a_link_lapses_after_a_fortnight(client: HtmlClient, new_client: NewClient, bo: Person, clock: Clock) -> None:
     link = extract_link_path(invite(client, bo))
     clock.move(days=14, seconds=-1)
     assert new_client().get(link).status_code == 200
@@ -199,10 +192,7 @@ def test_a_closed_login_is_opened_by_a_new_invitation_without_its_old_password(
     link = extract_link_path(invite(client, bo))
     form = {"email": bo.email, "password": factory.PASSWORD}
     assert new_client().post("/logga-in", data=form).status_code == 422
-    assert (
-        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
-        == 303
-    )
+    assert new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code == 303
 
 
 def test_invite_command_prints_a_link_for_a_locked_out_user(
@@ -214,18 +204,13 @@ def test_invite_command_prints_a_link_for_a_locked_out_user(
     printed = runner.invoke(args=["accounts", "invite", " Bo@alvbygden.example"])
     assert printed.exit_code == 0, printed.output
     link = urlsplit(printed.output.strip()).path
-    assert (
-        new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code
-        == 303
-    )
+    assert new_client().post(link, data={"password": NEW_PASSWORD, "again": NEW_PASSWORD}).status_code == 303
     unknown = runner.invoke(args=["accounts", "invite", "ingen@alvbygden.example"])
     assert unknown.exit_code == 1
     assert "Ingen i personregistret har adressen" in unknown.output
 
 
-def test_the_command_says_when_the_address_is_somebody_elses_login(
-    app: Flask, db_session: Session, bo: Person
-) -> None:
+def test_the_command_says_when_the_address_is_somebody_elses_login(app: Flask, db_session: Session, bo: Person) -> None:
     eva = factory.create_person(db_session, "Eva Zander", email="eva@alvbygden.example")
     factory.create_login(db_session, eva, email="bo@alvbygden.example")
     db_session.commit()

@@ -15,9 +15,7 @@ from tests.support.html_client import HtmlClient, Page
 NewClient = Callable[[], HtmlClient]
 
 
-def log_in(
-    client: HtmlClient, password: str = factory.PASSWORD, email: str = "asa@alvbygden.example"
-) -> Page:
+def log_in(client: HtmlClient, password: str = factory.PASSWORD, email: str = "asa@alvbygden.example") -> Page:
     return client.post("/logga-in", data={"email": email, "password": password})
 
 

@@ -77,9 +77,7 @@ def test_an_empty_form_says_what_is_missing(client: HtmlClient, asa: User) -> No
     assert "Fyll i ditt lösenord." in page.words
 
 
-def test_an_unknown_address_gets_the_same_answer_as_a_wrong_password(
-    client: HtmlClient, asa: User
-) -> None:
+def test_an_unknown_address_gets_the_same_answer_as_a_wrong_password(client: HtmlClient, asa: User) -> None:
     wrong = log_in(client, "fel lösenord här").words
     unknown = log_in(client, "fel lösenord här", email="ingen@alvbygden.example").words
     assert wrong == unknown
@@ -118,9 +116,7 @@ def test_corrupt_password_hash_refuses_the_login(client: HtmlClient, asa: User) 
     assert log_in(client).status_code == 422
 
 
-def test_five_wrong_passwords_lock_the_login_for_fifteen_minutes(
-    client: HtmlClient, asa: User, clock: Clock
-) -> None:
+def test_five_wrong_passwords_lock_the_login_for_fifteen_minutes(client: HtmlClient, asa: User, clock: Clock) -> None:
     clock.stop("2017-02-15T12:00")
     for _ in range(5):
         assert log_in(client, "fel lösenord här").status_code == 422
@@ -141,9 +137,7 @@ def test_successful_login_resets_the_failure_count(client: HtmlClient, asa: User
         client.post("/logga-ut")
 
 
-def test_twenty_failures_from_one_ip_address_lock_that_address(
-    client: HtmlClient, asa: User
-) -> None:
+def test_twenty_failures_from_one_ip_address_lock_that_address(client: HtmlClient, asa: User) -> None:
     for number in range(20):
         log_in(client, "fel lösenord här", email=f"person{number}@alvbygden.example")
     assert log_in(client).status_code == 429
@@ -155,9 +149,7 @@ def test_twenty_failures_from_one_ip_address_lock_that_address(
     assert elsewhere.status_code == 303
 
 
-def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(
-    db_session: Session, asa: User
-) -> None:
+def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(db_session: Session, asa: User) -> None:
     actor = factory.actor_for(asa)
     with pytest.raises(DomainError):
         strong.confirm_password(db_session, actor=actor, password="fel lösenord här")
@@ -166,9 +158,7 @@ def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(
     assert len(db_session.scalars(select(LoginAttempt)).all()) == 1
 
 
-def test_weaker_password_hash_is_upgraded_at_login(
-    client: HtmlClient, db_session: Session, asa: User
-) -> None:
+def test_weaker_password_hash_is_upgraded_at_login(client: HtmlClient, db_session: Session, asa: User) -> None:
     from argon2 import PasswordHasher
 
     asa.password_hash = PasswordHasher(1, 1024, 1).hash(factory.PASSWORD)
@@ -209,9 +199,7 @@ def test_logging_out_without_a_login_is_no_mistake(client: HtmlClient, asa: User
     assert client.post("/logga-ut").status_code == 303
 
 
-def test_logging_out_with_somebody_elses_token_closes_nothing(
-    db_session: Session, asa: User
-) -> None:
+def test_logging_out_with_somebody_elses_token_closes_nothing(db_session: Session, asa: User) -> None:
     other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
     form = {"password": factory.PASSWORD, "address": "", "user_agent": ""}
     signed = sessions.login(db_session, email=asa.email, **form)
@@ -220,9 +208,7 @@ def test_logging_out_with_somebody_elses_token_closes_nothing(
     assert queries.find_open_session(db_session, signed.token, now=kernel_clock.now())
 
 
-def test_a_session_lapses_after_eight_hours_without_use(
-    client: HtmlClient, asa: User, clock: Clock
-) -> None:
+def test_a_session_lapses_after_eight_hours_without_use(client: HtmlClient, asa: User, clock: Clock) -> None:
     log_in(client)
     clock.move(hours=7, minutes=59)
     assert client.get("/mitt-konto").status_code == 200
@@ -326,11 +312,7 @@ def test_different_user_logging_in_is_warned_that_the_text_is_anothers(
 
 
 def test_an_act_without_text_can_be_finished_after_the_login(client: HtmlClient, asa: User) -> None:
-    form = {
-        "again-email": asa.email,
-        "again-password": factory.PASSWORD,
-        "again-target": "/logga-ut",
-    }
+    form = {"again-email": asa.email, "again-password": factory.PASSWORD, "again-target": "/logga-ut"}
     page = client.post("/logga-in-igen", data=form)
     assert "Fortsätt" in page.words
     assert page.form("/logga-ut")

@@ -25,9 +25,7 @@ SUBSTITUTE = f"{NAME}\tErsättare\tStyrelsen\tÄlvby kommun\t"
 
 def sign_up(session, name=NAME, email=EMAIL):
     colleague = Colleague(*name.split(), email)
-    return ensure_applicant_login(
-        session, actor=None, colleague=colleague, build_link=str, self_service=True
-    )
+    return ensure_applicant_login(session, actor=None, colleague=colleague, build_link=str, self_service=True)
 
 
 def list_roles(session):
@@ -74,9 +72,7 @@ def test_the_office_joins_a_row_by_address_or_by_choice(db_session, stranger, of
     assert list_roles(db_session) == [(EMAIL, [Role.SUBSTITUTE, Role.APPLICANT])]
 
 
-def test_a_typed_name_is_asked_about_again_when_another_namesake_signs_up(
-    db_session, world, stranger, office
-):
+def test_a_typed_name_is_asked_about_again_when_another_namesake_signs_up(db_session, world, stranger, office):
     path = f"/forbundet/organ/{world.board.id}/personer/ny"
     fields = office.get(path).form() | {"given_name": "Viola", "family_name": "Påhittsson"}
     fields["member_organisation_id"] = world.members[0].id
@@ -92,9 +88,7 @@ def test_a_typed_name_is_asked_about_again_when_another_namesake_signs_up(
     assert roles == [[Role.REGULAR], [Role.APPLICANT], [Role.APPLICANT]]
 
 
-def test_lists_mark_self_registered_people_and_distinguish_namesakes(
-    db_session, world, stranger, office
-):
+def test_lists_mark_self_registered_people_and_distinguish_namesakes(db_session, world, stranger, office):
     people.create_person(db_session, NAME, email="viola@alvby.example")
     page = office.get(f"/forbundet/organ/{world.board.id}/platser/ny")
     assert page.tree.xpath('//option[contains(., "Viola")]/text()') == [
@@ -120,9 +114,7 @@ def test_only_the_office_gives_a_login_to_the_address_of_a_seat(db_session, worl
 
 
 @pytest.mark.both_databases
-def test_migration_marks_people_not_added_by_the_office_as_self_registered(
-    db_session, director, stranger
-):
+def test_migration_marks_people_not_added_by_the_office_as_self_registered(db_session, director, stranger):
     def add(actor, name):
         colleague = Colleague("Ny", name, f"{name}@annat.example")
         return ensure_applicant_login(db_session, actor=actor, colleague=colleague, build_link=str)

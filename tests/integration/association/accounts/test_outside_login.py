@@ -109,9 +109,7 @@ def test_state_and_code_work_once_and_in_one_browser(provider, client, new_clien
     provider.set_scene()
     second = provider.authenticate(client.post(EID))
     used_code = first.partition("code=")[2].partition("&")[0]
-    assert shows_error(
-        complete_callback(client, second.replace("code=", f"code={used_code}&x=")), "refused"
-    )
+    assert shows_error(complete_callback(client, second.replace("code=", f"code={used_code}&x=")), "refused")
     assert list_logins(db_session) == []
 
     third = provider.authenticate(client.post(EID))
@@ -121,13 +119,9 @@ def test_state_and_code_work_once_and_in_one_browser(provider, client, new_clien
     assert len(list_logins(db_session)) == 1
 
 
-def test_repeated_callback_redirects_and_a_foreign_callback_shows_an_error(
-    provider, client, new_client
-):
+def test_repeated_callback_redirects_and_a_foreign_callback_shows_an_error(provider, client, new_client):
     provider.set_scene()
-    own_callback, foreign_callback = (
-        provider.authenticate(browser.post(EID)) for browser in (client, new_client())
-    )
+    own_callback, foreign_callback = (provider.authenticate(browser.post(EID)) for browser in (client, new_client()))
     complete_callback(client, own_callback)
 
     for path, is_explained in ((own_callback, False), (foreign_callback, True)):
@@ -174,9 +168,7 @@ def test_new_keys_are_fetched_at_most_once_a_minute(provider, client, db_session
     assert len(list_logins(db_session)) == 1
 
 
-def test_a_request_that_is_run_again_redeems_its_code_once(
-    provider, client, db_session, monkeypatch
-):
+def test_a_request_that_is_run_again_redeems_its_code_once(provider, client, db_session, monkeypatch):
     log_in, races = identities.log_in, [StaleDataError()]
 
     def lose_a_race(*args, **kwargs):
@@ -234,13 +226,9 @@ def test_entra_without_mfa_counts_as_a_password(provider, new_client, db_session
     assert list_logins(db_session) == [(asa.id, "entra")] * 2
 
 
-def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(
-    provider, client, db_session, asa, clock
-):
+def test_staff_without_a_password_can_add_the_factor_that_the_office_needs(provider, client, db_session, asa, clock):
     create_seat(db_session, asa.person, Role.DIRECTOR)
-    db_session.add(
-        Setting(name="login_second_factor", value="office", changed_at=kernel_clock.now())
-    )
+    db_session.add(Setting(name="login_second_factor", value="office", changed_at=kernel_clock.now()))
     asa.password_hash = None
     new_password = {"password": PASSWORD, "again": PASSWORD}
     assert provider.visit(client, ENTRA, **STAFF).request.path == "/mitt-konto/tvasteg"
@@ -266,9 +254,7 @@ def test_eid_session_cannot_add_other_login_methods(provider, client, db_session
     assert asa.password_hash == before
 
 
-def test_unsaved_text_survives_a_new_external_login(
-    provider, client, sign_in, db_session, asa, clock
-):
+def test_unsaved_text_survives_a_new_external_login(provider, client, sign_in, db_session, asa, clock):
     sign_in(client, asa)
     clock.move(hours=9)
     lapsed = client.post("/mitt-konto", data={"text": "Långt utkast", "password": "hemligt"})
@@ -320,9 +306,7 @@ def test_slow_provider_response_times_out(provider, client, monkeypatch, caplog)
 
 def test_health_check_warns_of_an_issuer_mismatch_and_an_expiring_key(provider):
     eid, plain = providers.get_client("eid"), providers.get_client("plain")
-    eid.provider = replace(
-        eid.provider, issuer=f"{eid.provider.issuer}/", expires=date(2017, 3, 17)
-    )
+    eid.provider = replace(eid.provider, issuer=f"{eid.provider.issuer}/", expires=date(2017, 3, 17))
     plain.provider = replace(plain.provider, expires=date(2017, 3, 18))
     provider.set_scene()
 

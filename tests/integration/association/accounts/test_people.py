@@ -32,10 +32,7 @@ def test_added_person_is_listed_alphabetically_and_logged(
     client: HtmlClient, db_session: Session, office: Actor
 ) -> None:
     for name in ("Öst", "Zander", "Åker"):
-        assert (
-            client.post(f"{REGISTER}/ny", data=build_person_form(family_name=name)).status_code
-            == 303
-        )
+        assert client.post(f"{REGISTER}/ny", data=build_person_form(family_name=name)).status_code == 303
     names = [row.family_name for row in queries.list_people(db_session)]
     assert names == ["Zander", "Åker", "Öberg", "Öst"]
     words = client.get(REGISTER).words
@@ -46,9 +43,7 @@ def test_added_person_is_listed_alphabetically_and_logged(
     assert "lade till Eva Öst i personregistret" in page.words
 
 
-def test_invalid_person_shows_field_errors_and_keeps_the_input(
-    client: HtmlClient, office: Actor
-) -> None:
+def test_invalid_person_shows_field_errors_and_keeps_the_input(client: HtmlClient, office: Actor) -> None:
     values = build_person_form(family_name=" ", email="eva.ek", title="rektor")
     page = client.post(f"{REGISTER}/ny", data=values)
     assert page.status_code == 422
@@ -90,9 +85,7 @@ def test_somebody_who_changes_name_takes_the_new_place_in_the_alphabet(
     assert [row.family_name for row in queries.list_people(db_session)] == ["Öberg", "Öst"]
 
 
-def test_concurrent_person_edits_show_both_texts(
-    client: HtmlClient, db_session: Session, bo: Person
-) -> None:
+def test_concurrent_person_edits_show_both_texts(client: HtmlClient, db_session: Session, bo: Person) -> None:
     url = f"{REGISTER}/{bo.id}/andra"
     form = client.get(url).form()
     client.post(url, data=form | {"title": "kommunalråd"})
@@ -106,9 +99,7 @@ def test_concurrent_person_edits_show_both_texts(
     assert db_session.get_one(Person, bo.id).title == "rektor"
 
 
-def test_identical_concurrent_edits_do_not_conflict(
-    client: HtmlClient, db_session: Session, bo: Person
-) -> None:
+def test_identical_concurrent_edits_do_not_conflict(client: HtmlClient, db_session: Session, bo: Person) -> None:
     url = f"{REGISTER}/{bo.id}/andra"
     form = client.get(url).form() | {"title": "rektor"}
     assert client.post(url, data=form).status_code == 303
@@ -116,39 +107,25 @@ def test_identical_concurrent_edits_do_not_conflict(
     assert len(audit_log.list_entries(db_session, bo)) == 1
 
 
-def test_an_older_version_is_a_conflict_for_the_service_too(
-    db_session: Session, bo: Person, office: Actor
-) -> None:
+def test_an_older_version_is_a_conflict_for_the_service_too(db_session: Session, bo: Person, office: Actor) -> None:
     facts = services.PersonFacts("Bo", "Bergman", bo.email)
     with pytest.raises(EditConflict) as conflict:
-        services.edit_person(
-            db_session,
-            actor=office,
-            person_id=bo.id,
-            version=0,
-            facts=facts,
-        )
+        services.edit_person(db_session, actor=office, person_id=bo.id, version=0, facts=facts)
     assert conflict.value.version == bo.version_id
     assert ("family_name", "Efternamn", "Bergman", "Berg") in conflict.value.fields
 
 
-def test_the_login_follows_the_persons_address(
-    client: HtmlClient, db_session: Session, bo: Person
-) -> None:
+def test_the_login_follows_the_persons_address(client: HtmlClient, db_session: Session, bo: Person) -> None:
     factory.create_login(db_session, bo)
     url = f"{REGISTER}/{bo.id}/andra"
     form = client.get(url).form()
     assert client.post(url, data=form | {"email": "Bo.Ny@alvbygden.example"}).status_code == 303
-    assert db_session.scalars(select(User.email).where(User.person_id == bo.id)).one() == (
-        "bo.ny@alvbygden.example"
-    )
+    assert db_session.scalars(select(User.email).where(User.person_id == bo.id)).one() == ("bo.ny@alvbygden.example")
     page = client.post(url, data=client.get(url).form() | {"email": ""})
     assert page.words.count("Fyll i en e-postadress.") == 2
 
 
-def test_a_link_to_the_former_address_stops_working(
-    client: HtmlClient, db_session: Session, bo: Person
-) -> None:
+def test_a_link_to_the_former_address_stops_working(client: HtmlClient, db_session: Session, bo: Person) -> None:
     link = services.invite(db_session, actor=None, person_id=bo.id, email=bo.email)
     url = f"{REGISTER}/{bo.id}/andra"
     client.post(url, data=client.get(url).form() | {"email": "ny@alvbygden.example"})
@@ -192,9 +169,7 @@ def test_the_auditor_reads_the_register_and_changes_nothing(
 
 
 @pytest.mark.parametrize("role", [Role.CHAIR, Role.REGULAR, Role.MEMBER, Role.APPLICANT])
-def test_others_do_not_see_the_register(
-    client: HtmlClient, sign_in: SignIn, bo: Person, role: Role
-) -> None:
+def test_others_do_not_see_the_register(client: HtmlClient, sign_in: SignIn, bo: Person, role: Role) -> None:
     sign_in(client, role)
     assert client.get(REGISTER).status_code == 403
     assert client.get("/mitt-konto").status_code == 200

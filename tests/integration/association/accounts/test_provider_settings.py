@@ -41,9 +41,7 @@ def format_toml_section(values, name="eid"):
 def write_settings(tmp_path):
     for name, curve in (("key.pem", ec.SECP256R1()), ("p384.pem", ec.SECP384R1())):
         pem = ec.generate_private_key(curve).private_bytes(
-            serialization.Encoding.PEM,
-            serialization.PrivateFormat.PKCS8,
-            serialization.NoEncryption(),
+            serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
         )
         (tmp_path / name).write_bytes(pem)
     (tmp_path / "secret").write_text("\ufeffhemligt\r\n")
@@ -72,18 +70,12 @@ FAULTS = [
     (format_toml_section(EID | {"issuer": "http://127.0.0.1:9"}), "börjar med https://"),
     (format_toml_section(EID | {"issuer": "https://[broker"}), "börjar med https://"),
     (format_toml_section(EID | {"issuer": "broker.example"}), "börjar med https://"),
-    (
-        format_toml_section(EID | {"issuer": "https://a.example/.well-known/x"}),
-        "sluta före /.well-known/",
-    ),
+    (format_toml_section(EID | {"issuer": "https://a.example/.well-known/x"}), "sluta före /.well-known/"),
     (format_toml_section(EID | {"key": None}), "antingen key"),
     (format_toml_section(EID | {"key": "other.pem"}), "other.pem finns inte"),
     (format_toml_section(EID | {"key": "secret"}), "privat nyckel i PEM"),
     (format_toml_section(EID | {"key": "p384.pem"}), "privat nyckel i PEM"),
-    (
-        format_toml_section(EID) + format_toml_section(EID, "two"),
-        "[two] issuer är samma som i [eid]",
-    ),
+    (format_toml_section(EID) + format_toml_section(EID, "two"), "[two] issuer är samma som i [eid]"),
     (format_toml_section(ENTRA | {"secret_file": None}), "secret_file saknas"),
     (format_toml_section(ENTRA | {"secret_file": "empty"}), "hemligheten på en rad"),
     (format_toml_section(ENTRA | {"levels": [LOA3]}), 'levels gäller bara kind = "eid"'),
@@ -117,20 +109,12 @@ def test_a_file_in_another_encoding_is_to_be_saved_as_utf8(tmp_path, encoding):
 
 
 @pytest.mark.sqlite_only
-def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(
-    make_app, write_settings, app, db_session
-):
+def test_each_application_has_its_own_providers_and_a_fault_stops_the_start(make_app, write_settings, app, db_session):
     create_association(db_session)
     db_session.commit()
     with pytest.raises(SettingsError, match="katalog-id"):
-        make_app(
-            login_file=write_settings(
-                format_toml_section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})
-            )
-        )
-    path = write_settings(
-        "\ufeff" + format_toml_section(EID) + format_toml_section(ENTRA, "kommun")
-    )
+        make_app(login_file=write_settings(format_toml_section(ENTRA | {"issuer": f"{MICROSOFT}/common/v2.0"})))
+    path = write_settings("\ufeff" + format_toml_section(EID) + format_toml_section(ENTRA, "kommun"))
     environment = {"KLUBBA_LOGIN": str(path), "SECRET_KEY": SECRET}
     other = make_app(login_file=Settings.from_env(environment).login_file).test_client()
 
@@ -164,9 +148,7 @@ def test_a_key_that_may_not_be_read_is_not_called_missing(write_settings, tmp_pa
     def refuse(_path):
         raise PermissionError
 
-    settings = build_settings(
-        "sqlite://", tmp_path, login_file=write_settings(format_toml_section(EID))
-    )
+    settings = build_settings("sqlite://", tmp_path, login_file=write_settings(format_toml_section(EID)))
     monkeypatch.setattr(type(tmp_path), "read_bytes", refuse)  # root may read anything
     with pytest.raises(SettingsError, match="får programmets användare inte läsa"):
         load_clients(settings)

@@ -36,9 +36,7 @@ def test_recipients_need_an_address_and_a_login_or_a_link(db_session, world):
     ],
 )
 def test_each_fault_is_one_warning(app, fault, warnings):
-    check = SendCheck(
-        has_mail_server=True, has_public_address=True, without_address=(), locked_out=()
-    )
+    check = SendCheck(has_mail_server=True, has_public_address=True, without_address=(), locked_out=())
     source = '{% from "components/sending.html" import send_warnings %}{{ send_warnings(check) }}'
     with app.test_request_context():
         html = render_template_string(source, check=replace(check, **fault))

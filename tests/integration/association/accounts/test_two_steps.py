@@ -112,9 +112,7 @@ class TestAddingAnApp:
         assert "kvar ett annat sätt" in client.get(removal_url).words
         challenge = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
         answer = {"password": factory.PASSWORD, "assertion": authenticator.get(challenge.text)}
-        assert (
-            client.post(removal_url, data=answer | {"password": "fel lösenord"}).status_code == 422
-        )
+        assert client.post(removal_url, data=answer | {"password": "fel lösenord"}).status_code == 422
         challenge = client.post(f"{TWO_STEPS}/fraga", data={"purpose": "manage"})
         answer["assertion"] = authenticator.get(challenge.text)
         assert client.post(removal_url, data=answer).location == TWO_STEPS
@@ -151,9 +149,7 @@ class TestAddingAnApp:
         with pytest.raises(NotFound):
             factors.get_own_passkey(db_session, factory.actor_for(other), stored_passkey.id)
 
-    def test_confirming_without_a_pending_app_raises_not_found(
-        self, db_session: Session, actor: Actor
-    ) -> None:
+    def test_confirming_without_a_pending_app_raises_not_found(self, db_session: Session, actor: Actor) -> None:
         with pytest.raises(NotFound):
             factors.confirm_totp(db_session, actor=actor, code="123456")
 
@@ -165,10 +161,7 @@ class TestLoggingIn:
         self, client: HtmlClient, db_session: Session, asa: User
     ) -> None:
         enrol(db_session, asa)
-        redirect = client.post(
-            "/logga-in?next=/mitt-konto",
-            data={"email": asa.email, "password": factory.PASSWORD},
-        )
+        redirect = client.post("/logga-in?next=/mitt-konto", data={"email": asa.email, "password": factory.PASSWORD})
         assert redirect.location == f"{self.SECOND}?next=/mitt-konto"
         assert client.get("/mitt-konto").status_code == 303  # no session yet
         page = client.get(redirect.location)
@@ -219,10 +212,7 @@ class TestLoggingIn:
         late = client.post(self.SECOND, data={"code": code_for(db_session, asa)})
         assert late.location == "/logga-in"
         assert "Logga in på nytt." in client.get("/logga-in").words
-        assert_refused(
-            "accounts.pending_lapsed",
-            lambda: sessions.begin_second_step(db_session, token="okänd"),
-        )
+        assert_refused("accounts.pending_lapsed", lambda: sessions.begin_second_step(db_session, token="okänd"))
 
     def test_an_invitation_does_not_go_round_the_second_step(
         self, client: HtmlClient, db_session: Session, asa: User
@@ -250,21 +240,14 @@ class TestLoggingIn:
         client.post(self.SECOND, data={"code": code_for(db_session, asa)})
         clock.move(hours=9)
         lapsed = client.post("/forbundet/personer/ny", data={"family_name": "Ek"})
-        form = lapsed.form("/logga-in-igen") | {
-            "again-email": asa.email,
-            "again-password": factory.PASSWORD,
-        }
+        form = lapsed.form("/logga-in-igen") | {"again-email": asa.email, "again-password": factory.PASSWORD}
         step = client.post("/logga-in-igen", data=form)
         assert step.heading == "Bekräfta att det är du"
         assert step.value("kept-family_name") == "Ek"
-        wrong = client.post(
-            "/logga-in-igen", data=step.form("/logga-in-igen") | {"second-code": "000000"}
-        )
+        wrong = client.post("/logga-in-igen", data=step.form("/logga-in-igen") | {"second-code": "000000"})
         assert wrong.status_code == 422
         code = code_for(db_session, asa)
-        page = client.post(
-            "/logga-in-igen", data=wrong.form("/logga-in-igen") | {"second-code": code}
-        )
+        page = client.post("/logga-in-igen", data=wrong.form("/logga-in-igen") | {"second-code": code})
         assert page.heading == "Du är inloggad igen"
         assert page.value("family_name") == "Ek"
 
@@ -345,16 +328,9 @@ class TestTheOffice:
     ) -> None:
         enrol(db_session, asa)
         nobody = factory.create_person(db_session, "Bo Berg")
-        for person_id, code in (
-            (asa.person_id, "accounts.cannot_reset_own"),
-            (nobody.id, "accounts.no_login"),
-        ):
+        for person_id, code in ((asa.person_id, "accounts.cannot_reset_own"), (nobody.id, "accounts.no_login")):
             with pytest.raises(DomainError) as error:
-                factors.reset_second_factor(
-                    db_session,
-                    actor=factory.actor_for(asa),
-                    person_id=person_id,
-                )
+                factors.reset_second_factor(db_session, actor=factory.actor_for(asa), person_id=person_id)
             assert error.value.code == code
 
 
@@ -382,7 +358,4 @@ def test_second_factor_can_be_reset_from_the_command_line(
     assert log_in(client).location == "/oversikt"
     assert [email.recipient for email in outbox()] == [asa.email]
     assert "Den som sköter servern" in outbox()[0].body
-    assert (
-        "ingen tvåstegsinloggning"
-        in run(args=["accounts", "reset-second-factor", asa.email]).output
-    )
+    assert "ingen tvåstegsinloggning" in run(args=["accounts", "reset-second-factor", asa.email]).output

@@ -28,9 +28,7 @@ def create_person_with_email(session, email):
 def bounce(db_session, clock):
     """Return a function that queues an e-mail which the recipient's server has rejected."""
 
-    def queue_bounced_email(
-        address=WRONG, why="Mottagarens server känner inte adressen.", **values
-    ):
+    def queue_bounced_email(address=WRONG, why="Mottagarens server känner inte adressen.", **values):
         facts = {"heading": "Kallelse", "body": "Hej", "subject_type": "x", "subject_id": 1}
         message = queue_mail(db_session, recipient=address, **{**facts, **values})
         message.failed_at, message.last_error, message.attempts = kernel_clock.now(), why, 1
@@ -56,9 +54,7 @@ def test_bounced_email_is_resent_to_the_corrected_address(office, db_session, bo
     assert "Oklart om det kom fram" in page.words
 
     form = office.get(f"/forbundet/personer/{siv.id}/andra").form()
-    saved = office.post(
-        f"/forbundet/personer/{siv.id}/andra", data={**form, "email": RIGHT}, follow_redirects=True
-    )
+    saved = office.post(f"/forbundet/personer/{siv.id}/andra", data={**form, "email": RIGHT}, follow_redirects=True)
     assert "E-post som inte kom fram kan skickas igen från Översikt." in saved.words
     assert message.failed_at  # Nothing is resent automatically.
     assert RIGHT in office.get("/brev").words

@@ -99,9 +99,7 @@ class TestMembers:
         assert page.words.count("Sörsele kommun finns redan bland medlemmarna.") == 2
 
     @pytest.mark.parametrize("party", ["", "planet"])
-    def test_the_party_type_is_asked_for_once(
-        self, client: HtmlClient, office: Actor, party: str
-    ) -> None:
+    def test_the_party_type_is_asked_for_once(self, client: HtmlClient, office: Actor, party: str) -> None:
         form = {"name": "Sörsele kommun", "party_type": party}
         page = client.post("/forbundet/medlemmar/ny", data=form)
         assert page.status_code == 422
@@ -122,17 +120,13 @@ class TestMembers:
         assert "Norrsele kommun" not in names
         assert "Norrsele kommun" in [m.name for m in queries.list_members(db_session)]
 
-    def test_a_name_that_another_member_has_is_refused(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_a_name_that_another_member_has_is_refused(self, client: HtmlClient, world: World, office: Actor) -> None:
         address = f"/forbundet/medlemmar/{world.members[4].id}"
         form = client.get(address).form() | {"name": "Älvby kommun"}
         assert client.post(address, data=form).status_code == 422
         assert client.post(address, data=form | {"name": "Norrsele"}).status_code == 303
 
-    def test_an_older_page_does_not_undo_a_save_unseen(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_an_older_page_does_not_undo_a_save_unseen(self, client: HtmlClient, world: World, office: Actor) -> None:
         address = f"/forbundet/medlemmar/{world.members[4].id}"
         form = client.get(address).form()
         client.post(address, data=form | {"party_type": PartyType.REGION})
@@ -159,9 +153,7 @@ class TestMembers:
         client.post("/forbundet/medlemmar", data={"do": "konstigt"})
         assert order() == ids
         dragged = client.post(
-            "/forbundet/medlemmar",
-            data={"order": f"{ids[4]},{ids[0]},x"},
-            headers={"Accept": "application/json"},
+            "/forbundet/medlemmar", data={"order": f"{ids[4]},{ids[0]},x"}, headers={"Accept": "application/json"}
         )
         assert dragged.status_code == 204
         assert order() == [ids[4], *ids[:4]]
@@ -173,9 +165,7 @@ class TestMembers:
 class TestBodies:
     """Bodies of the association."""
 
-    def test_a_group_is_added_changed_and_ended(
-        self, client: HtmlClient, db_session: Session, office: Actor
-    ) -> None:
+    def test_a_group_is_added_changed_and_ended(self, client: HtmlClient, db_session: Session, office: Actor) -> None:
         form = {"name": "Utvecklingsgruppen", "kind": BodyKind.PREPARATORY}
         created = client.post("/forbundet/organ/ny", data=form)
         assert client.get(created.location).heading == "Utvecklingsgruppen"
@@ -188,9 +178,7 @@ class TestBodies:
         assert "Upphörde 1 februari 2017." in client.get(created.location).words
         assert "Upphörde 2017-02-01" in client.get("/forbundet").words
 
-    def test_a_body_cannot_take_anothers_name(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_a_body_cannot_take_anothers_name(self, client: HtmlClient, world: World, office: Actor) -> None:
         address = f"/forbundet/organ/{world.group.id}/andra"
         page = client.post(address, data=client.get(address).form() | {"name": "Styrelsen"})
         assert page.status_code == 422
@@ -206,12 +194,7 @@ class TestBodies:
         for kind, ended_on in ((BodyKind.PRESIDIUM, None), (BodyKind.BOARD, date(2017, 1, 1))):
             with pytest.raises(DomainError) as refused:
                 services.edit_body(
-                    db_session,
-                    actor=office,
-                    body_id=world.board.id,
-                    name="Styrelsen",
-                    kind=kind,
-                    ended_on=ended_on,
+                    db_session, actor=office, body_id=world.board.id, name="Styrelsen", kind=kind, ended_on=ended_on
                 )
             assert refused.value.code == "association.board_kept"
 
@@ -221,12 +204,7 @@ class TestBodies:
         assert refused.value.code == "association.one_board"
         with pytest.raises(DomainError) as refused:
             services.edit_body(
-                db_session,
-                actor=office,
-                body_id=world.group.id,
-                name="LSG",
-                kind=BodyKind.BOARD,
-                ended_on=None,
+                db_session, actor=office, body_id=world.group.id, name="LSG", kind=BodyKind.BOARD, ended_on=None
             )
         assert refused.value.code == "association.one_board"
 
@@ -238,9 +216,7 @@ class TestBodies:
             ("anslagstavlor/1", "Fyll i anslagstavlans namn."),
         ],
     )
-    def test_a_name_cannot_be_emptied(
-        self, client: HtmlClient, office: Actor, page: str, words: str
-    ) -> None:
+    def test_a_name_cannot_be_emptied(self, client: HtmlClient, office: Actor, page: str, words: str) -> None:
         answer = client.post(f"/forbundet/{page}", data={"name": " "})
         assert answer.status_code == 422
         assert answer.words.count(words) == 2

@@ -27,9 +27,7 @@ def office(new_client, sign_in, world):
     return browser
 
 
-def test_a_person_with_a_seat_and_an_invitation_by_mistake_is_removed_seat_first(
-    db_session, world, office
-):
+def test_a_person_with_a_seat_and_an_invitation_by_mistake_is_removed_seat_first(db_session, world, office):
     bo = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
     seat = factory.create_seat(db_session, bo, Role.ADMINISTRATOR, valid_from=date(2016, 11, 1))
     seat_url, person_url = f"/forbundet/platser/{seat.id}", f"{REGISTER}/{bo.id}"
@@ -59,9 +57,7 @@ def test_summoned_or_active_person_and_seat_cannot_be_removed(db_session, world,
     cycle.create_summoned_meeting(db_session, world)
     member = db_session.get_one(Person, world.board_users[2].person_id)
     seats = db_session.scalars(select(Seat).where(Seat.person_id == member.id)).all()
-    director_seat = db_session.scalars(
-        select(Seat).where(Seat.person_id == world.director.person_id)
-    ).one()
+    director_seat = db_session.scalars(select(Seat).where(Seat.person_id == world.director.person_id)).one()
 
     for seat in (*seats, director_seat):
         refused = office.post(f"/forbundet/platser/{seat.id}/ta-bort")

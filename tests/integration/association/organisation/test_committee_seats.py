@@ -33,9 +33,7 @@ def test_a_substitute_who_chairs_another_body_is_no_chair_of_the_board(db_sessio
     assert not any(map(actor.may, (READ_EVIDENCE, APPROVE_REQUEST, SIGN_DOCUMENT)))
 
 
-def test_an_outsider_in_a_committee_reads_its_meetings_and_nothing_of_the_boards(
-    db_session, world, committee, as_user
-):
+def test_an_outsider_in_a_committee_reads_its_meetings_and_nothing_of_the_boards(db_session, world, committee, as_user):
     user = world.group_users[0]
     create_seat(db_session, user.person, Role.REGULAR, body=committee)
     for body in (world.board, committee):
@@ -79,6 +77,4 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
 def test_every_seat_in_a_preparatory_group_is_that_of_a_member(db_session, world, role):
     person = create_person(db_session)
     create_seat(db_session, person, role, body=world.group)
-    assert get_person_roles(db_session, person.id, date(2017, 2, 15)) == {
-        (Role.MEMBER, world.group.id)
-    }
+    assert get_person_roles(db_session, person.id, date(2017, 2, 15)) == {(Role.MEMBER, world.group.id)}

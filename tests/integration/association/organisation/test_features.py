@@ -36,14 +36,9 @@ def test_every_name_in_the_table_of_features_exists():
 
 @pytest.mark.parametrize(
     ("features", "sections", "public"),
-    [
-        ({Feature.MEETINGS}, ["Möten"], {"Beslut", "Anslagstavla", "Protokoll"}),
-        ({Feature.MONEY}, ["Ekonomi"], set()),
-    ],
+    [({Feature.MEETINGS}, ["Möten"], {"Beslut", "Anslagstavla", "Protokoll"}), ({Feature.MONEY}, ["Ekonomi"], set())],
 )
-def test_menus_hide_what_is_off_and_its_urls_answer(
-    browser, db_session, features, sections, public
-):
+def test_menus_hide_what_is_off_and_its_urls_answer(browser, db_session, features, sections, public):
     choose_features(db_session, actor=None, features=features)
 
     assert list_menu(browser.get("/oversikt")) == ["Översikt", *sections, "Diarium"]
@@ -65,15 +60,11 @@ def test_pages_in_use_do_not_link_to_hidden_features(app, browser, new_client, d
     assert needed.isdisjoint({Feature.APPLICATIONS, Feature.MONEY})
 
 
-def test_open_work_is_listed_before_it_is_hidden_and_returns_with_its_feature(
-    browser, db_session, world
-):
+def test_open_work_is_listed_before_it_is_hidden_and_returns_with_its_feature(browser, db_session, world):
     make.create_seed_meeting(db_session, world)
 
     def list_meeting_tasks():
-        return browser.get("/oversikt/att-gora").tree.xpath(
-            "//main//a[contains(@href, '/2017-02-24')]/@href"
-        )
+        return browser.get("/oversikt/att-gora").tree.xpath("//main//a[contains(@href, '/2017-02-24')]/@href")
 
     before = list_meeting_tasks()
     question = browser.post(PAGE, data={"features": ["money"]})
@@ -127,9 +118,7 @@ def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypat
 
 def test_applicants_are_not_listed_with_the_office(browser, new_client, sign_in):
     def list_office():
-        return browser.get("/forbundet").tree.xpath(
-            "//section[.//@id='kansli' or @id='kansli']//li//text()"
-        )
+        return browser.get("/forbundet").tree.xpath("//section[.//@id='kansli' or @id='kansli']//li//text()")
 
     before = list_office()
     sign_in(new_client(), Role.APPLICANT)

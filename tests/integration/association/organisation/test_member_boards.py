@@ -45,9 +45,7 @@ def test_a_board_belongs_to_a_kommun_or_region_that_has_no_other(db_session, wor
         (world.members[3], region_board.id, "association.board_member_taken"),
     ):
         with pytest.raises(DomainError) as refused:
-            services.set_member_board(
-                db_session, actor=None, member_id=member.id, board_id=board_id
-            )
+            services.set_member_board(db_session, actor=None, member_id=member.id, board_id=board_id)
         assert refused.value.code == code
 
 

@@ -41,11 +41,7 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     create_seat(db_session, vice_chair, Role.REGULAR, body=committee)
     create_seat(db_session, chair, Role.MEMBER, body=world.group)
     create_login(db_session, create_person(db_session, "Viola Ny", self_registered=True))
-    before, old, vice = (
-        list_board(db_session, LAST_DAY_OF_OLD_TERM),
-        keys[chair.name],
-        keys[vice_chair.name],
-    )
+    before, old, vice = (list_board(db_session, LAST_DAY_OF_OLD_TERM), keys[chair.name], keys[vice_chair.name])
     assert PATH in office.get("/oversikt").text
 
     fields = office.get(PATH).form() | {
@@ -69,15 +65,9 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     expected = {name: before[name] for name in before.keys() - {chair.name, "Rut Boman"}}
     expected["Viola Ny"] = Role.VICE_CHAIR, before[chair.name][1]
     expected[vice_chair.name] = Role.CHAIR, before[vice_chair.name][1]
-    assert (
-        list_board(db_session, date(2023, 3, 31)) == list_board(db_session, FIRST_DAY) == expected
-    )
-    assert queries.get_person_roles(db_session, chair.id, FIRST_DAY) == {
-        (Role.MEMBER, world.group.id)
-    }
-    assert (Role.REGULAR, committee.id) in queries.get_person_roles(
-        db_session, vice_chair.id, FIRST_DAY
-    )
+    assert list_board(db_session, date(2023, 3, 31)) == list_board(db_session, FIRST_DAY) == expected
+    assert queries.get_person_roles(db_session, chair.id, FIRST_DAY) == {(Role.MEMBER, world.group.id)}
+    assert (Role.REGULAR, committee.id) in queries.get_person_roles(db_session, vice_chair.id, FIRST_DAY)
     namesakes = [row for row in accounts.list_people(db_session) if row.name == "Viola Ny"]
     assert [len(queries.list_person_seats(db_session, row.id)) for row in namesakes] == [0, 1]
 
@@ -114,10 +104,7 @@ def test_clashing_appointments_have_their_own_error_codes(db_session, world, dir
     first, second, *_ = terms.list_places(db_session)
     chair, other = world.chair.person_id, world.vice_chair.person_id
     for person, code in ((chair, "term_person_twice"), (other, "term_role_twice")):
-        appointments = [
-            terms.Appointment(first, chair, Role.CHAIR),
-            terms.Appointment(second, person, Role.CHAIR),
-        ]
+        appointments = [terms.Appointment(first, chair, Role.CHAIR), terms.Appointment(second, person, Role.CHAIR)]
         term = {"first_day": FIRST_DAY, "last_day": date(2023, 3, 31)}
         with pytest.raises(DomainError, match=code), db_session.begin_nested():
             terms.start_term(db_session, actor=director, appointments=appointments, **term)
@@ -135,7 +122,6 @@ def test_a_typed_person_with_anothers_address_is_asked_about(db_session, world, 
     assert "Viola Ny" in list_board(db_session, FIRST_DAY)
 
     added = office.post(
-        "/forbundet/personer/ny",
-        data=office.get("/forbundet/personer/ny").form() | person | {"given_name": "Ada"},
+        "/forbundet/personer/ny", data=office.get("/forbundet/personer/ny").form() | person | {"given_name": "Ada"}
     )
     assert world.chair.person.name in office.get(added.location).words

@@ -23,9 +23,7 @@ def save_numbers(client, page=None, **fields):
     return client.post(PAGE, data=(page or client.get(PAGE)).form() | fields)
 
 
-def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
-    db_session, world, client, sign_in
-):
+def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(db_session, world, client, sign_in):
     sign_in(client, world.director)
     field = f"paragraph_{world.board.id}_2016"
 
@@ -40,9 +38,7 @@ def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
     assert "ändrade nästa § för Styrelsen från § 560 till § 57" in refused.words
 
 
-def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(
-    db_session, world, client, sign_in
-):
+def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(db_session, world, client, sign_in):
     charter = replace(queries.get_charter(db_session), per_capsulam=True)
     services.change_settings(db_session, actor=cycle.office(world), charter=charter)
     sign_in(client, world.director)
@@ -56,9 +52,7 @@ def test_rule_num_office_sets_the_next_case_and_delegated_decision_numbers(
     assert client.get(f"{PAGE}?ar=1999").status_code == 404
 
 
-def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(
-    db_session, world, client, sign_in
-):
+def test_rule_num_a_series_that_went_on_while_the_page_was_open_is_left_alone(db_session, world, client, sign_in):
     sign_in(client, world.director)
     page = client.get(PAGE)
     register.open_case(db_session, actor=None, heading="Budget")
@@ -98,9 +92,7 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
             with app.app_context(), db.new_session() as session, db.committing(session):
                 if turn % 2:
                     return counters.allocate(session, series.counter)
-                services.set_next_numbers(
-                    session, actor=actor, next_numbers=[(series, turn // 3 + 1)]
-                )
+                services.set_next_numbers(session, actor=actor, next_numbers=[(series, turn // 3 + 1)])
         except DomainError:
             pass
         return None

@@ -20,11 +20,7 @@ PAGE = "/forbundet/installningar/paragrafnummer"
 
 def add_pattern(session, world, from_year, pattern="§ {number}/{year}", body=None):
     return services.add_paragraph_pattern(
-        session,
-        actor=cycle.office(world),
-        body_id=(body or world.board).id,
-        from_year=from_year,
-        pattern=pattern,
+        session, actor=cycle.office(world), body_id=(body or world.board).id, from_year=from_year, pattern=pattern
     )
 
 
@@ -49,14 +45,8 @@ def test_rule_num_the_minutes_follow_the_bodys_pattern_of_the_year(db_session, w
 def test_rule_num_a_year_in_which_numbers_are_given_is_not_renumbered(db_session, world):
     cycle.create_frozen_minutes(db_session, world)
 
-    assert catch_refusal(add_pattern, db_session, world, 2016) == (
-        "association.numbers_given",
-        "from_year",
-    )
-    assert catch_refusal(add_pattern, db_session, world, 2010) == (
-        "association.numbers_given",
-        "from_year",
-    )
+    assert catch_refusal(add_pattern, db_session, world, 2016) == ("association.numbers_given", "from_year")
+    assert catch_refusal(add_pattern, db_session, world, 2010) == ("association.numbers_given", "from_year")
     add_pattern(db_session, world, 2017)
     add_pattern(db_session, world, 2016, body=world.group)
 
@@ -72,9 +62,7 @@ def test_rule_num_pattern_in_use_cannot_be_removed(db_session, world):
     assert catch_refusal(remove, in_use) == ("association.pattern_in_use", None)
     remove(later)
     db_session.flush()
-    assert [
-        pattern.from_year for pattern in queries.get_charter(db_session).paragraph_patterns
-    ] == [2016]
+    assert [pattern.from_year for pattern in queries.get_charter(db_session).paragraph_patterns] == [2016]
 
 
 def test_rule_num_default_pattern_cannot_change_while_in_use(db_session, world, client, sign_in):
@@ -82,27 +70,21 @@ def test_rule_num_default_pattern_cannot_change_while_in_use(db_session, world, 
     sign_in(client, world.director)
     form = client.get("/forbundet/installningar").form()
 
-    refused = client.post(
-        "/forbundet/installningar", data=form | {"paragraph_pattern": "Nvsf {nummer}"}
-    )
+    refused = client.post("/forbundet/installningar", data=form | {"paragraph_pattern": "Nvsf {nummer}"})
 
     assert refused.status_code == 422
     assert "Styrelsen har redan numrerade paragrafer 2016" in refused.words
     assert client.post("/forbundet/installningar", data=form).status_code == 303
 
 
-def test_rule_num_the_associations_own_pattern_is_free_where_every_body_has_its_own(
-    db_session, world, client, sign_in
-):
+def test_rule_num_the_associations_own_pattern_is_free_where_every_body_has_its_own(db_session, world, client, sign_in):
     add_pattern(db_session, world, 2016)
     db_session.flush()
     cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
     form = client.get("/forbundet/installningar").form()
 
-    answer = client.post(
-        "/forbundet/installningar", data=form | {"paragraph_pattern": "Nvsf {nummer}"}
-    )
+    answer = client.post("/forbundet/installningar", data=form | {"paragraph_pattern": "Nvsf {nummer}"})
 
     assert answer.status_code == 303
 
@@ -178,9 +160,7 @@ def test_the_board_reads_and_changes_nothing(db_session, world, client, sign_in)
     assert client.post(PAGE, data={}).status_code == 403
 
 
-def test_rule_num_the_list_of_decisions_tells_why_numbers_are_missing(
-    db_session, world, client, sign_in
-):
+def test_rule_num_the_list_of_decisions_tells_why_numbers_are_missing(db_session, world, client, sign_in):
     meeting, _version = cycle.create_frozen_minutes(db_session, world)
     minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     cycle.create_attested_minutes(db_session, world, cycle.date(2016, 12, 9))

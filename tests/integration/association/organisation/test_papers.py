@@ -87,12 +87,8 @@ def test_documents_made_before_do_not_change_and_new_ones_do(db_session, world, 
 def test_unusable_file_shows_an_error_and_nothing_is_stored(world, client, sign_in):
     sign_in(client, world.director)
     svg = (made.LOGOTYPE.parent / "logotyp.svg").read_bytes()
-    fields = made.replace_in_part(
-        made.FIRST_PAGE.read_bytes(), "word/header2.xml", b"Sam", b"{{dnrr}}"
-    )
-    damaged = made.replace_in_part(
-        made.build_floating_letterhead(), "word/theme/theme1.xml", b"</a:theme>", b""
-    )
+    fields = made.replace_in_part(made.FIRST_PAGE.read_bytes(), "word/header2.xml", b"Sam", b"{{dnrr}}")
+    damaged = made.replace_in_part(made.build_floating_letterhead(), "word/theme/theme1.xml", b"</a:theme>", b"")
 
     for files, message in (
         ({}, "Välj en fil."),
@@ -126,9 +122,7 @@ def test_custom_template_is_downloaded_validated_used_and_removed(world, client,
     assert client.get(f"{PAGE}/okand").status_code == 404
 
 
-def test_template_in_the_folder_is_used_until_the_office_removes_it(
-    world, client, sign_in, tmp_path, monkeypatch
-):
+def test_template_in_the_folder_is_used_until_the_office_removes_it(world, client, sign_in, tmp_path, monkeypatch):
     monkeypatch.setenv("KLUBBA_HOME", str(tmp_path))
     in_folder = file_services.copy_template_to_folder(PROTOKOLL)
     in_folder.write_bytes(CUSTOM_TEMPLATE)
@@ -138,9 +132,7 @@ def test_template_in_the_folder_is_used_until_the_office_removes_it(
     client.post(MINUTES, data={"remove": "template"})
 
     assert "Plats och tid" in fetch_example_text(client)
-    in_folder.write_bytes(
-        made.replace_in_part(CUSTOM_TEMPLATE, "word/document.xml", b"Rum och", b"Sal och")
-    )
+    in_folder.write_bytes(made.replace_in_part(CUSTOM_TEMPLATE, "word/document.xml", b"Rum och", b"Sal och"))
     assert "Sal och tid" in fetch_example_text(client)
 
 
@@ -167,9 +159,7 @@ def test_the_logotype_is_seen_in_the_preview(world, client, sign_in):
 @pytest.mark.libreoffice
 @pytest.mark.slow
 @pytest.mark.parametrize("branding", [{"logotype": LOGOTYPE}, {"letterhead": LETTERHEAD}])
-def test_logotype_has_the_association_name_as_alt_text_in_the_pdf(
-    world, client, sign_in, db_session, branding
-):
+def test_logotype_has_the_association_name_as_alt_text_in_the_pdf(world, client, sign_in, db_session, branding):
     sign_in(client, world.director)
     upload(client, **branding)
 

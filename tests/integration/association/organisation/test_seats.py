@@ -49,20 +49,13 @@ class TestSeats:
             queries.get_row(db_session, Seat, seat.id).valid_to = date(2016, 12, 31)
         page = client.get(f"/forbundet/organ/{world.board.id}/platser/ny")
         assert page.value("valid_to") == "2020-03-31"
-        assert (
-            "Ingen har ett uppdrag här i dag"
-            in client.get(f"/forbundet/organ/{world.board.id}").words
-        )
+        assert "Ingen har ett uppdrag här i dag" in client.get(f"/forbundet/organ/{world.board.id}").words
 
-    def test_a_group_needs_no_last_day(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_a_group_needs_no_last_day(self, client: HtmlClient, world: World, office: Actor) -> None:
         page = client.get(f"/forbundet/organ/{world.group.id}/platser/ny")
         assert page.value("valid_to") == ""
 
-    def test_added_seat_is_listed_on_the_bodys_page(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_added_seat_is_listed_on_the_bodys_page(self, client: HtmlClient, world: World, office: Actor) -> None:
         assert self.post_seat(client, world, order_of_call="6").status_code == 303
         words = client.get(f"/forbundet/organ/{world.board.id}").words
         assert "Gun Gruppmana" in words
@@ -90,26 +83,17 @@ class TestSeats:
         ],
     )
     def test_invalid_seat_shows_a_field_error(
-        self,
-        client: HtmlClient,
-        world: World,
-        office: Actor,
-        values: dict[str, str],
-        words: str,
+        self, client: HtmlClient, world: World, office: Actor, values: dict[str, str], words: str
     ) -> None:
         page = self.post_seat(client, world, **values)
         assert page.status_code == 422
         assert page.words.count(words) == 2
 
-    def test_nobody_sits_twice_in_the_board(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_nobody_sits_twice_in_the_board(self, client: HtmlClient, world: World, office: Actor) -> None:
         page = self.post_seat(client, world, person_id=world.chair.person_id)
         assert "Bo Almqvist har redan ett uppdrag här som ordförande" in page.words
 
-    def test_an_unknown_person_is_refused(
-        self, client: HtmlClient, world: World, office: Actor
-    ) -> None:
+    def test_an_unknown_person_is_refused(self, client: HtmlClient, world: World, office: Actor) -> None:
         assert self.post_seat(client, world, person_id=999).status_code == 422
 
     def test_a_seat_is_changed_and_ended_and_found_among_the_former(
@@ -139,11 +123,7 @@ class TestSeats:
     def test_roles_outside_bodies_are_kept_on_a_page_of_their_own(
         self, client: HtmlClient, world: World, office: Actor
     ) -> None:
-        form = {
-            "person_id": world.chair.person_id,
-            "role": Role.AUDITOR,
-            "valid_from": "2017-01-01",
-        }
+        form = {"person_id": world.chair.person_id, "role": Role.AUDITOR, "valid_from": "2017-01-01"}
         assert client.get("/forbundet/kansli/ny").heading == "Lägg till uppdrag"
         assert client.post("/forbundet/kansli/ny", data=form).status_code == 303
         assert "Bo Almqvist Revisor" in client.get("/forbundet/kansli").words
@@ -175,10 +155,7 @@ class TestSeats:
         self, db_session: Session, world: World, office: Actor
     ) -> None:
         values = services.SeatValues(
-            world.group_users[0].person_id,
-            Role.SUBSTITUTE,
-            date(2017, 1, 1),
-            body_id=world.board.id,
+            world.group_users[0].person_id, Role.SUBSTITUTE, date(2017, 1, 1), body_id=world.board.id
         )
         with pytest.raises(DomainError) as refused:
             services.add_seat(db_session, actor=office, values=values)
@@ -190,10 +167,7 @@ class TestSeats:
         rows = queries.list_seats_on(db_session, body_id=world.board.id, day=date(2017, 2, 24))
         names = [row.name for row in rows]
         assert names == [*factory.REGULARS, *factory.SUBSTITUTES]
-        assert (rows[0].role_word, rows[5].member_organisation) == (
-            "ordförande",
-            "Arbetsförmedlingen",
-        )
+        assert (rows[0].role_word, rows[5].member_organisation) == ("ordförande", "Arbetsförmedlingen")
 
     def test_an_unknown_seat_is_not_found(self, client: HtmlClient, office: Actor) -> None:
         assert client.get("/forbundet/platser/999").status_code == 404

@@ -52,9 +52,7 @@ def submit_all_steps(client: HtmlClient) -> None:
     submit_step(client, "du", **DIRECTOR)
 
 
-@pytest.mark.parametrize(
-    "typed", ["Älvby kommun, Norrsele kommun", "- Älvby kommun;\n2. Norrsele kommun"]
-)
+@pytest.mark.parametrize("typed", ["Älvby kommun, Norrsele kommun", "- Älvby kommun;\n2. Norrsele kommun"])
 def test_member_list_is_split_on_common_separators(client: HtmlClient, typed: str) -> None:
     submit_step(client, "forbundet", **FACTS)
     submit_step(client, "medlemmar", **MEMBERS | {"municipalities": typed})
@@ -71,26 +69,18 @@ def test_an_empty_installation_asks_to_be_set_up(client: HtmlClient, page: str) 
     assert client.get(page).location == "/kom-igang"
 
 
-def test_protected_pages_redirect_to_setup_but_the_health_check_does_not(
-    client: HtmlClient,
-) -> None:
+def test_protected_pages_redirect_to_setup_but_the_health_check_does_not(client: HtmlClient) -> None:
     assert client.get(client.get("/oversikt").location).location == "/kom-igang"
     assert client.get("/halsa").status_code == 200
     assert client.get("/finns-inte").status_code == 404
 
 
-def test_setup_creates_everything_only_at_the_last_step(
-    client: HtmlClient, db_session: Session, clock: Clock
-) -> None:
+def test_setup_creates_everything_only_at_the_last_step(client: HtmlClient, db_session: Session, clock: Clock) -> None:
     assert client.get("/kom-igang").heading == "Kom igång med Klubba"
     for name, values, following in (
         ("forbundet", FACTS, "medlemmar"),
         ("medlemmar", MEMBERS, "styrelsen"),
-        (
-            "styrelsen",
-            {"board_name": "Förbundsstyrelsen", "appeal_court": "Umeå", **NUMBERS},
-            "delar",
-        ),
+        ("styrelsen", {"board_name": "Förbundsstyrelsen", "appeal_court": "Umeå", **NUMBERS}, "delar"),
         ("delar", FEATURES, "du"),
         ("du", DIRECTOR, "kontrollera"),
     ):
@@ -98,12 +88,7 @@ def test_setup_creates_everything_only_at_the_last_step(
         assert submit_step(client, name, **values).location == f"/kom-igang/{following}"
         assert queries.find_association(db_session) is None
     words = client.get("/kom-igang/kontrollera").words
-    for expected_text in (
-        "222000-0000",
-        "Norrsele kommun Kommun",
-        "Förbundsstyrelsen",
-        "Maj Lindell",
-    ):
+    for expected_text in ("222000-0000", "Norrsele kommun Kommun", "Förbundsstyrelsen", "Maj Lindell"):
         assert expected_text in words
     response = submit_step(client, "kontrollera", password=PASSWORD, again=PASSWORD)
     assert response.location == "/oversikt"
@@ -143,9 +128,7 @@ def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:
     submit_all_steps(client)
     assert client.get("/kom-igang/forbundet").value("town") == "Älvby"
     assert client.get("/kom-igang/du").value("email") == DIRECTOR["email"]
-    assert submit_step(client, "forbundet", **FACTS | {"town": "Sele"}).location == (
-        "/kom-igang/kontrollera"
-    )
+    assert submit_step(client, "forbundet", **FACTS | {"town": "Sele"}).location == ("/kom-igang/kontrollera")
     assert "Sele" in client.get("/kom-igang/kontrollera").words
     assert "Fortsätt" in client.get("/kom-igang").words
 
@@ -160,11 +143,7 @@ def test_no_step_can_be_skipped(client: HtmlClient) -> None:
 @pytest.mark.parametrize(
     ("name", "values", "words"),
     [
-        (
-            "forbundet",
-            FACTS | {"organisation_number": "222000-0001"},
-            "Organisationsnumret stämmer",
-        ),
+        ("forbundet", FACTS | {"organisation_number": "222000-0001"}, "Organisationsnumret stämmer"),
         ("forbundet", FACTS | {"name": ""}, "Fyll i förbundets namn."),
         ("medlemmar", dict.fromkeys(MEMBERS, " "), "Skriv minst en medlem."),
         ("medlemmar", MEMBERS | {"regions": "Älvby kommun"}, "Älvby kommun finns redan"),

@@ -30,10 +30,7 @@ class TestNoticeBoards:
         again = client.post("/forbundet/anslagstavlor/ny", data=form)
         assert again.words.count("Det finns redan en anslagstavla som heter Kommunhuset.") == 2
         boards = queries.list_notice_boards(db_session)
-        assert [(b.name, b.digital) for b in boards] == [
-            ("Digital anslagstavla", True),
-            ("Kommunhuset", False),
-        ]
+        assert [(b.name, b.digital) for b in boards] == [("Digital anslagstavla", True), ("Kommunhuset", False)]
         address = f"/forbundet/anslagstavlor/{boards[1].id}"
         taken = client.get(address).form() | {"name": "Digital anslagstavla"}
         assert client.post(address, data=taken).status_code == 422
@@ -65,15 +62,9 @@ class TestSettings:
         assert db_session.scalars(select(Setting)).all() == []
         assert queries.get_charter(db_session) == Charter()
 
-    def test_only_non_default_settings_are_stored(
-        self, client: HtmlClient, db_session: Session, office: Actor
-    ) -> None:
+    def test_only_non_default_settings_are_stored(self, client: HtmlClient, db_session: Session, office: Actor) -> None:
         form = client.get("/forbundet/installningar").form()
-        several_changes = form | {
-            "summons_days": "10",
-            "decision_first": "y",
-            "opening_items": "Ett\r\nTvå",
-        }
+        several_changes = form | {"summons_days": "10", "decision_first": "y", "opening_items": "Ett\r\nTvå"}
         assert client.post("/forbundet/installningar", data=several_changes).status_code == 303
         charter = queries.get_charter(db_session)
         assert (charter.summons_days, charter.decision_first) == (10, True)
@@ -100,9 +91,7 @@ class TestSettings:
         assert "har ändrats till ”Ja”" not in page.words
         assert queries.get_charter(db_session).summons_days == 10
         client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
-        assert queries.get_charter(db_session) == Charter(
-            summons_days=10, group_days=9, decision_first=True
-        )
+        assert queries.get_charter(db_session) == Charter(summons_days=10, group_days=9, decision_first=True)
 
     def test_rule_o9_the_pattern_of_case_numbers_is_written_in_swedish(
         self, client: HtmlClient, db_session: Session, office: Actor
@@ -123,9 +112,7 @@ class TestSettings:
         assert page.words.count("Skriv ett heltal med siffror") == 2
         assert page.value("summons_days") == "sju"
 
-    def test_an_unknown_stored_setting_does_no_harm(
-        self, db_session: Session, world: World, clock: Clock
-    ) -> None:
+    def test_an_unknown_stored_setting_does_no_harm(self, db_session: Session, world: World, clock: Clock) -> None:
         moment = clock.move(hours=0)
         db_session.add(Setting(name="avskaffad", value=1, changed_at=moment))
         db_session.flush()

@@ -58,9 +58,7 @@ def test_an_empty_register_says_what_to_do_first(office):
 @pytest.mark.both_databases
 def test_list_shows_each_cases_latest_event(office, db_session, case):
     register_record(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
-    register_record(
-        db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand"
-    )
+    register_record(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
     services.open_case(db_session, actor=None, heading="Utan handlingar")
     named = services.open_case(db_session, actor=None, heading="Remiss, ny plan")
     register_record(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
@@ -101,9 +99,7 @@ def test_each_tab_lists_its_own_cases(office, db_session, world, case):
     services.close_case(db_session, actor=None, case_id=closed.id)
     meeting = meetings.create_meeting(db_session, world).case
     new, registered = (
-        queries.get_case(
-            db_session, applications.create_application(db_session, state=state).case_id
-        )
+        queries.get_case(db_session, applications.create_application(db_session, state=state).case_id)
         for state in (ApplicationState.SUBMITTED, ApplicationState.REGISTERED)
     )
     all_cases = [case, closed, meeting, new, registered]
@@ -147,10 +143,7 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
     few = count_statements("/diarium"), count_statements(case_url(case))
     for n in range(12):
         new_case = services.open_case(
-            db_session,
-            actor=None,
-            heading=f"Ärende {n}",
-            responsible_id=get_office_person_id(db_session),
+            db_session, actor=None, heading=f"Ärende {n}", responsible_id=get_office_person_id(db_session)
         )
         register_record(db_session, new_case, dated=date(2017, 2, 1))
         register_record(db_session, case, content=f"Handling {n}")
@@ -195,10 +188,7 @@ def test_a_person_who_cannot_be_responsible_is_refused(office, person):
 
 def test_a_case_is_edited(office, db_session, case):
     form = office.get(case_url(case, "/andra")).form()
-    form |= {
-        "heading": "Ansökan om insatsmedel",
-        "responsible_id": str(get_office_person_id(db_session)),
-    }
+    form |= {"heading": "Ansökan om insatsmedel", "responsible_id": str(get_office_person_id(db_session))}
 
     answer = office.post(case_url(case, "/andra"), data=form, follow_redirects=True)
 
@@ -258,9 +248,7 @@ def test_a_record_is_registered_with_its_files_and_they_are_handed_out(office, c
     assert office.get(case_url(case, "/ny-handling")).value("dated") == "2017-02-15"
     files = [(BytesIO(PDF), "Årets yttrande.pdf"), (BytesIO("Åsa".encode()), "not.txt")]
 
-    page = office.post(
-        case_url(case, "/ny-handling"), data=record_form(file=files), follow_redirects=True
-    )
+    page = office.post(case_url(case, "/ny-handling"), data=record_form(file=files), follow_redirects=True)
 
     for words in ("registrerad som 2017/0001-1", "Yttrande över ansökan", "Från: Norrsele kommun"):
         assert words in page.words

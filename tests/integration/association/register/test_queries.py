@@ -17,9 +17,7 @@ def three_cases(db_session, clock):
     """Three cases, the middle one closed, the last one with a record."""
 
     def make(heading: str, counterpart: str, day: date):
-        return services.open_case(
-            db_session, actor=None, heading=heading, counterpart=counterpart, opened_on=day
-        )
+        return services.open_case(db_session, actor=None, heading=heading, counterpart=counterpart, opened_on=day)
 
     old = make("Årsredovisning 2015", "Revisionen", date(2016, 3, 1))
     closed = make("Ansökan [ESF] 100 %", "Älvby kommun", date(2017, 1, 10))
@@ -77,9 +75,7 @@ def test_cases_are_found(db_session, three_cases, values, expected):
     assert list_headings(db_session, **values) == expected
 
 
-def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(
-    db_session, three_cases
-):
+def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(db_session, three_cases):
     rows = queries.list_cases(db_session, CaseFilter())
 
     assert [(row.records, row.late) for row in rows] == [(1, 1), (0, 0), (0, 0)]
@@ -90,17 +86,9 @@ def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):
     for n in range(5):
         services.open_case(db_session, actor=None, heading=f"Ärende {n}")
 
-    pages = [
-        [row.heading for row in queries.list_cases(db_session, CaseFilter(), page=page)]
-        for page in (1, 2, 3, 4)
-    ]
+    pages = [[row.heading for row in queries.list_cases(db_session, CaseFilter(), page=page)] for page in (1, 2, 3, 4)]
 
-    assert pages == [
-        ["Ärende 4", "Ärende 3", "Ärende 2"],
-        ["Ärende 2", "Ärende 1", "Ärende 0"],
-        ["Ärende 0"],
-        [],
-    ]
+    assert pages == [["Ärende 4", "Ärende 3", "Ärende 2"], ["Ärende 2", "Ärende 1", "Ärende 0"], ["Ärende 0"], []]
 
 
 def test_the_years_go_from_the_newest_to_the_oldest(db_session, three_cases):

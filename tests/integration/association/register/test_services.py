@@ -65,9 +65,7 @@ def test_rule_o9_each_year_has_its_own_series(db_session, actor):
 
 
 def test_rule_o9_the_pattern_is_the_associations_own(db_session, actor):
-    db_session.add(
-        Setting(name="case_pattern", value="SF-{year}-{serial}", changed_at=kernel_clock.now())
-    )
+    db_session.add(Setting(name="case_pattern", value="SF-{year}-{serial}", changed_at=kernel_clock.now()))
 
     assert services.open_case(db_session, actor=actor, heading="Ärende").number == "SF-2017-1"
 
@@ -76,9 +74,7 @@ def test_rule_o9_a_pattern_without_the_year_is_refused_among_the_settings(db_ses
     world = people.create_world(db_session, logins=False)
 
     with pytest.raises(DomainError) as refusal:
-        change_settings(
-            db_session, actor=world.actor(world.director), charter=Charter(case_pattern="{serial}")
-        )
+        change_settings(db_session, actor=world.actor(world.director), charter=Charter(case_pattern="{serial}"))
 
     assert (refusal.value.code, refusal.value.field) == ("registry.pattern_fields", "case_pattern")
 
@@ -104,18 +100,12 @@ def test_rule_o9_concurrently_opened_cases_get_distinct_numbers(app, db_session,
 
 
 def test_imported_case_number_is_skipped(db_session, actor):
-    services.adopt_case(
-        db_session, actor=actor, number="2017/0007", heading="Äldre", opened_on=date(2017, 1, 2)
-    )
-    services.adopt_case(
-        db_session, actor=actor, number="Dnr 12", heading="Annat", opened_on=date(2017, 1, 2)
-    )
+    services.adopt_case(db_session, actor=actor, number="2017/0007", heading="Äldre", opened_on=date(2017, 1, 2))
+    services.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Annat", opened_on=date(2017, 1, 2))
 
     assert services.open_case(db_session, actor=actor, heading="Ny").number == "2017/0008"
     with pytest.raises(DomainError) as refusal:
-        services.adopt_case(
-            db_session, actor=actor, number="Dnr 12", heading="Igen", opened_on=date(2017, 1, 2)
-        )
+        services.adopt_case(db_session, actor=actor, number="Dnr 12", heading="Igen", opened_on=date(2017, 1, 2))
     assert refusal.value.code == "registry.number_taken"
 
 
@@ -126,17 +116,14 @@ def test_a_number_by_an_earlier_pattern_is_never_given_again(db_session, actor):
     assert services.open_case(db_session, actor=actor, heading="Ny").number == "2017/0002"
 
 
-def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_changed(
-    db_session, actor
-):
+def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_changed(db_session, actor):
     older = services.open_case(db_session, actor=actor, heading="Äldre")
     pattern = "SF-{year}-{serial}"
     db_session.add(Setting(name="case_pattern", value=pattern, changed_at=kernel_clock.now()))
     newer = services.open_case(db_session, actor=actor, heading="Ny")
 
     numbers = [
-        queries.resolve_search_text(db_session, search_text)
-        for search_text in ("Dnr 2017/1", "2017/2", newer.number)
+        queries.resolve_search_text(db_session, search_text) for search_text in ("Dnr 2017/1", "2017/2", newer.number)
     ]
 
     assert numbers == [older.number, newer.number, newer.number]
@@ -165,22 +152,14 @@ def test_a_case_is_edited_and_the_log_tells_what_changed(db_session, actor, case
 
     entry = audit_log.list_entries(db_session, case)[0]
     assert entry.sentence == ("ändrade ärendet: ärendemening, avsändare eller mottagare, ansvarig")
-    assert entry.details["changes"]["heading"] == [
-        "Ansökan om medfinansiering",
-        "Ansökan om insatsmedel",
-    ]
+    assert entry.details["changes"]["heading"] == ["Ansökan om medfinansiering", "Ansökan om insatsmedel"]
     assert entry.details["changes"]["responsible_id"] == ["", "Åsa Öberg"]
 
 
 def test_saving_the_same_again_changes_nothing(db_session, actor, case):
     for _ in range(2):
         services.edit_case(
-            db_session,
-            actor=actor,
-            case_id=case.id,
-            version=1,
-            heading=case.heading,
-            responsible_id=actor.person_id,
+            db_session, actor=actor, case_id=case.id, version=1, heading=case.heading, responsible_id=actor.person_id
         )
 
     assert len(list_log_messages(db_session, case)) == 2
@@ -191,9 +170,7 @@ def test_concurrent_case_edit_raises_a_conflict(db_session, actor, case):
     version = case.version_id
 
     def edit(heading: str) -> None:
-        services.edit_case(
-            db_session, actor=actor, case_id=case.id, version=version, heading=heading
-        )
+        services.edit_case(db_session, actor=actor, case_id=case.id, version=version, heading=heading)
 
     edit("Deras")
     with pytest.raises(EditConflict) as conflict:
@@ -227,21 +204,13 @@ def test_records_are_numbered_within_their_case(db_session, actor, case):
 
 
 @pytest.mark.both_databases
-def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(
-    db_session, actor, case
-):
+def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(db_session, actor, case):
     with pytest.raises(DomainError):
         register_record(db_session, actor, case, counterpart="")
     db_session.commit()
     facts = {"serial": 1, "dated": date(2017, 2, 15), "registered_by": "", "content": "x"}
     db_session.add(
-        Record(
-            case_id=case.id,
-            direction=RecordDirection.IN,
-            counterpart="",
-            registered_at=kernel_clock.now(),
-            **facts,
-        )
+        Record(case_id=case.id, direction=RecordDirection.IN, counterpart="", registered_at=kernel_clock.now(), **facts)
     )
     with pytest.raises(IntegrityError):
         db_session.flush()
@@ -276,24 +245,18 @@ def test_a_file_is_found_only_through_its_own_record(db_session, actor, case):
     register_record(db_session, actor, case, file_version_ids=[file_id])
     register_record(db_session, actor, case)
 
-    record_file = queries.get_record_file(
-        db_session, case_id=case.id, serial=1, file_version_id=file_id
-    )
+    record_file = queries.get_record_file(db_session, case_id=case.id, serial=1, file_version_id=file_id)
     assert record_file.filename == "a.pdf"
     for serial, version_id in ((2, file_id), (1, file_id + 1), (3, file_id)):
         with pytest.raises(NotFound):
-            queries.get_record_file(
-                db_session, case_id=case.id, serial=serial, file_version_id=version_id
-            )
+            queries.get_record_file(db_session, case_id=case.id, serial=serial, file_version_id=version_id)
 
 
 @pytest.mark.both_databases
 def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case, clock):
     register_record(db_session, actor, case, dated=date(2017, 2, 14))
     register_record(db_session, actor, case, dated=date(2017, 2, 10))
-    register_record(
-        db_session, actor, case, dated=date(2017, 1, 2), direction=RecordDirection.INTERNAL
-    )
+    register_record(db_session, actor, case, dated=date(2017, 1, 2), direction=RecordDirection.INTERNAL)
     clock.stop("2017-02-16T00:30")
     register_record(db_session, actor, case, dated=date(2017, 2, 14))
 
@@ -307,11 +270,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
     services.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
     services.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
     [row] = queries.list_records(db_session, case.id)
-    assert (row.provision, row.authority, row.marked_on) == (
-        "26 kap. 1 § OSL",
-        "Förbundet",
-        date(2017, 2, 15),
-    )
+    assert (row.provision, row.authority, row.marked_on) == ("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
     assert case.confidentiality_provision == "26 kap. 1 § OSL"
 
     services.unmark_case(db_session, actor=actor, case_id=case.id)
@@ -332,10 +291,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
 def test_rule_o3_half_a_mark_is_refused_by_service_and_database(db_session, actor, case):
     with pytest.raises(DomainError):
         services.mark_case(
-            db_session,
-            actor=actor,
-            case_id=case.id,
-            mark=Confidentiality("", "Förbundet", date(2017, 2, 15)),
+            db_session, actor=actor, case_id=case.id, mark=Confidentiality("", "Förbundet", date(2017, 2, 15))
         )
     db_session.commit()
     case.confidentiality_provision = "26 kap. 1 § OSL"

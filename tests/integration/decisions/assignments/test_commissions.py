@@ -46,9 +46,7 @@ class CommissionScenario:
     def give(self, **values):
         arguments = {"what": "att ta fram en plan.", "to_words": "kansliet", "due_on": DUE} | values
         values = {"paragraph_id": self.paragraph.id, **arguments}
-        commission = services.give_commission(
-            self.session, actor=self.actor, meeting=self.meeting, **values
-        )
+        commission = services.give_commission(self.session, actor=self.actor, meeting=self.meeting, **values)
         self.session.flush()
         return commission
 
@@ -61,9 +59,7 @@ class CommissionScenario:
 
     def report(self, commission, **values):
         values = {"text": "Planen är klar.", "reported_on": kernel_clock.today()} | values
-        services.report_commission(
-            self.session, actor=self.actor, commission_id=commission.id, **values
-        )
+        services.report_commission(self.session, actor=self.actor, commission_id=commission.id, **values)
         self.session.flush()
 
 
@@ -97,9 +93,7 @@ def test_a_commission_writes_its_clause_and_waits_for_attestation(scenario, worl
     row = scenario.row(commission)
     assert row.state(kernel_clock.today()) is CommissionState.OPEN
     assert row.given_at == f"{scenario.paragraph.label}, 18 november 2016"
-    assert [event.action for event in audit_log.list_entries(scenario.session, commission)] == [
-        "commission.given"
-    ]
+    assert [event.action for event in audit_log.list_entries(scenario.session, commission)] == ["commission.given"]
 
 
 def test_assignee_wording_defaults_to_the_persons_name(scenario, world):
@@ -165,9 +159,7 @@ def test_commission_is_removed_with_its_clause_only_before_attestation(scenario)
     attested_commission = scenario.give()
     scenario.attest()
     with pytest.raises(DomainError) as refused:
-        services.remove_commission(
-            scenario.session, actor=scenario.actor, commission_id=attested_commission.id
-        )
+        services.remove_commission(scenario.session, actor=scenario.actor, commission_id=attested_commission.id)
     assert refused.value.code == "commission.stands"
 
 
@@ -271,27 +263,20 @@ def test_report_replaces_the_due_item_in_the_queue(scenario, set_clock):
     scenario.report(commission)
     due_matter, report_matter = list_waiting_matters(scenario.session)
     assert due_matter.dropped_because == "Uppdraget är redovisat."
-    assert (report_matter.source, report_matter.dropped_at) == (
-        f"commission:{commission.id}:report",
-        None,
-    )
+    assert (report_matter.source, report_matter.dropped_at) == (f"commission:{commission.id}:report", None)
     services.queue_due_commissions(scenario.session)
     assert len(list_waiting_matters(scenario.session)) == 2
 
 
 @pytest.mark.parametrize("tabled", [False, True])
-def test_due_commission_counts_as_reported_when_its_meeting_is_attested(
-    scenario, set_clock, world, tabled
-):
+def test_due_commission_counts_as_reported_when_its_meeting_is_attested(scenario, set_clock, world, tabled):
     commission = scenario.give()
     scenario.attest()
     set_clock()
     services.queue_due_commissions(scenario.session)
     meeting = cycle.create_summoned_meeting(scenario.session, world, date(2017, 1, 31))
     [due] = list_waiting_matters(scenario.session)
-    waiting.take_up_matter(
-        scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id
-    )
+    waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
     set_clock("2017-02-01T12:00")
     scenario.meeting = cycle.hold(scenario.session, world, meeting)
     treated = next(
@@ -301,11 +286,7 @@ def test_due_commission_counts_as_reported_when_its_meeting_is_attested(
     )
     if tabled:
         outcomes.set_outcome(
-            scenario.session,
-            actor=scenario.actor,
-            meeting=meeting,
-            paragraph_id=treated.id,
-            outcome=Outcome.TABLED,
+            scenario.session, actor=scenario.actor, meeting=meeting, paragraph_id=treated.id, outcome=Outcome.TABLED
         )
     scenario.attest()
 
@@ -332,9 +313,7 @@ def test_report_is_queued_separately_when_the_due_item_is_on_an_agenda(scenario,
         ends_at=time(15),
         place="Norrsele",
     )
-    waiting.take_up_matter(
-        scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id
-    )
+    waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
     scenario.report(commission)
     _, report_matter = list_waiting_matters(scenario.session)
     assert due.dropped_at is None
@@ -350,11 +329,7 @@ def test_commission_is_a_task_for_its_assignee_and_the_office(scenario, set_cloc
     chair, office = world.actor(world.chair, Role.CHAIR), scenario.actor
 
     [chair_task] = list_tasks(scenario, chair, day)
-    assert (chair_task.text, chair_task.due, chair_task.mine) == (
-        "Redovisa uppdraget: ta fram en plan",
-        DUE,
-        True,
-    )
+    assert (chair_task.text, chair_task.due, chair_task.mine) == ("Redovisa uppdraget: ta fram en plan", DUE, True)
     [office_task] = list_tasks(scenario, office, day)
     assert (office_task.text, office_task.mine) == ("Redovisa uppdraget: ringa", False)
 
@@ -374,14 +349,7 @@ def list_tasks(scenario, actor, day):
 
 
 @pytest.mark.parametrize(
-    "values",
-    [
-        {"what": ""},
-        {"to_words": ""},
-        {"reported_on": DUE},
-        {"report": "x"},
-        {"reported_by": "x"},
-    ],
+    "values", [{"what": ""}, {"to_words": ""}, {"reported_on": DUE}, {"report": "x"}, {"reported_by": "x"}]
 )
 def test_database_rejects_invalid_commissions(scenario, values):
     row = {"what": "x", "to_words": "y", "due_on": None, "reported_on": None, "record_id": None}
@@ -429,9 +397,7 @@ def hold_meeting_on_waiting_matter(scenario, set_clock, day, outcome=None):
 
 
 @pytest.mark.parametrize("meanwhile", [False, True])
-def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_meanwhile(
-    scenario, set_clock, meanwhile
-):
+def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_meanwhile(scenario, set_clock, meanwhile):
     commission = scenario.give()
     scenario.attest()
     set_clock()
@@ -440,12 +406,7 @@ def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_mean
     if meanwhile:
         scenario.report(commission)
         report_matter = list_waiting_matters(scenario.session)[-1]
-        waiting.drop_matter(
-            scenario.session,
-            actor=scenario.actor,
-            waiting_id=report_matter.id,
-            reason="Väntar redan",
-        )
+        waiting.drop_matter(scenario.session, actor=scenario.actor, waiting_id=report_matter.id, reason="Väntar redan")
 
     hold_meeting_on_waiting_matter(scenario, set_clock, date(2017, 2, 24))
 

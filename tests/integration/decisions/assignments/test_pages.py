@@ -48,18 +48,14 @@ def get_only_commission(session):
     return row
 
 
-def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
-    db_session, world, meeting, as_user
-):
+def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(db_session, world, meeting, as_user):
     browser, url = as_user(world.director), f"{DAY}/{find_place(db_session, meeting)}"
     post_commission(browser, find_place(db_session, meeting))
 
     form = browser.get(f"{url}/utfall").form()
     browser.post(f"{url}/utfall", data=form | {"outcome": "withdrawn"})
 
-    problems = freezing.list_freezing_problems(
-        db_session, cycle.load_minutes_facts(db_session, meeting)
-    )
+    problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
     place = find_place(db_session, meeting)
     codes = [problem.code for problem in problems if problem.position == place]
     assert codes == ["freeze.withdrawn_decides"]
@@ -78,9 +74,7 @@ def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world,
     assert "uppdra till kansliet att ta fram en plan" in page.text
     assert "senast 2017-01-31" in page.words
     assert "/uppdrag/" in page.text
-    assert (
-        "/uppdrag/" not in as_user(world.chair).get(f"{DAY}?oppen={place}").text
-    )  # not hers to read yet
+    assert "/uppdrag/" not in as_user(world.chair).get(f"{DAY}?oppen={place}").text  # not hers to read yet
     row = get_only_commission(db_session)
     page = browser.get(f"/uppdrag/{row.id}")
     assert "Väntar på justering" in page.words
@@ -109,9 +103,7 @@ def test_only_minute_writers_may_give_commissions(db_session, world, meeting, as
     assert page.status_code == 303
 
 
-def test_list_shows_members_only_attested_commissions_and_can_be_filtered(
-    db_session, world, meeting, as_user, clock
-):
+def test_list_shows_members_only_attested_commissions_and_can_be_filtered(db_session, world, meeting, as_user, clock):
     office, member = as_user(world.director), as_user(world.board_users[2])
     assert "Inga uppdrag ännu" in office.get("/uppdrag").words
     place = find_place(db_session, meeting)
@@ -130,9 +122,7 @@ def test_list_shows_members_only_attested_commissions_and_can_be_filtered(
     assert "Ta fram en plan" in member.get("/uppdrag?visa=annat").words
 
 
-def test_assignee_can_report_and_outsiders_cannot_see_the_commission(
-    db_session, world, meeting, as_user
-):
+def test_assignee_can_report_and_outsiders_cannot_see_the_commission(db_session, world, meeting, as_user):
     guest = create_login(db_session, create_person(db_session))
     other = create_login(db_session, create_person(db_session, "Bo Ek"))
     db_session.commit()
@@ -149,9 +139,7 @@ def test_assignee_can_report_and_outsiders_cannot_see_the_commission(
     page = browser.get(url)
     empty_response = browser.post(url, data=page.form() | {"text": ""})
     assert "Skriv vad som har gjorts." in empty_response.words
-    early_response = browser.post(
-        url, data=page.form() | {"text": "Klart", "reported_on": "2016-11-01"}
-    )
+    early_response = browser.post(url, data=page.form() | {"text": "Klart", "reported_on": "2016-11-01"})
     assert "Uppdraget gavs den 18 november 2016" in early_response.words
     response = browser.post(url, data=page.form() | {"text": "Klart\n\nMed råge", "register": "y"})
     assert response.status_code == 303

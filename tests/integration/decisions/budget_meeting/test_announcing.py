@@ -38,9 +38,7 @@ def meeting(desk, boards):
 
 
 def summon(desk, meeting, after_version=0):
-    return summoning.send_summons(
-        desk.session, actor=desk.actor, meeting=meeting, after_version=after_version
-    )
+    return summoning.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=after_version)
 
 
 def list_registrar_emails(outbox):
@@ -68,9 +66,7 @@ def test_rule_f19_the_summons_announces_the_meeting_and_opens_the_proposal(
     with anyone.get(f"{PROPOSAL}/bilagor/1") as file:
         assert file.data.startswith(b"PK")
 
-    annexes.edit_annex(
-        desk.session, actor=desk.actor, meeting=meeting, number=1, title="Budget", secrecy="19:3"
-    )
+    annexes.edit_annex(desk.session, actor=desk.actor, meeting=meeting, number=1, title="Budget", secrecy="19:3")
     assert anyone.get(f"{PROPOSAL}/bilagor/1").status_code == 404
 
 
@@ -95,9 +91,7 @@ def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
 
     values = {"held_on": meeting.held_on, "starts_at": time(9), "ends_at": time(12)}
     office = {"actor": desk.actor, "meeting": meeting}
-    planning.edit_meeting(
-        desk.session, version=meeting.version_id, place="Folkets hus", **office, **values
-    )
+    planning.edit_meeting(desk.session, version=meeting.version_id, place="Folkets hus", **office, **values)
     summon(desk, meeting, after_version=1)
     assert days() == [None] * 3
     assert ["Folkets hus" in mail.body for mail in list_registrar_emails(outbox)[4:]] == [True] * 3
@@ -127,9 +121,7 @@ def test_a_meeting_without_the_budget_is_not_public(db_session, world, outbox, c
         services.send_to_registrar(db_session, actor=None, meeting=meeting, board_id=board.id)
 
 
-def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(
-    desk, meeting, boards, outbox, new_client
-):
+def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(desk, meeting, boards, outbox, new_client):
     arguments = {"actor": desk.actor, "meeting": meeting}
     outside = OutsideSending(date(2017, 2, 10), OutsideMethod.EMAIL)
     record_outside_summons(desk.session, outside=outside, after_version=0, **arguments)

@@ -27,9 +27,7 @@ URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "g
 
 
 def list_waiting_headings(db_session, world):
-    rows = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=date(2017, 2, 24)
-    )
+    rows = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=date(2017, 2, 24))
     return [row.heading for row in rows]
 
 
@@ -72,9 +70,7 @@ def test_rule_f17_k16_a_decision_waits_for_the_next_agenda_by_itself(db_session,
     decide()
 
     assert list_waiting_headings(db_session, world) == ["Delegationsbeslut 1/2017, Hyra av lokal"]
-    assert [decision.label for decision in queries.list_unreported(db_session)] == [
-        "Delegationsbeslut 1/2017"
-    ]
+    assert [decision.label for decision in queries.list_unreported(db_session)] == ["Delegationsbeslut 1/2017"]
 
 
 def test_urgent_decision_requires_a_board_member(world, decide):
@@ -121,46 +117,25 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 def take_up(db_session, director, meeting, decision):
     matter = agenda_queries.find_matter_by_source(db_session, f"delegated_decision:{decision.id}")
-    return waiting_services.take_up_matter(
-        db_session, actor=director, meeting=meeting, waiting_id=matter.id
-    )
+    return waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
 
-def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
-    db_session, world, director, decide
-):
-    first, second, unscheduled = (
-        decide(),
-        decide(heading="Avtal om städning"),
-        decide(heading="Inköp"),
-    )
+def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(db_session, world, director, decide):
+    first, second, unscheduled = (decide(), decide(heading="Avtal om städning"), decide(heading="Inköp"))
     meeting = make.create_meeting(db_session, world)
-    first_item, second_item = (
-        take_up(db_session, director, meeting, decision) for decision in (first, second)
-    )
+    first_item, second_item = (take_up(db_session, director, meeting, decision) for decision in (first, second))
     assert first_item.id == second_item.id
     agenda_services.enqueue_matter(
-        db_session,
-        actor=director,
-        body_id=world.board.id,
-        reason="wished",
-        kind="decision",
-        heading="Annat",
+        db_session, actor=director, body_id=world.board.id, reason="wished", kind="decision", heading="Annat"
     )
-    wished = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=meeting.held_on
-    )[-1]
-    waiting_services.take_up_matter(
-        db_session, actor=director, meeting=meeting, waiting_id=wished.id
-    )
+    wished = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
+    waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.summon_and_open(db_session, world, meeting)
     assert len(queries.list_unreported(db_session)) == 3
 
     board.close_and_attest(db_session, world, meeting)
 
-    assert [decision.label for decision in queries.list_unreported(db_session)] == [
-        unscheduled.label
-    ]
+    assert [decision.label for decision in queries.list_unreported(db_session)] == [unscheduled.label]
     assert (first.notified_in or "").startswith("§ ")
     assert first.notified_in == second.notified_in
     assert first.notified_on == meeting.held_on
@@ -173,14 +148,10 @@ def test_untreated_decision_is_queued_again(db_session, world, director, decide,
     item = take_up(db_session, director, meeting, decision)
     board.summon_and_open(db_session, world, meeting)
     paragraph = next(
-        row
-        for row in db_session.query(Paragraph).filter_by(meeting_id=meeting.id)
-        if row.agenda_item_id == item.id
+        row for row in db_session.query(Paragraph).filter_by(meeting_id=meeting.id) if row.agenda_item_id == item.id
     )
     if outcome:
-        set_outcome(
-            db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome
-        )
+        set_outcome(db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome)
     else:
         paragraph.agenda_item_id = None
 
@@ -202,25 +173,17 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
         source="committee:1",
     )
     meeting = make.create_meeting(db_session, world)
-    item = waiting_services.take_up_matter(
-        db_session, actor=director, meeting=meeting, waiting_id=matter.id
-    )
+    item = waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
     board.summon_and_open(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
-    set_outcome(
-        db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome
-    )
+    set_outcome(db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome)
 
     board.close_and_attest(db_session, world, meeting)
 
-    assert list_waiting_headings(db_session, world) == (
-        [matter.heading] if outcome is Outcome.TABLED else []
-    )
+    assert list_waiting_headings(db_session, world) == ([matter.heading] if outcome is Outcome.TABLED else [])
 
 
-def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(
-    db_session, world, director, decide
-):
+def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(db_session, world, director, decide):
     decision, other = decide(), decide(heading="Avtal om städning")
     meeting = make.create_meeting(db_session, world)
     item = take_up(db_session, director, meeting, decision)
@@ -234,8 +197,5 @@ def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(
 
     board.close_and_attest(db_session, world, meeting)
 
-    assert [row.label for row in queries.list_unreported(db_session)] == [
-        decision.label,
-        other.label,
-    ]
+    assert [row.label for row in queries.list_unreported(db_session)] == [decision.label, other.label]
     assert len(list_waiting_headings(db_session, world)) == 2

@@ -63,16 +63,12 @@ def test_rows_are_added_without_script(office, form):
     assert page.value("clauses-1") == ""
 
 
-def test_rule_f17_k16_the_office_is_warned_while_a_decision_is_unreported(
-    office, db_session, world, decide
-):
+def test_rule_f17_k16_the_office_is_warned_while_a_decision_is_unreported(office, db_session, world, decide):
     decision = decide()
     assert f"Anmäl {decision.label}, Hyra av lokal" in office.get("/oversikt").words
     make.create_meeting(db_session, world)
 
-    assert "Ett beslut utanför sammanträde väntar på att anmälas" in (
-        office.get("/sammantraden/2017-02-24").words
-    )
+    assert "Ett beslut utanför sammanträde väntar på att anmälas" in (office.get("/sammantraden/2017-02-24").words)
     assert f"Anmäl {decision.label}" in office.get("/oversikt").words
     decide(heading="Inköp")
     assert "2 beslut utanför sammanträde väntar" in office.get("/sammantraden/2017-02-24").words

@@ -48,9 +48,7 @@ def freeze_with_recipients(session, world, places):
 @pytest.fixture
 def decided(db_session, world):
     """The meeting, attested: § 5 goes to three, § 6 to one of them."""
-    meeting, version = freeze_with_recipients(
-        db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"}
-    )
+    meeting, version = freeze_with_recipients(db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"})
     cycle.sign_all(db_session, world, meeting, version)
     return meeting
 

@@ -26,9 +26,7 @@ def world(db_session, clock):
 def rejected(db_session, world, clock):
     """A rejected application whose § goes to the applicant by word and by name, and to others."""
     application = board.create_ready_application(db_session, world)
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     reasons = "Insatsen ryms inte i ramen."
     board.enter_ruling(db_session, world, application, DecisionKind.REJECT, reasons=reasons)
     actor = cycle.office(world)
@@ -55,9 +53,7 @@ def rejected(db_session, world, clock):
     return meeting, application
 
 
-def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
-    db_session, world, rejected, as_user
-):
+def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(db_session, world, rejected, as_user):
     meeting, application = rejected
     page = f"/sammantraden/{meeting.held_on}/expediering"
     office = as_user(world.director)
@@ -78,11 +74,7 @@ def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
 
 def test_rule_a5_extract_of_a_rejection_explains_how_to_appeal(db_session, world, rejected, outbox):
     meeting, _ = rejected
-    row = next(
-        recipient
-        for recipient in queries.list_recipients(db_session, meeting.id)
-        if recipient.name == "LSG"
-    )
+    row = next(recipient for recipient in queries.list_recipients(db_session, meeting.id) if recipient.name == "LSG")
 
     services.send_extracts(
         db_session,

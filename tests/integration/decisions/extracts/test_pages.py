@@ -60,9 +60,7 @@ def test_invalid_recipients_show_field_errors_and_keep_the_input(decided, world,
     office = as_user(world.director)
     page = office.get(SEND)
 
-    response = office.post(
-        SEND, data=fill_form(page, address_0="åsa", way_2="not_needed", address_2="")
-    )
+    response = office.post(SEND, data=fill_form(page, address_0="åsa", way_2="not_needed", address_2=""))
 
     assert response.status_code == 422
     assert "Skriv e-postadressen med @ och punkt" in response.words
@@ -72,19 +70,14 @@ def test_invalid_recipients_show_field_errors_and_keep_the_input(decided, world,
     assert outbox() == []
 
 
-def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(
-    db_session, decided, world, as_user, outbox
-):
+def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_session, decided, world, as_user, outbox):
     office = as_user(world.director)
     page = office.get(SEND)
     office.post(SEND, data=fill_form(page, way_1="letter"))
     mail, letter = db_session.scalars(select(Dispatch).order_by(Dispatch.id))
     posted_url = f"{PAGE}/{letter.id}/postat"
     future_response = office.post(posted_url, data={"posted_on": "2031-01-01"})
-    assert (
-        future_response.status_code,
-        "Datumet ligger i framtiden." in future_response.words,
-    ) == (422, True)
+    assert (future_response.status_code, "Datumet ligger i framtiden." in future_response.words) == (422, True)
     office.post(posted_url, data=office.get(posted_url).form())
     assert "Postat mån 21 nov 2016" in office.get(PAGE).words
     assert office.get(posted_url).status_code == 404
@@ -101,9 +94,7 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(
     assert office.get(f"{PAGE}/{letter.id}/igen").status_code == 404
 
 
-def test_failed_email_shows_the_server_reply_and_can_be_reopened(
-    db_session, decided, world, as_user, outbox
-):
+def test_failed_email_shows_the_server_reply_and_can_be_reopened(db_session, decided, world, as_user, outbox):
     office = as_user(world.director)
     office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
     (queued,) = outbox()
@@ -112,11 +103,7 @@ def test_failed_email_shows_the_server_reply_and_can_be_reopened(
 
     page = office.get(PAGE)
     assert "Kom inte fram. 550 okänd mottagare" in page.words
-    row = next(
-        recipient
-        for recipient in queries.list_recipients(db_session, decided.id)
-        if recipient.position == 0
-    )
+    row = next(recipient for recipient in queries.list_recipients(db_session, decided.id) if recipient.position == 0)
     opened = office.post(f"{PAGE}/mottagare/{row.id}/oppna")
 
     assert opened.location.endswith(SEND)
@@ -164,24 +151,18 @@ def list_dispatch_tasks(app, session, world):
     session.flush()
     with app.test_request_context():
         actor = world.actor(world.director, Role.DIRECTOR)
-        all_tasks = [
-            task for answer in tasks(session, actor, kernel_clock.today()) for task in answer
-        ]
+        all_tasks = [task for answer in tasks(session, actor, kernel_clock.today()) for task in answer]
     return [(task.text, task.href) for task in all_tasks if task.text.startswith("Expediera")]
 
 
-def test_dispatch_task_remains_until_every_recipient_is_handled(
-    app, db_session, decided, world, as_user
-):
+def test_dispatch_task_remains_until_every_recipient_is_handled(app, db_session, decided, world, as_user):
     office = as_user(world.director)
     assert list_dispatch_tasks(app, db_session, world) == [(TASK_TEXT, PAGE)]
     assert "4 mottagare väntar på protokollsutdrag" in office.get(DAY).words
 
     office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
     other = f"{PAGE}/skicka?p=6"
-    office.post(
-        other, data=fill_form(office.get(other), way_0="not_needed", address_0="Har fått det.")
-    )
+    office.post(other, data=fill_form(office.get(other), way_0="not_needed", address_0="Har fått det."))
     assert list_dispatch_tasks(app, db_session, world) == [(TASK_TEXT, PAGE)]
     letter = db_session.scalars(select(Dispatch).where(Dispatch.way == "letter")).one()
     office.post(f"{PAGE}/{letter.id}/postat", data={"posted_on": "2016-11-21"})

@@ -16,21 +16,14 @@ from app.meetings.minutes.domain.terms import StatementKind
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.deliberating import save_statement
 from tests.factories import cycle, immediately
-from tests.integration.decisions.extracts.test_sending import (
-    TO_ASA,
-    build_choices,
-    map_recipients,
-    send,
-)
+from tests.integration.decisions.extracts.test_sending import TO_ASA, build_choices, map_recipients, send
 from tests.integration.meetings.corrections.test_correction import CORRECTION, sign_correction
 
 
 def test_rule_o3_possibly_secret_extract_is_emailed_only_after_approval(db_session, world, decided):
     paragraph = map_recipients(db_session, decided)[5, TO_ASA[1]].paragraph
     db_session.execute(
-        update(AgendaItem)
-        .where(AgendaItem.id == paragraph.agenda_item_id)
-        .values(secrecy="26 kap. 1 § OSL")
+        update(AgendaItem).where(AgendaItem.id == paragraph.agenda_item_id).values(secrecy="26 kap. 1 § OSL")
     )
     with pytest.raises(DomainError, match=r"dispatch\.secret"):
         send(db_session, world, decided, TO_ASA)
@@ -73,30 +66,23 @@ def test_rule_o3_paragraph_without_open_recipients_is_screened_too(db_session, w
 def test_rule_gdpr_statements_are_screened_too(db_session, world):
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth, sixth = (
-        db_session.get_one(Paragraph, cycle.load_minutes_facts(db_session, meeting).at(place).id)
-        for place in (5, 6)
+        db_session.get_one(Paragraph, cycle.load_minutes_facts(db_session, meeting).at(place).id) for place in (5, 6)
     )
     statement = StatementFacts(0, next(iter(StatementKind)), "Det gäller 850101-1236.")
-    save_statement(
-        db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, statement=statement
-    )
+    save_statement(db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, statement=statement)
 
-    assert [
-        finding.place for finding in queries.list_sensitive_findings(db_session, [fifth, sixth])
-    ] == [f"paragraph:{fifth.id}"]
+    assert [finding.place for finding in queries.list_sensitive_findings(db_session, [fifth, sixth])] == [
+        f"paragraph:{fifth.id}"
+    ]
 
 
 def test_rule_gdpr_corrections_are_screened_too(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
-    paragraph = db_session.get_one(
-        Paragraph, immediately.get_case_paragraph(db_session, meeting).id
-    )
+    paragraph = db_session.get_one(Paragraph, immediately.get_case_paragraph(db_session, meeting).id)
     assert queries.list_sensitive_findings(db_session, [paragraph]) == []
 
-    sign_correction(
-        db_session, world, meeting, CorrectionRequest.of(CORRECTION.was, "850101-1236", "Fel.")
-    )
+    sign_correction(db_session, world, meeting, CorrectionRequest.of(CORRECTION.was, "850101-1236", "Fel."))
 
-    assert [
-        finding.where for finding in queries.list_sensitive_findings(db_session, [paragraph])
-    ] == [f"§ {paragraph.number}"]
+    assert [finding.where for finding in queries.list_sensitive_findings(db_session, [paragraph])] == [
+        f"§ {paragraph.number}"
+    ]

@@ -77,9 +77,7 @@ def map_states(session, meeting):
     }
 
 
-def test_the_recipients_of_the_frozen_minutes_are_listed_when_the_last_one_has_signed(
-    db_session, world
-):
+def test_the_recipients_of_the_frozen_minutes_are_listed_when_the_last_one_has_signed(db_session, world):
     meeting, version = freeze_with_recipients(db_session, world, {5: "Åsa Öberg\nAkten\nÅsa Öberg"})
     assert map_recipients(db_session, meeting) == {}
 
@@ -95,9 +93,7 @@ def test_all_recipients_share_one_extract_even_when_sent_later(db_session, world
     (extract,) = db_session.scalars(select(Extract))
     assert (first.mails, first.letters, later.mails, later.letters) == (1, 0, 0, 1)
     assert extract.paragraphs == "§ 5"
-    assert {dispatch.extract_id for dispatch in db_session.scalars(select(Dispatch))} == {
-        extract.id
-    }
+    assert {dispatch.extract_id for dispatch in db_session.scalars(select(Dispatch))} == {extract.id}
     (mail,) = outbox()
     assert mail.recipient == ASA
     assert mail.attachments[0]["sha256"] == extract.file_version.sha256
@@ -144,9 +140,7 @@ def test_a_paragraph_without_a_case_is_registered_on_the_meetings(db_session, wo
     assert record.case_id == decided.case_id
 
 
-def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(
-    db_session, world, decided, outbox
-):
+def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(db_session, world, decided, outbox):
     rows = map_recipients(db_session, decided)
     both = (rows[5, "Vilma vuxenutbildning"].id, rows[6, "Vilma vuxenutbildning"].id)
     services.send_extracts(
@@ -181,14 +175,10 @@ def test_sending_again_by_mistake_sends_nothing(db_session, world, decided, outb
     assert len(outbox()) == 1
 
 
-def test_reopened_recipient_gets_no_second_email_at_the_same_address(
-    db_session, world, decided, outbox
-):
+def test_reopened_recipient_gets_no_second_email_at_the_same_address(db_session, world, decided, outbox):
     send(db_session, world, decided, TO_ASA)
     row = map_recipients(db_session, decided)[5, "Åsa Öberg, Norrsele kommun"]
-    number = services.reopen_recipient(
-        db_session, actor=None, meeting_id=decided.id, recipient_id=row.id
-    )
+    number = services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
     assert (number, map_states(db_session, decided)[row.name]) == (5, DeliveryState.OPEN)
 
     same = send(db_session, world, decided, TO_ASA)
@@ -198,9 +188,7 @@ def test_reopened_recipient_gets_no_second_email_at_the_same_address(
 
     assert (other.mails, len(outbox())) == (1, 2)
     with pytest.raises(NotFound):
-        services.reopen_recipient(
-            db_session, actor=None, meeting_id=decided.id + 1, recipient_id=row.id
-        )
+        services.reopen_recipient(db_session, actor=None, meeting_id=decided.id + 1, recipient_id=row.id)
 
 
 @pytest.mark.parametrize(
@@ -211,9 +199,7 @@ def test_reopened_recipient_gets_no_second_email_at_the_same_address(
         (DeliveryMethod.NOT_NEEDED, "", "dispatch.no_reason"),
     ],
 )
-def test_choice_without_valid_address_or_reason_is_refused(
-    db_session, world, decided, way, address, code
-):
+def test_choice_without_valid_address_or_reason_is_refused(db_session, world, decided, way, address, code):
     with pytest.raises(DomainError) as refused:
         send(db_session, world, decided, (5, "Akten", way, address))
 
@@ -235,18 +221,14 @@ def test_a_letter_without_an_address_has_the_name_on_the_envelope(db_session, wo
     assert db_session.scalars(select(Dispatch)).one().address == "Vilma vuxenutbildning"
 
 
-def test_a_letter_is_registered_as_outgoing_the_day_it_was_posted(
-    db_session, world, decided, clock
-):
+def test_a_letter_is_registered_as_outgoing_the_day_it_was_posted(db_session, world, decided, clock):
     send(db_session, world, decided, TO_VILMA)
     dispatch = db_session.scalars(select(Dispatch)).one()
     assert list(db_session.scalars(OUTGOING)) == []
     today = clock.move(days=1).date()
 
     def post(day):
-        services.register_posted(
-            db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id, posted_on=day
-        )
+        services.register_posted(db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id, posted_on=day)
 
     for day, code in (
         (today + timedelta(days=1), "dispatch.posted_in_future"),
@@ -272,33 +254,21 @@ def test_a_mail_is_not_posted_and_a_letter_not_mailed_again(db_session, world, d
 
     with pytest.raises(DomainError) as posted:
         services.register_posted(
-            db_session,
-            actor=None,
-            meeting_id=decided.id,
-            dispatch_id=mail.id,
-            posted_on=date(2016, 11, 21),
+            db_session, actor=None, meeting_id=decided.id, dispatch_id=mail.id, posted_on=date(2016, 11, 21)
         )
     with pytest.raises(DomainError) as again:
-        services.resend_extract(
-            db_session, actor=None, meeting_id=decided.id, dispatch_id=letter.id
-        )
+        services.resend_extract(db_session, actor=None, meeting_id=decided.id, dispatch_id=letter.id)
     assert (posted.value.code, again.value.code) == ("dispatch.not_letter", "dispatch.is_letter")
     with pytest.raises(NotFound):
-        services.resend_extract(
-            db_session, actor=None, meeting_id=decided.id + 1, dispatch_id=mail.id
-        )
+        services.resend_extract(db_session, actor=None, meeting_id=decided.id + 1, dispatch_id=mail.id)
 
 
-def test_resend_retries_an_unsent_email_and_copies_a_sent_one(
-    db_session, world, decided, outbox, clock
-):
+def test_resend_retries_an_unsent_email_and_copies_a_sent_one(db_session, world, decided, outbox, clock):
     send(db_session, world, decided, TO_ASA)
     dispatch = db_session.scalars(select(Dispatch)).one()
 
     def again():
-        services.resend_extract(
-            db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id
-        )
+        services.resend_extract(db_session, actor=None, meeting_id=decided.id, dispatch_id=dispatch.id)
         db_session.flush()
 
     (first,) = outbox()
@@ -328,9 +298,7 @@ def test_resend_retries_an_unsent_email_and_copies_a_sent_one(
     ]
 
 
-def test_the_mailed_attachment_is_the_extract_byte_by_byte(
-    app, db_session, world, decided, tmp_path, clock
-):
+def test_the_mailed_attachment_is_the_extract_byte_by_byte(app, db_session, world, decided, tmp_path, clock):
     send(db_session, world, decided, TO_ASA)
     extract = db_session.scalars(select(Extract)).one()
     content = files.read_content(extract.file_version)
@@ -378,9 +346,7 @@ def test_database_rejects_changed_or_invalid_dispatches(db_session, world, decid
     ):
         assert is_rejected_by_database(db_session, update(Dispatch).values(change)), change
     assert is_rejected_by_database(db_session, delete(Dispatch))
-    assert is_rejected_by_database(
-        db_session, insert(Dispatch).values(values)
-    )  # the same address twice
+    assert is_rejected_by_database(db_session, insert(Dispatch).values(values))  # the same address twice
     for invalid in (
         {"address": ""},
         {"recipient": ""},
@@ -388,14 +354,10 @@ def test_database_rejects_changed_or_invalid_dispatches(db_session, world, decid
         {"address": "a@b.example", "outbox_message_id": None},
         {"address": "a@b.example", "posted_on": date(2016, 11, 21)},
     ):
-        assert is_rejected_by_database(db_session, insert(Dispatch).values(values | invalid)), (
-            invalid
-        )
+        assert is_rejected_by_database(db_session, insert(Dispatch).values(values | invalid)), invalid
     is_letter = Dispatch.id == letter.id
     db_session.execute(update(Dispatch).where(is_letter).values(posted_on=date(2016, 11, 21)))
-    assert is_rejected_by_database(
-        db_session, update(Dispatch).where(is_letter).values(posted_on=date(2016, 12, 1))
-    )
+    assert is_rejected_by_database(db_session, update(Dispatch).where(is_letter).values(posted_on=date(2016, 12, 1)))
 
 
 def test_database_rejects_changed_or_invalid_recipients(db_session, world, decided):
@@ -406,9 +368,7 @@ def test_database_rejects_changed_or_invalid_recipients(db_session, world, decid
     assert is_rejected_by_database(db_session, update(DispatchRecipient).values(name="Någon annan"))
     assert is_rejected_by_database(db_session, update(DispatchRecipient).values(paragraph_id=99))
     assert is_rejected_by_database(db_session, delete(DispatchRecipient))
-    assert is_rejected_by_database(
-        db_session, insert(DispatchRecipient).values(values | {"id": 99})
-    )
+    assert is_rejected_by_database(db_session, insert(DispatchRecipient).values(values | {"id": 99}))
     sent = DispatchRecipient.dispatch_id.is_not(None)
     both = update(DispatchRecipient).where(sent).values(not_needed="Nej")
     assert is_rejected_by_database(db_session, both)

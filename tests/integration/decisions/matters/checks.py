@@ -97,9 +97,7 @@ def check_measures(office):
     if initiative := office.find_initiative():
         office.session.commit()
         places = measures.list_places(initiative, YEAR)
-        compared = measures.compare_with_ledger(
-            office.session, office.get_writer(0), initiative, YEAR, places
-        )
+        compared = measures.compare_with_ledger(office.session, office.get_writer(0), initiative, YEAR, places)
         for place, (on_page, in_ledger) in compared.items():
             if on_page != in_ledger:
                 yield "I8", f"{place} shows {on_page}, the ledger has {in_ledger}"
@@ -117,9 +115,7 @@ def measure_payments(office):
             is_listed = request.state is RequestState.APPROVED and request.payment.listed
             if is_listed or request.id in office.paid_while_held:
                 held_ore += office.requested[request.id]
-    claimed = sum(
-        claim.outstanding for claim in payments.list_outstanding_claims(office.session, initiative)
-    )
+    claimed = sum(claim.outstanding for claim in payments.list_outstanding_claims(office.session, initiative))
     return approved - claimed - sum_agreed(office), held_ore
 
 
@@ -166,21 +162,15 @@ def _check_locked(office, paragraph):
     row = office.session.get_one(Paragraph, paragraph.id)
     if any(map(paragraph.is_void, paragraph.answers)):
         yield "I5", "a question names a motion that is not printed"
-    elif (
-        verdict := read_verdict(paragraph.case, row.ruling)
-    ) != paragraph.verdict and paragraph.meeting.decides:
+    elif (verdict := read_verdict(paragraph.case, row.ruling)) != paragraph.verdict and paragraph.meeting.decides:
         yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
     commissions = assignments.list_for_paragraph(office.session, paragraph.id)
     registered = {
-        commission.id: (commission.what, commission.person_id, commission.due_on)
-        for commission in commissions
+        commission.id: (commission.what, commission.person_id, commission.due_on) for commission in commissions
     }
     printed = [text for text in row.texts if text.startswith("uppdra")]
     is_printed = len(printed) == len(registered) and all(
-        any(
-            task in text and normalize_spaces(format_day(due_on)) in normalize_spaces(text)
-            for text in printed
-        )
+        any(task in text and normalize_spaces(format_day(due_on)) in normalize_spaces(text) for text in printed)
         for task, _, due_on in paragraph.assignments.values()
     )
     states_match = all(commission.stands == paragraph.is_signed for commission in commissions)
@@ -245,19 +235,14 @@ def _read_documents(office, case, paragraph, number):
         session, actor=office.actor, application_id=case.application_id
     )
     session.flush()
-    stored = {
-        "minutes": minutes.find_current_version(session, meeting.id, by_itself),
-        "letter": letter,
-    }
+    stored = {"minutes": minutes.find_current_version(session, meeting.id, by_itself), "letter": letter}
     agreement = agreements.find_agreement(session, case.application_id)
     # A signed agreement is never rewritten; a later cut stands beside it.
     is_current = case.offered_for == find_in_effect(office.paragraphs, case)
     if agreement and (agreement.state is AgreementState.OFFERED or (case.is_agreed and is_current)):
         stored["agreement"] = agreement
     contents = {name: files.read_content(row.file_version) for name, row in stored.items()}
-    extract = attestation.make_extract(
-        session, actor=office.actor, meeting=meeting, numbers=[number]
-    )
+    extract = attestation.make_extract(session, actor=office.actor, meeting=meeting, numbers=[number])
     session.flush()
     contents["extract"] = files.read_content(extract.file_version)
     return {name: _read_word(content) for name, content in contents.items()}

@@ -143,8 +143,6 @@ class Paragraph:
 
 def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph, Grant] | None:
     """Return the board's latest signed § that settles a case, and its amounts after rättelser."""
-    settling = [
-        p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)
-    ]
+    settling = [p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)]
     latest = max(settling, key=lambda p: (p.meeting.day, p.place), default=None)
     return latest and (latest, latest.corrected or latest.verdict)

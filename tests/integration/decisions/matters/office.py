@@ -52,13 +52,7 @@ from app.meetings.minutes.domain import freezing as lock_rules
 from app.meetings.minutes.domain import questions
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import (
-    ActKind,
-    BallotFacts,
-    MotionFacts,
-    Option,
-    PropositionFacts,
-)
+from app.meetings.minutes.domain.facts import ActKind, BallotFacts, MotionFacts, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import ATTESTED, Choice, MotionKind, OptionKind, Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import decisions, deliberating, freezing, outcomes
@@ -172,12 +166,7 @@ def create_association(session):
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
     create_seat(session, person, Role.APPLICANT)
     applicant = create_login(session, person)
-    return (
-        world,
-        presidium,
-        applicant,
-        board.create_ready_application(session, world, applicant=person),
-    )
+    return (world, presidium, applicant, board.create_ready_application(session, world, applicant=person))
 
 
 class Office:
@@ -249,9 +238,7 @@ class Office:
         return initiatives.find_initiative_for_application(self.session, first.application_id)
 
     def list_requests(self):
-        return (
-            payments.list_requests(self.session, self.find_initiative()) if self.requested else []
-        )
+        return payments.list_requests(self.session, self.find_initiative()) if self.requested else []
 
     def _meeting_arguments(self, meeting):
         return {"actor": self.actor, "meeting": self.get_meeting(meeting)}
@@ -272,9 +259,7 @@ class Office:
             return model.REJECTED, {"kind": DecisionKind.REJECT, "reasons": "Ramen är slut."}
         amounts = {
             cell: ore * percent // 100 if cell[0] == YEAR else ore
-            for cell, ore in get_full_amounts(
-                rulings.list_applied_lines(self.session, case.application_id)
-            ).items()
+            for cell, ore in get_full_amounts(rulings.list_applied_lines(self.session, case.application_id)).items()
         }
         first_year = sum(ore for (year, _), ore in amounts.items() if year == YEAR)
         kind = DecisionKind.GRANT if percent == 100 else DecisionKind.GRANT_IN_PART
@@ -311,9 +296,7 @@ class Office:
     def propose(self, case, percent):
         application = self.get_application(case)
         if application.state is ApplicationState.REGISTERED:
-            advance_application(
-                self.session, self.actor, application, ApplicationEvent.MAKE_READY, "beredde"
-            )
+            advance_application(self.session, self.actor, application, ApplicationEvent.MAKE_READY, "beredde")
         self.revise_proposal(case, percent)
 
     @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), percent=PERCENTS)
@@ -346,10 +329,7 @@ class Office:
         budget = budget or budgets.create_draft(session, actor=self.actor, year=BUDGET_YEAR)
         session.flush()
         year = budget_queries.find_budget_year(session, BUDGET_YEAR)
-        about, amounts = (
-            {"actor": self.actor, "budget": budget},
-            {BudgetItem("individual"): (ore, 0, 0)},
-        )
+        about, amounts = ({"actor": self.actor, "budget": budget}, {BudgetItem("individual"): (ore, 0, 0)})
         budgets.save_draft(session, version=year.version_id, amounts=amounts, **about)
         session.flush()
         adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **about)
@@ -364,9 +344,7 @@ class Office:
         (case,) = (case for case in self.cases if case.is_budget)
         meeting = self._find_meeting(another=another)
         version = budget_queries.find_budget_year(self.session, BUDGET_YEAR).version_id
-        adopting.propose_budget(
-            self.session, actor=self.actor, budget=budget, version=version, meeting_id=meeting.id
-        )
+        adopting.propose_budget(self.session, actor=self.actor, budget=budget, version=version, meeting_id=meeting.id)
         meeting.proposals[case] = case.proposal
 
     @action(2, lambda office: office._list_budget(BudgetState.PROPOSED))
@@ -396,9 +374,7 @@ class Office:
 
     @action(4, _list_queued)
     def take_up(self, queued):
-        waiting.take_up_matter(
-            self.session, waiting_id=queued.id, **self._meeting_arguments(self._find_meeting())
-        )
+        waiting.take_up_matter(self.session, waiting_id=queued.id, **self._meeting_arguments(self._find_meeting()))
 
     @action(30, meetings_in("planned", "drafting"))
     def send(self, meeting):
@@ -410,19 +386,13 @@ class Office:
         if day > clock.today() and day not in {other.day for other in self.meetings}:
             same = {name: getattr(row, name) for name in ("starts_at", "ends_at", "place")}
             planning.edit_meeting(
-                self.session,
-                version=row.version_id,
-                held_on=day,
-                **same,
-                **self._meeting_arguments(meeting),
+                self.session, version=row.version_id, held_on=day, **same, **self._meeting_arguments(meeting)
             )
             meeting.day = day
 
     @action(3, meetings_in(*BEFORE_OPENING))
     def cancel_meeting(self, meeting):
-        summoning.cancel_meeting(
-            self.session, reason="Snöoväder", **self._meeting_arguments(meeting)
-        )
+        summoning.cancel_meeting(self.session, reason="Snöoväder", **self._meeting_arguments(meeting))
 
     @action(4, meetings_in("cancelled"))
     def reinstate_meeting(self, meeting):
@@ -450,9 +420,7 @@ class Office:
     @action(15, meetings_in(*BEFORE_OPENING, where=lambda meeting: meeting.removed))
     def put_back_item(self, meeting):
         entry_id, case, proposed = meeting.removed.pop()
-        restoring.restore_removed(
-            self.session, entry_id=entry_id, **self._meeting_arguments(meeting)
-        )
+        restoring.restore_removed(self.session, entry_id=entry_id, **self._meeting_arguments(meeting))
         if proposed:
             meeting.proposals[case] = proposed
 
@@ -479,9 +447,7 @@ class Office:
         for row in minutes.load_minutes(session, meeting.id).paragraphs:
             if case := by_id.get(row.case_id):
                 proposed = meeting.proposals[case] if row.proposed_ruling else None
-                self.paragraphs.append(
-                    model.Paragraph(row.id, row.place, meeting, case, proposed, entered=proposed)
-                )
+                self.paragraphs.append(model.Paragraph(row.id, row.place, meeting, case, proposed, entered=proposed))
             elif row.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not row.clauses:
                 decisions.add_clause(session, paragraph_id=row.id, clause="godkänna det", **at)
 
@@ -492,9 +458,7 @@ class Office:
         self._enter(paragraph, *self._build_ruling(paragraph.case, percent))
 
     def _enter(self, paragraph, grant, ruling):
-        minutes_services.set_ruling(
-            self.session, ruling=ruling, **self._paragraph_arguments(paragraph)
-        )
+        minutes_services.set_ruling(self.session, ruling=ruling, **self._paragraph_arguments(paragraph))
         paragraph.enter(grant)
 
     @action(30, open_paragraphs(lambda p: not (p.entered or p.answers)), percent=PERCENTS)
@@ -515,11 +479,7 @@ class Office:
         task, person_id = f"utreda fråga {len(self.script)}", self.world.director.person_id
         due_on = paragraph.meeting.day + timedelta(days=30 + len(self.script))
         row = assignments.give_commission(
-            self.session,
-            what=task,
-            person_id=person_id,
-            due_on=due_on,
-            **self._paragraph_arguments(paragraph),
+            self.session, what=task, person_id=person_id, due_on=due_on, **self._paragraph_arguments(paragraph)
         )
         self.session.flush()
         paragraph.assignments[row.id] = (task, person_id, due_on)
@@ -548,9 +508,7 @@ class Office:
         elif kind != "rejection":
             keys = (RULING_KEY,) if kind == "tabling of the ruling" else ()
             motion, verdict = replace(motion, keys=keys), model.POSTPONED
-        saved = deliberating.save_motion(
-            self.session, motion=motion, **self._paragraph_arguments(paragraph)
-        )
+        saved = deliberating.save_motion(self.session, motion=motion, **self._paragraph_arguments(paragraph))
         paragraph.motions[saved.id] = model.Motion(saved.id, kind, verdict)
 
     def _list_motions(self):
@@ -565,9 +523,7 @@ class Office:
             **self._paragraph_arguments(paragraph),
         )
 
-    @action(
-        5, lambda o: [t for t in o._list_motions() if t[1].kind == "amendment"], percent=PERCENTS
-    )
+    @action(5, lambda o: [t for t in o._list_motions() if t[1].kind == "amendment"], percent=PERCENTS)
     def edit_motion(self, target, percent):
         paragraph, motion = target
         grant, ruling = self._build_ruling(paragraph.case, percent)
@@ -619,9 +575,7 @@ class Office:
         if not sides:
             return
         yes, no = (
-            Option(OptionKind.MOTION, side)
-            if side in paragraph.motions
-            else Option(OptionKind(side))
+            Option(OptionKind.MOTION, side) if side in paragraph.motions else Option(OptionKind(side))
             for side in sides[:: 1 if yes_wins else -1]
         )
         facts, row = self._read(paragraph)
@@ -630,34 +584,25 @@ class Office:
             for seat, person in enumerate(facts.table.servers(row.place))
         )
         ballot = BallotFacts(0, votes=votes, yes=yes, no=no)
-        saved = deliberating.save_ballot(
-            self.session, ballot=ballot, **self._paragraph_arguments(paragraph)
-        )
+        saved = deliberating.save_ballot(self.session, ballot=ballot, **self._paragraph_arguments(paragraph))
         paragraph.answers.append(model.Answer(saved.id, True, *sides))
 
     @action(2, open_paragraphs(lambda p: not p.answers), outcome=("tabled", "referred_back"))
     def table(self, paragraph, outcome):
         outcomes.set_outcome(
-            self.session,
-            outcome=Outcome(outcome),
-            reason="till kansliet",
-            **self._paragraph_arguments(paragraph),
+            self.session, outcome=Outcome(outcome), reason="till kansliet", **self._paragraph_arguments(paragraph)
         )
         paragraph.is_tabled, paragraph.is_dropped = True, False
 
     @action(1, open_paragraphs(lambda paragraph: not paragraph.answers))
     def drop(self, paragraph):
-        outcomes.set_outcome(
-            self.session, outcome=Outcome.WITHDRAWN, **self._paragraph_arguments(paragraph)
-        )
+        outcomes.set_outcome(self.session, outcome=Outcome.WITHDRAWN, **self._paragraph_arguments(paragraph))
         paragraph.is_tabled, paragraph.is_dropped = False, True
 
     @action(4, open_paragraphs(lambda p: p.answers or p.is_tabled or p.is_dropped))
     def undo(self, paragraph):
         if paragraph.is_tabled or paragraph.is_dropped:
-            outcomes.set_outcome(
-                self.session, outcome=Outcome.NONE, **self._paragraph_arguments(paragraph)
-            )
+            outcomes.set_outcome(self.session, outcome=Outcome.NONE, **self._paragraph_arguments(paragraph))
             paragraph.is_tabled = paragraph.is_dropped = False
             return
         last = paragraph.answers[-1]
@@ -680,9 +625,7 @@ class Office:
             if f"ruling_ore_{YEAR}_0" in form:
                 self.editors[writer] = (paragraph, form)
 
-    @action(
-        25, lambda o: [w for w, (p, _) in o.editors.items() if p.is_open], kronor=(50_000, 110_000)
-    )
+    @action(25, lambda o: [w for w, (p, _) in o.editors.items() if p.is_open], kronor=(50_000, 110_000))
     def save_amount(self, writer, kronor):
         """Each writer changes the amount of another year."""
         paragraph, form = self.editors.pop(writer)
@@ -719,11 +662,7 @@ class Office:
 
     def _list_ballot_writers(self):
         ballots = [answer for _, answer in self._list_ballots()]
-        return [
-            w
-            for w, open_form in self.ballot_forms.items()
-            if any(open_form[1] is b for b in ballots)
-        ]
+        return [w for w, open_form in self.ballot_forms.items() if any(open_form[1] is b for b in ballots)]
 
     @action(25, _list_ballot_writers)
     def reverse_ballot(self, writer):
@@ -747,9 +686,7 @@ class Office:
             if after != (form["sides"], ayes):
                 raise BrokenInvariant([("I9", f"sent {form['sides']} {ayes}, saved {after}")])
             token = form["sides"].split("-")[0 if len(ayes) * 2 > len(choices) else 1]
-            if token != (
-                f"motion{answer.winner}" if answer.winner in paragraph.motions else answer.winner
-            ):
+            if token != (f"motion{answer.winner}" if answer.winner in paragraph.motions else answer.winner):
                 answer.winner, answer.loser = answer.loser, answer.winner
 
     # Locking and signing
@@ -757,9 +694,7 @@ class Office:
     @action(14, meetings_in(*WRITING, where=lambda meeting: not meeting.is_blocked))
     def lock(self, meeting):
         meeting.is_blocked = True
-        freezing.freeze_minutes(
-            self.session, without_unsaved=True, **self._meeting_arguments(meeting)
-        )
+        freezing.freeze_minutes(self.session, without_unsaved=True, **self._meeting_arguments(meeting))
         meeting.is_blocked = False
 
     @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
@@ -767,9 +702,7 @@ class Office:
         """Do what the lock asks for, one problem at a time."""
         for _ in range(8):
             facts = minutes.load_minutes(self.session, meeting.id)
-            problems = lock_rules.filter_blocking(
-                freezing.list_freezing_problems(self.session, facts)
-            )
+            problems = lock_rules.filter_blocking(freezing.list_freezing_problems(self.session, facts))
             by_place = {p.place: p for p in self.paragraphs if p.meeting is meeting and p.is_open}
             problem = next((each for each in problems if each.position in by_place), None)
             if problem is None:
@@ -797,9 +730,7 @@ class Office:
 
     @action(4, meetings_in("frozen"))
     def unlock(self, meeting):
-        freezing.unlock_minutes(
-            self.session, reason="Ett skrivfel", **self._meeting_arguments(meeting)
-        )
+        freezing.unlock_minutes(self.session, reason="Ett skrivfel", **self._meeting_arguments(meeting))
 
     def _sign(self, meeting, paragraph_id=None):
         version = minutes.find_current_version(self.session, meeting.id, paragraph_id)
@@ -822,9 +753,7 @@ class Office:
 
     @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
     def unlock_at_once(self, paragraph):
-        freezing.unlock_immediate(
-            self.session, reason="Ett skrivfel", **self._paragraph_arguments(paragraph)
-        )
+        freezing.unlock_immediate(self.session, reason="Ett skrivfel", **self._paragraph_arguments(paragraph))
         paragraph.at_once = ""
 
     @action(40, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
@@ -890,17 +819,13 @@ class Office:
         parts = {"change": {"reason": "Fler deltagare."}, "amounts": {f"ore_{YEAR}_1": str(kronor)}}
         for part, entered in parts.items():
             address = f"/ansokningar/{change.id}/del/{part}"
-            prefilled = {
-                i.get("name"): i.get("value", "") for i in owner.get(address).tree.iter("input")
-            }
+            prefilled = {i.get("name"): i.get("value", "") for i in owner.get(address).tree.iter("input")}
             owner.post(address, data=prefilled | entered)
         page = owner.post(f"/ansokningar/{change.id}/skicka-in", data={"confirmed": "y"})
         assert page.status_code < 500
         if change.state is ApplicationState.DRAFT:
             raise DomainError("change.not_sent")
-        advance_application(
-            self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade"
-        )
+        advance_application(self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade")
         self.cases.append(model.Case(change.id, change.case_id, is_change=True))
 
     def _may_request(self, case):
@@ -917,15 +842,9 @@ class Office:
     def request(self, _case, percent):
         session, owner = self.session, actor_for(self.applicant)
         ore = self._find_unrequested() * percent // 100
-        request_values = RequestContent(
-            {Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo"
-        )
+        request_values = RequestContent({Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo")
         row = requesting.save_request(
-            session,
-            actor=owner,
-            initiative=self.find_initiative(),
-            version=0,
-            content_entered=request_values,
+            session, actor=owner, initiative=self.find_initiative(), version=0, content_entered=request_values
         )
         requesting.submit_request(session, actor=owner, row=row, version=row.version_id)
         requesting.mark_request_checked(session, actor=self.actor, row=row, version=row.version_id)
@@ -949,9 +868,7 @@ class Office:
     def pay(self, row):
         if checks.measure_payments(self)[0] > 0:
             self.paid_while_held.add(row.id)
-        requesting.mark_paid(
-            self.session, actor=self.actor, row=row, version=row.version_id, day=clock.today()
-        )
+        requesting.mark_paid(self.session, actor=self.actor, row=row, version=row.version_id, day=clock.today())
 
     @action(2, requests(lambda row: row.state is RequestState.APPROVED))
     def stop_payment(self, row):
@@ -962,10 +879,7 @@ class Office:
     def claim_back(self, _office):
         session, initiative = self.session, self.find_initiative()
         entry = adjusting.Adjustment(
-            self.actor,
-            initiative,
-            payments.get_account_version(session, initiative),
-            "Beslutet är ändrat",
+            self.actor, initiative, payments.get_account_version(session, initiative), "Beslutet är ändrat"
         )
         ore, due_on = checks.measure_payments(self)[0], clock.today() + timedelta(days=30)
         claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600")
@@ -995,7 +909,5 @@ class Office:
 
     @action(8, meetings_in("attested", where=lambda meeting: meeting.is_public))
     def withdraw_minutes(self, meeting):
-        public_minutes.unpublish_meeting(
-            self.session, actor=self.actor, meeting_id=meeting.id, reason="Fel"
-        )
+        public_minutes.unpublish_meeting(self.session, actor=self.actor, meeting_id=meeting.id, reason="Fel")
         meeting.is_public, meeting.withdrawals = False, meeting.withdrawals + 1

@@ -104,12 +104,7 @@ class Sitting:
         assert self.meeting.state is MeetingState.MINUTES_DRAFTING
         if field:
             assert page.tree.find(f".//main//a[@href='{self.opened}#{field}']") is not None
-            assert (
-                self.office.get(self.editor, follow_redirects=True).tree.find(
-                    f".//*[@id='{field}']"
-                )
-                is not None
-            )
+            assert self.office.get(self.editor, follow_redirects=True).tree.find(f".//*[@id='{field}']") is not None
 
     def _lock(self):
         version = freezing.compute_fingerprint(self.session, self.facts)

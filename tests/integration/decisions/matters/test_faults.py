@@ -25,15 +25,7 @@ from app.meetings.minutes.domain.terms import Outcome
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, send_summons
-from tests.integration.decisions.matters.sitting import (
-    KR,
-    PROPOSAL,
-    REJECTION,
-    TODAY,
-    Sitting,
-    grant,
-    hold,
-)
+from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, Sitting, grant, hold
 from tests.integration.meetings.minutes.exchange_help import reset_database
 
 LOWERED = "beloppet ändras till 200 000 kr"
@@ -75,19 +67,12 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     request = RequestContent({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
     actor = cycle.office(world)
     with pytest.raises(DomainError, match="over_line"):
-        requesting.save_request(
-            db_session, actor=actor, initiative=initiative, version=0, content_entered=request
-        )
+        requesting.save_request(db_session, actor=actor, initiative=initiative, version=0, content_entered=request)
 
 
 def test_an_amendment_needs_its_amounts_which_are_granted_when_it_wins(application, sitting):
     address = f"{sitting.editor}/yrkande"
-    in_words = {
-        "movers": sitting.chair_id,
-        "kind": "amendment",
-        "parts": RULING_KEY,
-        "text": LOWERED,
-    }
+    in_words = {"movers": sitting.chair_id, "kind": "amendment", "parts": RULING_KEY, "text": LOWERED}
     refused = sitting.office.post(address, data=sitting.office.get(address).form() | in_words)
     assert refused.status_code == 422
     assert refused.tree.find(".//a[@href='#ruling_verdict']") is not None
@@ -142,14 +127,11 @@ def test_changed_amounts_and_own_clauses_are_both_signed(db_session, application
     assert application.granted_ore == 500_000 * KR
     assert sitting.paragraph.clauses == (*sitting.paragraph.ruling.clauses, TO_SIGN)
     assert (
-        tuple(queries.find_decision_with_paragraph(db_session, application.id)[1].clauses)
-        == sitting.paragraph.clauses
+        tuple(queries.find_decision_with_paragraph(db_session, application.id)[1].clauses) == sitting.paragraph.clauses
     )
 
 
-def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes(
-    world, sitting, as_user
-):
+def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes(world, sitting, as_user):
     sitting.save(TO_SIGN)
     stale_digest = sitting.read_form()["digest"]
     sitting.save(do="confirm")
@@ -168,25 +150,15 @@ def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes
 
 def test_deciding_as_proposed_takes_one_click(db_session, world, office):
     application = board.create_ready_application(db_session, world)
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     sitting = Sitting(db_session, world, office, meeting, application.case_id)
-    assert (
-        office.get(sitting.editor, follow_redirects=True).tree.find(
-            ".//button[@value='as_proposed']"
-        )
-        is not None
-    )
+    assert office.get(sitting.editor, follow_redirects=True).tree.find(".//button[@value='as_proposed']") is not None
 
     answer = sitting.save(do="as_proposed")
 
     assert answer.location.endswith(f"#rad-{sitting.place + 1}")
     assert sitting.list_problems() == []
-    assert (sitting.paragraph.outcome, sum_ruling(sitting.paragraph.ruling)) == (
-        Outcome.DECIDED,
-        600_000,
-    )
+    assert (sitting.paragraph.outcome, sum_ruling(sitting.paragraph.ruling)) == (Outcome.DECIDED, 600_000)
 
 
 def test_as_proposed_grants_what_the_summons_said(db_session, world, office):
@@ -262,9 +234,7 @@ def test_old_decision_page_redirects_to_the_paragraph_and_saves_nothing(applicat
     assert sitting.office.get(address).location.startswith(f"{sitting.home}/protokoll#")
 
 
-def test_ruling_motion_and_ballot_survive_export_and_import(
-    app, db_session, shared_database, sitting
-):
+def test_ruling_motion_and_ballot_survive_export_and_import(app, db_session, shared_database, sitting):
     sitting.vote(sitting.amend(50_000), PROPOSAL, "jjjnn")
     before, day = sitting.paragraph, sitting.meeting.held_on
     content = exchange.export_meeting(db_session, day)
@@ -284,10 +254,7 @@ def test_ruling_motion_and_ballot_survive_export_and_import(
 
 
 def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, office):
-    costs = [
-        {"category": "staff", "text": text, "amounts": {"2017": 50_000 * KR}}
-        for text in ("Personal", "Övrigt")
-    ]
+    costs = [{"category": "staff", "text": text, "amounts": {"2017": 50_000 * KR}} for text in ("Personal", "Övrigt")]
     answers = full_answers(
         initiative={"ends_on": "2017-12-31"},
         budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},

@@ -77,9 +77,7 @@ def test_the_presidium_prepares_and_the_board_decides(db_session, world, as_user
     decision.attest()
 
     assert (application.granted_ore, application.decided_on) == (200_000 * KR, HELD_ON)
-    assert (
-        queries.find_decision_with_paragraph(db_session, application.id)[1].body_name == "Styrelsen"
-    )
+    assert queries.find_decision_with_paragraph(db_session, application.id)[1].body_name == "Styrelsen"
     assert send_letter(db_session, world, application)["inledning"].startswith("Styrelsen har")
 
 
@@ -95,17 +93,13 @@ def test_the_presidium_decides_what_is_delegated_to_it(db_session, world, as_use
     assert send_letter(db_session, world, application)["inledning"].startswith("Presidiet har")
 
 
-def test_an_item_is_not_put_back_while_another_meeting_has_the_application(
-    db_session, world, office
-):
+def test_an_item_is_not_put_back_while_another_meeting_has_the_application(db_session, world, office):
     application = board.create_ready_application(db_session, world)
     first = board.place_on_agenda(db_session, world, application)
     where = {"meeting_id": first.id, "case_id": application.case_id}
     item = agenda_queries.find_item_about_case(db_session, **where)
     agenda.remove_item(db_session, actor=cycle.office(world), meeting=first, item_id=item.id)
-    board.place_on_agenda(
-        db_session, world, application, create_meeting(db_session, world, held_on=NEXT)
-    )
+    board.place_on_agenda(db_session, world, application, create_meeting(db_session, world, held_on=NEXT))
     (entry,) = list_removal_entries(db_session, first.id)
 
     page = office.post(f"/sammantraden/{HELD_ON}/borttaget/{entry.id}", follow_redirects=True)
@@ -216,9 +210,7 @@ def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office)
 def sign_as_text(session, world):
     """Return an application whose § an earlier release locked in the secretary's own words."""
     application = board.create_ready_application(session, world)
-    meeting = board.summon_and_open(
-        session, world, board.place_on_agenda(session, world, application)
-    )
+    meeting = board.summon_and_open(session, world, board.place_on_agenda(session, world, application))
     earlier_release.attest_as_text(session, world, meeting, application.case_id, ["avslå ansökan"])
     return application
 
@@ -248,9 +240,7 @@ def statement(db_session, waiting, office):
     return Statement(db_session, waiting, office)
 
 
-def test_a_signed_paragraph_gets_its_ruling_from_two_people(
-    world, waiting, statement, office, as_user
-):
+def test_a_signed_paragraph_gets_its_ruling_from_two_people(world, waiting, statement, office, as_user):
     assert "ruling_verdict" not in office.get(statement.address).form()
     granting = statement.state(office, **grant(150_000))
     statement.confirm(office, granting)
@@ -270,9 +260,7 @@ def test_a_signed_paragraph_gets_its_ruling_from_two_people(
     assert list_violations(statement.session) == []
 
 
-def test_only_the_office_states_and_only_office_or_board_confirms(
-    world, waiting, statement, office, as_user
-):
+def test_only_the_office_states_and_only_office_or_board_confirms(world, waiting, statement, office, as_user):
     ruling_id = statement.state(office, **REJECT)
     chair, auditor = as_user(world.chair), as_user(world.auditor)
     outsider = as_user(world.group_users[0])

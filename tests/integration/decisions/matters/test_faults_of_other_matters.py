@@ -31,10 +31,7 @@ def hold_on_budget(session, world):
     """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
     actor, meeting = cycle.office(world), create_meeting(session, world)
     budget = drafting.create_draft(session, actor=actor, year=2018)
-    year, amounts = (
-        drafting.lock_budget_year(session, 2018),
-        {BudgetItem("individual"): (5_000_000 * KR, 0, 0)},
-    )
+    year, amounts = (drafting.lock_budget_year(session, 2018), {BudgetItem("individual"): (5_000_000 * KR, 0, 0)})
     where = {"actor": actor, "budget": budget}
     drafting.save_draft(session, version=year.version_id, amounts=amounts, **where)
     session.flush()
@@ -49,9 +46,7 @@ def on_budget(db_session, world, as_user):
     return budget, Sitting(db_session, world, as_user(world.director), meeting, case_id)
 
 
-def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_changed(
-    db_session, on_budget
-):
+def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_changed(db_session, on_budget):
     budget, sitting = on_budget
     office = sitting.office
     sitting.save("ramen för insatser dock ska vara 4 000 000 kr")
@@ -83,9 +78,7 @@ def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on
 def test_old_budget_buttons_redirect_to_the_paragraph(on_budget):
     budget, sitting = on_budget
 
-    responses = [
-        sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")
-    ]
+    responses = [sitting.office.post(BUDGET, data={"do": do}) for do in ("faststall", "faststall-inte")]
 
     assert [response.location for response in responses] == [f"{sitting.opened}#ruling_verdict"] * 2
     assert budget.state is BudgetState.PROPOSED
@@ -93,18 +86,13 @@ def test_old_budget_buttons_redirect_to_the_paragraph(on_budget):
 
 @cached_factory
 def hold_on_report(session, world):
-    report, meeting = (
-        year_documents.create_frozen_report(session, world),
-        create_meeting(session, world),
-    )
+    report, meeting = (year_documents.create_frozen_report(session, world), create_meeting(session, world))
     where = {"document_id": report.id, "meeting_id": meeting.id}
     document_adopting.place_on_agenda(session, actor=cycle.office(world), **where)
     return report, hold(session, world, meeting)
 
 
-def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(
-    db_session, world, as_user
-):
+def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(db_session, world, as_user):
     report, meeting = hold_on_report(db_session, world)
     sitting = Sitting(db_session, world, as_user(world.director), meeting, report.case_id)
     old_page = f"{report.path}/beslut"
@@ -135,9 +123,7 @@ def hold_on_assignment(session, world):
     cycle.freeze_and_sign(session, world, first)
     assigning.queue_due_commissions(session)
     meeting = create_meeting(session, world)
-    waiting.take_up_matter(
-        session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id
-    )
+    waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id)
     return assignment, hold(session, world, meeting)
 
 

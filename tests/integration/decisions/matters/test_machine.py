@@ -33,11 +33,7 @@ pytestmark = pytest.mark.sqlite_only
 
 SEED, RUNS, STEPS = 1, 3, 50
 BIASES = (0.4, 1, 1, 1, 3)
-MILESTONES = {
-    "lock": {"lock", "mend_and_lock", "lock_at_once"},
-    "sign": {"sign", "sign_at_once"},
-    "pay": {"pay"},
-}
+MILESTONES = {"lock": {"lock", "mend_and_lock", "lock_at_once"}, "sign": {"sign", "sign_at_once"}, "pay": {"pay"}}
 
 
 class DecisionMachine(RuleBasedStateMachine):
@@ -156,49 +152,17 @@ def apply_another_amount(session, actor, application, ruling, *rest, apply=decis
 HELD = ["propose", "place", "send", "hold"]
 SIGNED = [*HELD, "lock", "sign"]
 PAID = [*SIGNED, "offer_agreement", "sign_agreement", "request", "approve", "list_payments", "pay"]
-REVOKED = [
-    "reconsider",
-    "send",
-    "hold",
-    ("enter_ruling", {"percent": 0}),
-    "confirm",
-    "lock",
-    "sign",
-]
+REVOKED = ["reconsider", "send", "hold", ("enter_ruling", {"percent": 0}), "confirm", "lock", "sign"]
 PLANTED = [
-    (
-        "I1",
-        (decisions, "apply_ruling", apply_another_amount),
-        [("propose", {"percent": 80}), *SIGNED[1:]],
-    ),
+    ("I1", (decisions, "apply_ruling", apply_another_amount), [("propose", {"percent": 80}), *SIGNED[1:]]),
     ("I2", (revising, "_update_claim", do_nothing), [*PAID, ("correct", {"percent": 20})]),
-    (
-        "I3",
-        (ApplicationMatter, "on_revised", do_nothing),
-        [*SIGNED, *REVOKED],
-    ),
+    ("I3", (ApplicationMatter, "on_revised", do_nothing), [*SIGNED, *REVOKED]),
     ("I4", (decision, "_apply_motions", do_nothing), [*HELD, "move", "vote", "lock"]),
-    (
-        "I5",
-        (decision_checks, "_question_problems", do_nothing),
-        [*HELD, "move", "find", "withdraw_motion", "lock"],
-    ),
-    (
-        "I6",
-        (agenda, "take_case_off_agenda", do_nothing),
-        ["propose", "place", ("place_again", {"another": True})],
-    ),
-    (
-        "I7",
-        (assignments.minutes, "remove_clause", do_nothing),
-        [*HELD, "assign", "take_back_assignment", "lock"],
-    ),
+    ("I5", (decision_checks, "_question_problems", do_nothing), [*HELD, "move", "find", "withdraw_motion", "lock"]),
+    ("I6", (agenda, "take_case_off_agenda", do_nothing), ["propose", "place", ("place_again", {"another": True})]),
+    ("I7", (assignments.minutes, "remove_clause", do_nothing), [*HELD, "assign", "take_back_assignment", "lock"]),
     ("I8", (documents, "format_day", lambda _day: "1 april 2017"), SIGNED),
-    (
-        "I9",
-        (EditForm, "_is_linked", do_nothing),
-        [*HELD, "open_editors", "save_amount", "save_amount"],
-    ),
+    ("I9", (EditForm, "_is_linked", do_nothing), [*HELD, "open_editors", "save_amount", "save_amount"]),
     (
         "I10",
         (public_minutes, "count_withdrawals", lambda _versions: 0),

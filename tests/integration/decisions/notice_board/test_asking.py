@@ -22,9 +22,7 @@ from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
 
 BOARD = "/sammantraden/2016-11-18/anslag"
-QUESTION = (
-    "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
-)
+QUESTION = "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
 FORM_LABEL = "Visades anslaget under den tiden?"
 
 
@@ -61,17 +59,10 @@ def run_worker_round(app, session):
 def list_notice_tasks(app, session, actor):
     with app.test_request_context():
         answers = tasks(session, actor, kernel_clock.today())
-        return [
-            (task.text, task.rule)
-            for answer in answers
-            for task in answer
-            if "anslag" in task.text.lower()
-        ]
+        return [(task.text, task.rule) for answer in answers for task in answer if "anslag" in task.text.lower()]
 
 
-def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(
-    app, db_session, world, posted, clock, client
-):
+def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(app, db_session, world, posted, clock, client):
     before = clock.stop("2016-11-21T17:00")
     clock.move(hours=14)
     run_worker_round(app, db_session)
@@ -85,9 +76,7 @@ def test_rule_k20_a_worker_whose_clock_is_ahead_changes_nothing(
     assert "är justerat" in client.get("/anslagstavla").words
 
 
-def test_rule_k20_a_worker_that_was_down_for_days_finds_what_the_web_has_noted(
-    app, db_session, world, posted, clock
-):
+def test_rule_k20_a_worker_that_was_down_for_days_finds_what_the_web_has_noted(app, db_session, world, posted, clock):
     add_watch_span(db_session, clock.stop("2016-11-21T17:05"), clock.stop("2016-11-28T08:00"))
 
     run_worker_round(app, db_session)
@@ -105,10 +94,7 @@ def test_rule_k20_display_gap_is_shown_to_the_office_but_not_the_public(
     run_worker_round(app, db_session)
 
     assert list_notice_tasks(app, db_session, cycle.office(world)) == [
-        (
-            QUESTION,
-            "inte sett mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00",
-        )
+        (QUESTION, "inte sett mellan 2016-11-21 kl. 17.00 och 2016-11-23 kl. 09.00")
     ]
     assert "Svara på om anslaget på Digital anslagstavla visades hela tiden" in (
         as_user(world.director).get("/sammantraden/2016-11-18").words
@@ -122,9 +108,7 @@ def test_rule_k20_display_gap_is_shown_to_the_office_but_not_the_public(
         assert "inte visats" not in client.get(page).text
 
 
-def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(
-    app, db_session, world, posted, clock, as_user
-):
+def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(app, db_session, world, posted, clock, as_user):
     add_watch_span(db_session, clock.stop("2016-11-23T09:00"), clock.stop("2016-12-12T23:55"))
     clock.stop("2016-12-13T00:05")
     run_worker_round(app, db_session)
@@ -134,9 +118,7 @@ def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(
     browser = as_user(world.director)
     assert "Svara på om anslaget" in browser.post(f"{BOARD}/{notice.id}/visades", data={}).words
     name = f"visades-{notice.id}-answer"
-    answered = browser.post(
-        f"{BOARD}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True
-    )
+    answered = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True)
     assert "Överklagandetiden gäller" in answered.words
     assert FORM_LABEL not in answered.words
     again = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades-inte"})
@@ -157,9 +139,7 @@ def test_rule_k20_answering_not_shown_reposts_the_notice(db_session, world, post
     first = get_latest_posting(db_session, posted)
 
     page = as_user(world.director).post(
-        f"{BOARD}/{first.id}/visades",
-        data={f"visades-{first.id}-answer": "visades-inte"},
-        follow_redirects=True,
+        f"{BOARD}/{first.id}/visades", data={f"visades-{first.id}-answer": "visades-inte"}, follow_redirects=True
     )
 
     assert "med en ny överklagandetid" in page.words
@@ -211,11 +191,7 @@ def test_rule_k20_notice_auto_marked_broken_by_release_1_is_asked_about(
     assert services.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)])
 
     services.resolve_display_gaps(
-        db_session,
-        actor=cycle.office(world),
-        meeting_id=posted.id,
-        posting_id=marked.id,
-        was_displayed=shown,
+        db_session, actor=cycle.office(world), meeting_id=posted.id, posting_id=marked.id, was_displayed=shown
     )
     db_session.commit()
 
@@ -225,9 +201,7 @@ def test_rule_k20_notice_auto_marked_broken_by_release_1_is_asked_about(
     assert len(queries.list_meeting_postings(db_session, posted.id)) == (1 if shown else 2)
 
 
-def test_unreachable_board_is_a_task_until_a_visitor_has_read_it(
-    app, db_session, world, posted, clock, client
-):
+def test_unreachable_board_is_a_task_until_a_visitor_has_read_it(app, db_session, world, posted, clock, client):
     clock.stop("2016-11-21T17:00")
     get_window().record_probe(failed=True)
     assert list_notice_tasks(app, db_session, cycle.office(world)) == []
@@ -236,10 +210,7 @@ def test_unreachable_board_is_a_task_until_a_visitor_has_read_it(
     get_window().record_probe(failed=True)
     assert list_notice_tasks(app, db_session, cycle.office(world)) == [
         (
-            (
-                "Kontrollera att anslagstavlan kan läsas på "
-                "https://klubba.alvbygden.example/anslagstavla"
-            ),
+            ("Kontrollera att anslagstavlan kan läsas på https://klubba.alvbygden.example/anslagstavla"),
             "servern når inte sidan sedan 2016-11-21 kl. 17.00",
         )
     ]
@@ -262,9 +233,7 @@ def test_office_gets_one_email_within_the_hour_when_the_board_is_unseen(
     monkeypatch.setattr(clock_jumps, "is_settled", lambda: False)
     clock.stop("2016-11-21T17:50")
     run_worker_round(app, db_session)
-    assert (
-        list_warning_emails(db_session) == []
-    )  # the worker has just begun, and so may the web have
+    assert list_warning_emails(db_session) == []  # the worker has just begun, and so may the web have
 
     monkeypatch.setattr(clock_jumps, "is_settled", lambda: True)
     clock.stop("2016-11-21T17:40")
@@ -285,9 +254,7 @@ def test_office_gets_one_email_within_the_hour_when_the_board_is_unseen(
 
 
 @pytest.mark.both_databases
-def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
-    db_session, physical, posted, clock
-):
+def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(db_session, physical, posted, clock):
     arguments = {"actor": None, "meeting_id": posted.id}
     digital = get_latest_posting(db_session, posted)
 
@@ -297,9 +264,7 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
         return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
-    services.register_posting(
-        db_session, **arguments, board_id=physical.id, posted_on=date(2016, 11, 22)
-    )
+    services.register_posting(db_session, **arguments, board_id=physical.id, posted_on=date(2016, 11, 22))
     assert get_last_day() == date(2016, 12, 12)
     clock.stop("2016-12-13T12:00")
     assert get_last_day() == date(2016, 12, 13)
@@ -307,9 +272,7 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
     clock.stop("2016-12-14T12:00")
     services.mark_broken(db_session, **arguments, posting_id=digital.id)
     assert get_last_day() is None
-    services.repost_notice(
-        db_session, **arguments, posting_id=digital.id, posted_on=date(2016, 12, 14)
-    )
+    services.repost_notice(db_session, **arguments, posting_id=digital.id, posted_on=date(2016, 12, 14))
     assert get_last_day() == date(2017, 1, 4)
     clock.stop("2017-02-01T12:00")
     assert get_last_day() == date(2017, 1, 4)

@@ -52,17 +52,11 @@ def test_rule_k20_the_proof_says_that_the_notice_was_shown_the_whole_time(db_ses
         "Ett uppehåll på högst 12 timmar bryter inte överklagandetiden.",
     ]
     assert proof["uppehall"] == [
-        {
-            "fran": "2016-12-01 kl. 02.00",
-            "till": "2016-12-01 kl. 05.20",
-            "langd": "3 timmar 20 minuter",
-        }
+        {"fran": "2016-12-01 kl. 02.00", "till": "2016-12-01 kl. 05.20", "langd": "3 timmar 20 minuter"}
     ]
     assert proof["fingeravtryck"] == version.sha256
     assert proof["avbrott"] == ""
-    contents = db_session.scalars(
-        select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id)
-    )
+    contents = db_session.scalars(select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id))
     assert list(contents) == [
         "Bevis om anslag §§ 1–8, Digital anslagstavla",
         "Bevis om anslagstid §§ 1–8, Digital anslagstavla",
@@ -75,11 +69,7 @@ def test_rule_k20_the_proof_of_a_broken_notice_says_that_it_was_broken(db_sessio
     add_watch_span(db_session, cycle.AFTERNOON, cycle.AFTERNOON + timedelta(hours=5))
     clock.stop("2016-11-24T09:00")
     services.resolve_display_gaps(
-        db_session,
-        actor=cycle.office(world),
-        meeting_id=meeting.id,
-        posting_id=posting.id,
-        was_displayed=False,
+        db_session, actor=cycle.office(world), meeting_id=meeting.id, posting_id=posting.id, was_displayed=False
     )
     db_session.expire_all()
 
@@ -94,16 +84,10 @@ def test_rule_k20_the_proof_of_a_broken_notice_says_that_it_was_broken(db_sessio
 
 
 @pytest.mark.parametrize("broken", [False, True])
-def test_rule_f7_a_physical_board_has_its_own_proof_of_what_was_registered(
-    db_session, world, physical, clock, broken
-):
+def test_rule_f7_a_physical_board_has_its_own_proof_of_what_was_registered(db_session, world, physical, clock, broken):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = services.register_posting(
-        db_session,
-        actor=cycle.office(world),
-        meeting_id=meeting.id,
-        board_id=physical.id,
-        posted_on=ATTESTED,
+        db_session, actor=cycle.office(world), meeting_id=meeting.id, board_id=physical.id, posted_on=ATTESTED
     )
     values = {"actor": None, "meeting_id": meeting.id, "posting_id": posting.id}
     clock.stop("2016-12-14T09:00")
@@ -121,9 +105,7 @@ def test_rule_f7_a_physical_board_has_its_own_proof_of_what_was_registered(
     assert proof["anslaget_togs_ned"] == ("2016-12-14" if broken else "2016-12-13")
 
 
-def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_proof(
-    db_session, world, as_user, clock
-):
+def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_proof(db_session, world, as_user, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = get_digital_posting(db_session, meeting)
     add_watch_span(db_session, cycle.AFTERNOON, clock.stop("2016-11-22T10:00"), 240)
@@ -147,9 +129,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
     assert word.data == files.read_content(get_digital_posting(db_session, meeting).closing_proof)
 
 
-def test_rule_k20_the_database_refuses_to_take_a_whole_notice_down_early(
-    db_session, world, physical, clock
-):
+def test_rule_k20_the_database_refuses_to_take_a_whole_notice_down_early(db_session, world, physical, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = get_digital_posting(db_session, meeting)
     values = {c.name: getattr(posting, c.name) for c in Posting.__table__.columns}
@@ -157,23 +137,17 @@ def test_rule_k20_the_database_refuses_to_take_a_whole_notice_down_early(
 
     assert is_rejected_by_database(db_session, update(Posting).values(taken_down_at=early))
     other = values | {"id": 99, "notice_board_id": physical.id}
-    assert is_rejected_by_database(
-        db_session, insert(Posting).values(other | {"taken_down_at": early})
-    )
+    assert is_rejected_by_database(db_session, insert(Posting).values(other | {"taken_down_at": early}))
     assert not is_rejected_by_database(db_session, update(Posting).values(taken_down_at=due))
 
 
-def test_rule_k20_database_rejects_duplicate_short_or_premature_notices(
-    db_session, world, physical
-):
+def test_rule_k20_database_rejects_duplicate_short_or_premature_notices(db_session, world, physical):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = get_digital_posting(db_session, meeting)
     values = {c.name: getattr(posting, c.name) for c in Posting.__table__.columns} | {"id": 99}
     elsewhere = values | {"notice_board_id": physical.id}
 
-    assert is_rejected_by_database(
-        db_session, insert(Posting).values(values)
-    )  # the same board twice
+    assert is_rejected_by_database(db_session, insert(Posting).values(values))  # the same board twice
     short = {"last_day": date(2016, 12, 9), "take_down_on": date(2016, 12, 10)}
     assert is_rejected_by_database(db_session, insert(Posting).values(elsewhere | short))
     before = {"posted_on": date(2016, 11, 20)}
@@ -212,9 +186,7 @@ def test_rule_k20_watch_spans_can_only_grow(db_session, world, clock):
         {"first_seen_at": now - timedelta(hours=1)},
     ):
         assert is_rejected_by_database(db_session, update(BoardWatch).values(change)), change
-    assert not is_rejected_by_database(
-        db_session, update(BoardWatch).values(last_seen_at=now + timedelta(hours=3))
-    )
+    assert not is_rejected_by_database(db_session, update(BoardWatch).values(last_seen_at=now + timedelta(hours=3)))
 
 
 def test_rule_k20_longest_pause_between_probes_is_stored(db_session, world, clock):

@@ -55,12 +55,7 @@ def test_the_feed_has_everything_that_rfc_4287_asks_for(db_session, world, clien
     assert ids[1] == "urn:uuid:8d54de4f-7835-5a3b-abd6-dce526f3f69a"
     assert ids[2].startswith("urn:uuid:")
     assert len(set(ids)) == 3
-    assert (
-        get_timestamp(feed)
-        == get_timestamp(posted)
-        == get_timestamp(posted, "published")
-        == posting.posted_at
-    )
+    assert get_timestamp(feed) == get_timestamp(posted) == get_timestamp(posted, "published") == posting.posted_at
     assert get_text(posted, "title") == "Styrelsens protokoll den 18 november 2016 är justerat"
     assert map_links(posted) == {"alternate": f"{base}/anslagstavla/{posting.id}"}
     assert "Sista dag för överklagande: måndag 12 december 2016" in get_text(posted, "content")
@@ -82,9 +77,7 @@ def test_an_entry_keeps_its_id_and_says_when_it_was_last_changed(db_session, wor
     assert "Anslaget har inte visats hela tiden." in get_text(after, "content")
 
 
-def test_a_notice_that_is_down_leaves_the_feed_and_an_empty_board_is_a_whole_feed(
-    db_session, world, client, clock
-):
+def test_a_notice_that_is_down_leaves_the_feed_and_an_empty_board_is_a_whole_feed(db_session, world, client, clock):
     midnight = get_timestamp(fetch_feed(client))
     assert midnight == datetime.fromisoformat("2016-11-20T23:00:00Z")
     cycle.create_attested_minutes(db_session, world)
@@ -124,9 +117,7 @@ def test_rule_k18_the_board_holds_notices_alone_and_no_pictures(db_session, worl
         assert not {element.tag for element in page.tree.iter()} & PICTURES
         shapes = [element for element in main.iter("svg") if element.get("aria-hidden") != "true"]
         assert shapes == []
-    headings = [
-        element.text for element in client.get("/anslagstavla").tree.find(".//main").iter("h2")
-    ]
+    headings = [element.text for element in client.get("/anslagstavla").tree.find(".//main").iter("h2")]
     assert headings == [
         "Justerade protokoll",
         "Kommande sammanträden",
@@ -136,9 +127,7 @@ def test_rule_k18_the_board_holds_notices_alone_and_no_pictures(db_session, worl
 
 
 @pytest.mark.parametrize("inside", [False, True])
-def test_rule_k17_the_public_pages_have_no_menu_of_the_office(
-    db_session, world, client, as_user, inside
-):
+def test_rule_k17_the_public_pages_have_no_menu_of_the_office(db_session, world, client, as_user, inside):
     cycle.create_attested_minutes(db_session, world)
     browser = as_user(world.director) if inside else client
 
@@ -148,7 +137,5 @@ def test_rule_k17_the_public_pages_have_no_menu_of_the_office(
     assert "/anslagstavla" in hrefs
     assert not {"/sammantraden", "/diarium/pagar", "/forbundet"} & set(hrefs)
     assert ("/oversikt" in hrefs, "/logga-in" in hrefs) == (inside, not inside)
-    alternate = [
-        link.get("href") for link in page.tree.iter("link") if link.get("rel") == "alternate"
-    ]
+    alternate = [link.get("href") for link in page.tree.iter("link") if link.get("rel") == "alternate"]
     assert alternate == [FEED]

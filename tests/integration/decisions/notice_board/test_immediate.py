@@ -25,9 +25,7 @@ def immediate_paragraph(db_session, world):
     return meeting, version.paragraph_id
 
 
-def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(
-    db_session, immediate_paragraph, client
-):
+def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(db_session, immediate_paragraph, client):
     meeting, paragraph_id = immediate_paragraph
 
     (posting,) = queries.list_meeting_postings(db_session, meeting.id)
@@ -42,9 +40,7 @@ def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(
         assert "Paragraf § 5" in words
 
 
-def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(
-    db_session, world, immediate_paragraph, clock
-):
+def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(db_session, world, immediate_paragraph, clock):
     meeting, paragraph_id = immediate_paragraph
     clock.stop("2016-11-23T09:00")
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
@@ -74,10 +70,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     app, db_session, world, physical, immediate_paragraph, as_user, clock
 ):
     meeting, paragraph_id = immediate_paragraph
-    text = (
-        "Sätt upp anslaget på Kansliets anslagstavla för den omedelbart justerade § 5 från den "
-        "18 november 2016"
-    )
+    text = "Sätt upp anslaget på Kansliets anslagstavla för den omedelbart justerade § 5 från den 18 november 2016"
 
     def map_task_deadlines():
         db_session.commit()
@@ -90,9 +83,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     page = office.get(f"{DAY}/anslag")
     assert "§ 5 justerades omedelbart, måndag 21 november 2016" in page.words
     action = f"{DAY}/anslag/tavla/{physical.id}/paragraf/{paragraph_id}"
-    early_response = office.post(
-        action, data={f"tavla-{physical.id}-paragraf-{paragraph_id}-posted_on": "2016-11-20"}
-    )
+    early_response = office.post(action, data={f"tavla-{physical.id}-paragraf-{paragraph_id}-posted_on": "2016-11-20"})
     assert early_response.status_code == 422
     assert "inte ha satts upp före den 2016-11-21" in early_response.words
     office.post(action, data=page.form(action))

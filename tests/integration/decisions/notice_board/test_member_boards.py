@@ -14,11 +14,7 @@ from app.decisions.notice_board import domain, queries, routes, services
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
-from tests.factories.people import (
-    create_member_boards,
-    create_notice_board,
-    postpone_local_members,
-)
+from tests.factories.people import create_member_boards, create_notice_board, postpone_local_members
 from tests.integration.after_the_meeting import world
 
 __all__ = ["world"]
@@ -27,9 +23,7 @@ PAGE = "/sammantraden/2016-11-18/anslag"
 
 
 def post(session, meeting, board, day):
-    return services.register_posting(
-        session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=day
-    )
+    return services.register_posting(session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=day)
 
 
 def last_day(session, version):
@@ -50,9 +44,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     (digital_posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
     mails = list_posting_requests(outbox)
-    assert [mail.recipient for mail in mails] == [
-        board.registrar_email for board in (region, alvby, norrsele)
-    ]
+    assert [mail.recipient for mail in mails] == [board.registrar_email for board in (region, alvby, norrsele)]
     assert mails[0].heading.endswith("sätt upp senast 23 november 2016")
     assert "Paragrafer: §§ 1–8\nJusteringsdatum: 2016-11-21" in mails[0].body
     assert digital_posting.proof.data["overklagande_sista_dag"] == domain.LAST_DAY_PENDING
@@ -70,9 +62,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert last_day(db_session, version) == date(2016, 12, 15)
     assert meeting.state is MeetingState.POSTED
     assert final.proof.data["overklagande_sista_dag"] == "2016-12-15"
-    assert queries.list_public_notices(db_session, date(2016, 11, 24))[0].appeal_until == date(
-        2016, 12, 15
-    )
+    assert queries.list_public_notices(db_session, date(2016, 11, 24))[0].appeal_until == date(2016, 12, 15)
     assert services.describe_announcement(db_session, version.id).endswith("24 november 2016.")
     assert services.verify_postings(db_session)[0].findings == ()
 
@@ -80,9 +70,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert last_day(db_session, version) is None
 
 
-def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(
-    db_session, world, clock, public_address
-):
+def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(db_session, world, clock, public_address):
     meeting, version = cycle.create_attested_minutes(db_session, world)
     cycle.record_board_watch(db_session, clock.stop("2017-02-01T10:00"))
     services.take_down_due_notices(db_session)
@@ -92,24 +80,17 @@ def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(
 
     cycle.post_at_members(db_session, world, meeting)
 
-    assert (last_day(db_session, version), meeting.state) == (
-        date(2017, 2, 22),
-        MeetingState.POSTED,
-    )
+    assert (last_day(db_session, version), meeting.state) == (date(2017, 2, 22), MeetingState.POSTED)
 
 
-def test_boards_and_members_that_come_later_leave_earlier_notices_alone(
-    db_session, world, public_address
-):
+def test_boards_and_members_that_come_later_leave_earlier_notices_alone(db_session, world, public_address):
     postpone_local_members(db_session, world)
     meeting, version = cycle.create_attested_minutes(db_session, world)
 
     for member in world.members:
         member.joined_on = None
     create_member_boards(db_session, world)
-    organisation.add_member(
-        db_session, actor=None, name="Malå kommun", party_type=PartyType.MUNICIPALITY
-    )
+    organisation.add_member(db_session, actor=None, name="Malå kommun", party_type=PartyType.MUNICIPALITY)
 
     assert last_day(db_session, version) == date(2016, 12, 12)
     assert queries.list_missing_boards(db_session, meeting.id) == []
@@ -153,18 +134,11 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     day = {f"tavla-{board.id}-posted_on": "2016-11-21"}
     assert client.post(f"{PAGE}/tavla/{board.id}", data=day).status_code == 303
 
-    assert [mail.recipient for mail in list_posting_requests(outbox)] == [
-        "registrator@alvby.example"
-    ]
-    assert queries.list_members_without_board(db_session, version.id) == [
-        world.members[2],
-        world.members[4],
-    ]
+    assert [mail.recipient for mail in list_posting_requests(outbox)] == ["registrator@alvby.example"]
+    assert queries.list_members_without_board(db_session, version.id) == [world.members[2], world.members[4]]
     assert question not in client.get("/forbundet").text
     with pytest.raises(DomainError, match="board_member_fixed"):
-        organisation.set_member_board(
-            db_session, actor=None, member_id=world.members[4].id, board_id=board.id
-        )
+        organisation.set_member_board(db_session, actor=None, member_id=world.members[4].id, board_id=board.id)
 
 
 def test_the_page_warns_until_the_court_of_appeal_is_set(db_session, world, client, sign_in):

@@ -25,9 +25,7 @@ def list_postings(session, meeting):
 
 
 def put_up(session, meeting, board, day=ATTESTED, actor=None):
-    return services.register_posting(
-        session, actor=actor, meeting_id=meeting.id, board_id=board.id, posted_on=day
-    )
+    return services.register_posting(session, actor=actor, meeting_id=meeting.id, board_id=board.id, posted_on=day)
 
 
 def test_rule_k19_the_digital_notice_goes_up_the_day_that_the_last_one_signs(db_session, world):
@@ -47,9 +45,7 @@ def test_rule_k19_the_digital_notice_goes_up_the_day_that_the_last_one_signs(db_
     assert meeting.state is MeetingState.POSTED
 
 
-def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_notice(
-    db_session, world, physical
-):
+def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_notice(db_session, world, physical):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     assert meeting.state is MeetingState.ATTESTED
     assert queries.list_missing_boards(db_session, meeting.id) == [physical]
@@ -64,9 +60,7 @@ def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_n
     ]
 
 
-def test_rule_k19_digital_board_with_notices_cannot_become_physical(
-    client, db_session, sign_in, world
-):
+def test_rule_k19_digital_board_with_notices_cannot_become_physical(client, db_session, sign_in, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     address = f"/forbundet/anslagstavlor/{list_postings(db_session, meeting)[0].notice_board_id}"
     sign_in(client, world.director)
@@ -86,16 +80,11 @@ def test_rule_f7_each_board_has_its_own_registered_proof(db_session, world, phys
 
     assert digital.proof.data["tavla"]["plats"].endswith("/anslagstavla")
     assert digital.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
-    assert other.proof.data["tavla"] == {
-        "namn": "Kansliets anslagstavla",
-        "plats": "Kansliets entré",
-    }
+    assert other.proof.data["tavla"] == {"namn": "Kansliets anslagstavla", "plats": "Kansliets entré"}
     assert other.proof.data["underskrift"] == {"namn": "Maj Lindell", "roll": "förbundschef"}
     assert other.proof.data["overklagande_sista_dag"] == "2016-12-12"
     contents = list(
-        db_session.scalars(
-            select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id)
-        )
+        db_session.scalars(select(Record.content).where(Record.content.startswith("Bevis")).order_by(Record.id))
     )
     assert contents == [
         "Bevis om anslag §§ 1–8, Digital anslagstavla",
@@ -134,9 +123,7 @@ def test_rule_k19_the_day_on_a_physical_board_is_neither_before_the_attestation_
     assert put_up(db_session, meeting, physical, ATTESTED).posted_on == ATTESTED
 
 
-def test_a_notice_is_put_up_once_on_each_board_and_only_on_the_charters(
-    db_session, world, physical
-):
+def test_a_notice_is_put_up_once_on_each_board_and_only_on_the_charters(db_session, world, physical):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     ended = create_notice_board(db_session, "Biblioteket", digital=False)
     ended.ended_on = date(2015, 12, 31)
@@ -161,9 +148,7 @@ def test_rule_o5_nothing_is_posted_of_minutes_that_are_not_attested(db_session, 
     assert refused.value.code == "attest.not_done"
 
 
-def test_a_digital_board_that_the_charter_gets_later_shows_the_notice_from_today(
-    db_session, world, clock
-):
+def test_a_digital_board_that_the_charter_gets_later_shows_the_notice_from_today(db_session, world, clock):
     world.notice_board.ended_on = date(2016, 1, 1)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     assert list_postings(db_session, meeting) == []
@@ -180,18 +165,14 @@ def test_a_digital_board_that_the_charter_gets_later_shows_the_notice_from_today
     assert meeting.state is MeetingState.POSTED
 
 
-def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
-    db_session, world, clock
-):
+def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(db_session, world, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     (posting,) = list_postings(db_session, meeting)
 
     cycle.record_board_watch(db_session, clock.stop("2016-12-12T23:59"))
     services.take_down_due_notices(db_session)
     assert posting.taken_down_at is None
-    assert [
-        notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 12))
-    ] == [posting.id]
+    assert [notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 12))] == [posting.id]
 
     now = clock.stop("2016-12-13T00:00")
     assert queries.list_public_notices(db_session, date(2016, 12, 13)) == []
@@ -201,29 +182,20 @@ def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
     assert audit_log.list_state_changes(db_session, meeting)[-1].event == "finish"
 
 
-def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
-    db_session, world, physical, clock
-):
+def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(db_session, world, physical, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     other = put_up(db_session, meeting, physical)
     db_session.flush()
 
     def down(day):
         services.register_taken_down(
-            db_session,
-            actor=None,
-            meeting_id=meeting.id,
-            posting_id=other.id,
-            taken_down_on=day,
+            db_session, actor=None, meeting_id=meeting.id, posting_id=other.id, taken_down_on=day
         )
 
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T09:00"))
     services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.POSTED
-    for day, code in (
-        (date(2016, 12, 12), "posting.down_too_early"),
-        (date(2016, 12, 14), "posting.in_future"),
-    ):
+    for day, code in ((date(2016, 12, 12), "posting.down_too_early"), (date(2016, 12, 14), "posting.in_future")):
         with pytest.raises(DomainError) as refused:
             down(day)
         assert (refused.value.code, refused.value.field) == (code, "taken_down_on")
@@ -236,9 +208,7 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
     assert again.value.code == "posting.already_down"
 
 
-def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(
-    db_session, world, physical, clock
-):
+def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(db_session, world, physical, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T00:00"))
 
@@ -262,11 +232,7 @@ def test_the_digital_notice_is_not_taken_down_by_hand(db_session, world, clock):
 
     with pytest.raises(DomainError) as refused:
         services.register_taken_down(
-            db_session,
-            actor=None,
-            meeting_id=meeting.id,
-            posting_id=posting.id,
-            taken_down_on=date(2016, 12, 20),
+            db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id, taken_down_on=date(2016, 12, 20)
         )
 
     assert refused.value.code == "posting.is_digital"
@@ -280,11 +246,7 @@ def test_rule_k20_broken_notice_is_reposted_with_a_new_period(db_session, world,
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=first.id)
 
     reposted = services.repost_notice(
-        db_session,
-        actor=None,
-        meeting_id=meeting.id,
-        posting_id=first.id,
-        posted_on=date(2016, 11, 26),
+        db_session, actor=None, meeting_id=meeting.id, posting_id=first.id, posted_on=date(2016, 11, 26)
     )
 
     assert first.broken_at is not None
@@ -300,11 +262,7 @@ def test_rule_k20_only_a_broken_notice_is_reposted_and_only_once(db_session, wor
 
     def repost():
         return services.repost_notice(
-            db_session,
-            actor=None,
-            meeting_id=meeting.id,
-            posting_id=posting.id,
-            posted_on=ATTESTED,
+            db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id, posted_on=ATTESTED
         )
 
     with pytest.raises(DomainError) as unbroken:
@@ -331,9 +289,7 @@ def test_rule_k20_broken_period_does_not_end_until_the_notice_is_reposted(db_ses
 
     assert posting.taken_down_at is None
     assert meeting.state is MeetingState.POSTED
-    assert [
-        notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 20))
-    ] == [posting.id]
+    assert [notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 20))] == [posting.id]
 
 
 def test_a_posting_of_another_meeting_is_not_found(db_session, world):

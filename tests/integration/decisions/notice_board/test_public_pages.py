@@ -29,9 +29,7 @@ def get_first_posting(session, meeting):
     return queries.list_meeting_postings(session, meeting.id)[0]
 
 
-def test_rule_k17_the_notice_board_is_reached_from_the_start_page_without_a_login(
-    db_session, world, client
-):
+def test_rule_k17_the_notice_board_is_reached_from_the_start_page_without_a_login(db_session, world, client):
     cycle.create_attested_minutes(db_session, world)
 
     start = client.get("/")
@@ -89,9 +87,7 @@ def test_rule_f28_the_appeal_text_says_who_may_appeal(db_session, world, client)
     assert "myndigheterna själva har inte den rätten." in words
 
 
-def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_nothing_else(
-    db_session, world, client
-):
+def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_nothing_else(db_session, world, client):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
     cycle.create_closed_meeting(db_session, world, date(2016, 11, 18))
@@ -107,9 +103,7 @@ def test_rule_k18_the_board_shows_attested_minutes_and_summoned_meetings_and_not
         assert "Förlängning av tre insatser" not in page
 
 
-def test_rule_k18_a_meeting_that_is_planned_or_past_is_not_on_the_board(
-    db_session, world, client, clock
-):
+def test_rule_k18_a_meeting_that_is_planned_or_past_is_not_on_the_board(db_session, world, client, clock):
     cycle.create_summoned_meeting(db_session, world, date(2016, 12, 9))
 
     assert "9 december" in client.get("/anslagstavla").words
@@ -120,15 +114,9 @@ def test_rule_k18_a_meeting_that_is_planned_or_past_is_not_on_the_board(
 def test_moved_or_cancelled_meeting_is_updated_on_public_pages(db_session, world, client):
     meeting = cycle.create_summoned_meeting(db_session, world, date(2016, 12, 9))
     arguments = {"actor": cycle.office(world), "meeting": meeting}
-    unchanged = {
-        "held_on": meeting.held_on,
-        "starts_at": meeting.starts_at,
-        "ends_at": meeting.ends_at,
-    }
+    unchanged = {"held_on": meeting.held_on, "starts_at": meeting.starts_at, "ends_at": meeting.ends_at}
 
-    edit_meeting(
-        db_session, **arguments, version=meeting.version_id, **unchanged, place="Folkets hus"
-    )
+    edit_meeting(db_session, **arguments, version=meeting.version_id, **unchanged, place="Folkets hus")
     assert "SEQUENCE:1" in client.get("/kalender/sammantraden.ics").text
     cancel_meeting(db_session, **arguments, reason="Sjukdom")
 
@@ -143,10 +131,7 @@ def test_a_notice_on_two_digital_boards_is_shown_once(db_session, world, client)
 
     assert client.get("/anslagstavla").words.count("är justerat") == 1
     postings = queries.list_meeting_postings(db_session, meeting.id)
-    assert [client.get(f"/anslagstavla/{posting.id}").status_code for posting in postings] == [
-        200,
-        200,
-    ]
+    assert [client.get(f"/anslagstavla/{posting.id}").status_code for posting in postings] == [200, 200]
 
 
 def test_rule_o5_nothing_of_unattested_minutes_is_reached_by_guessing(db_session, world, client):
@@ -155,15 +140,11 @@ def test_rule_o5_nothing_of_unattested_minutes_is_reached_by_guessing(db_session
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    assert (
-        client.get(f"/anslagstavla/{get_first_posting(db_session, meeting).id}").status_code == 200
-    )
+    assert client.get(f"/anslagstavla/{get_first_posting(db_session, meeting).id}").status_code == 200
     assert client.get("/anslagstavla/99999999999").status_code == 404
 
 
-def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(
-    db_session, world, client, clock
-):
+def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(db_session, world, client, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     address = f"/anslagstavla/{get_first_posting(db_session, meeting).id}"
 
@@ -179,11 +160,7 @@ def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, 
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = services.register_posting(
-        db_session,
-        actor=None,
-        meeting_id=meeting.id,
-        board_id=board.id,
-        posted_on=date(2016, 11, 21),
+        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
     )
     db_session.flush()
 
@@ -212,9 +189,7 @@ def test_rule_dos_the_accessibility_statement_tells_where_to_complain(world, cli
 
 
 @pytest.mark.parametrize(("path", "most"), [("/", 8), ("/anslagstavla", 7)])
-def test_public_pages_query_count_does_not_grow_with_notices(
-    db_session, world, client, counting, path, most
-):
+def test_public_pages_query_count_does_not_grow_with_notices(db_session, world, client, counting, path, most):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     client.get(path)
     with counting() as few:
@@ -238,9 +213,7 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     office = as_user(world.administrator)
 
     page = office.get(f"{DAY}/anslag")
-    action = next(
-        f.get("action") for f in page.tree.iter("form") if "/tavla/" in f.get("action", "")
-    )
+    action = next(f.get("action") for f in page.tree.iter("form") if "/tavla/" in f.get("action", ""))
     done = office.post(action, data=page.form(action))
     after = office.get(f"{DAY}/anslag")
 
@@ -274,11 +247,7 @@ def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user,
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = services.register_posting(
-        db_session,
-        actor=None,
-        meeting_id=meeting.id,
-        board_id=board.id,
-        posted_on=date(2016, 11, 21),
+        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
     )
     db_session.flush()
     clock.move(days=2)
@@ -300,11 +269,7 @@ def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, 
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = services.register_posting(
-        db_session,
-        actor=None,
-        meeting_id=meeting.id,
-        board_id=board.id,
-        posted_on=date(2016, 11, 21),
+        db_session, actor=None, meeting_id=meeting.id, board_id=board.id, posted_on=date(2016, 11, 21)
     )
     db_session.flush()
     office = as_user(world.director)
@@ -353,12 +318,7 @@ def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session,
         page = browser.get(f"{DAY}/anslag")
         assert page.status_code == 200
         assert "Registrera" not in page.words
-        for path in (
-            f"tavla/{board.id}",
-            f"{posting.id}/brutet",
-            f"{posting.id}/pa-nytt",
-            f"{posting.id}/nedtaget",
-        ):
+        for path in (f"tavla/{board.id}", f"{posting.id}/brutet", f"{posting.id}/pa-nytt", f"{posting.id}/nedtaget"):
             assert browser.post(f"{DAY}/anslag/{path}").status_code == 403
     assert as_user(world.group_users[0]).get(f"{DAY}/anslag").status_code == 403
 

@@ -92,9 +92,7 @@ def test_rule_k20_a_server_that_cannot_reach_its_own_address_notes_what_it_shows
     assert "visade inte sina anslag" in caplog.text
 
 
-@pytest.mark.parametrize(
-    "answer", [Response("Kommunens startsida"), Response("Finns inte", 404)], ids=str
-)
+@pytest.mark.parametrize("answer", [Response("Kommunens startsida"), Response("Finns inte", 404)], ids=str)
 def test_rule_k20_somebody_elses_page_at_the_address_says_nothing_of_the_board(served, answer):
     with serve_wsgi(answer) as other:
         app, listening = served(f"http://127.0.0.1:{other.server_port}")
@@ -105,10 +103,7 @@ def test_rule_k20_somebody_elses_page_at_the_address_says_nothing_of_the_board(s
 
 @pytest.mark.parametrize(
     "answer",
-    [
-        Response("Bad gateway", 502),
-        Response('<a href="/anslagstavla/flode.xml">En anslagstavla utan anslagen</a>'),
-    ],
+    [Response("Bad gateway", 502), Response('<a href="/anslagstavla/flode.xml">En anslagstavla utan anslagen</a>')],
 )
 def test_rule_k20_an_address_that_keeps_the_board_from_the_public_is_not_noted(served, answer):
     with serve_wsgi(answer) as proxy:
@@ -164,7 +159,4 @@ def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones
 def test_rule_k20_a_server_that_does_not_answer_itself_proves_nothing():
     with socket.socket() as silent:  # has its port, and does not listen
         silent.bind(("127.0.0.1", 0))
-        assert (
-            proving.probe_local_socket(silent, "https://klubba.example", [1])
-            is proving.ProbeResult.UNKNOWN
-        )
+        assert proving.probe_local_socket(silent, "https://klubba.example", [1]) is proving.ProbeResult.UNKNOWN

@@ -59,12 +59,7 @@ def submit_answer(db_session):
     def submit(user, question, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
         credentials = {"password": PASSWORD, "code": code_for(db_session, user)} | values
         services.record_answer(
-            db_session,
-            actor=actor_for(user),
-            decision_id=question.id,
-            form=form,
-            matter=matter,
-            **credentials,
+            db_session, actor=actor_for(user), decision_id=question.id, form=form, matter=matter, **credentials
         )
         return db_session.get_one(PerCapsulamDecision, question.id)
 

@@ -62,9 +62,7 @@ def test_rule_pc_what_is_sent_is_frozen(db_session, director, sent_question):
     facts = QuestionFacts(**FACTS)
     assert_refused(
         "per_capsulam.frozen",
-        lambda: services.edit_question(
-            db_session, actor=director, decision_id=sent_question.id, facts=facts
-        ),
+        lambda: services.edit_question(db_session, actor=director, decision_id=sent_question.id, facts=facts),
     )
     for statement in (
         f"UPDATE per_capsulam_decision SET heading = 'Annat' WHERE id = {sent_question.id}",
@@ -79,20 +77,13 @@ def test_rule_pc_what_is_sent_is_frozen(db_session, director, sent_question):
 
 def test_rule_pc_incomplete_question_cannot_be_sent(db_session, director, draft):
     question = draft(clauses=[], deadline=date(2017, 2, 15))
-    assert services.list_blockers(db_session, question) == [
-        "per_capsulam.no_clauses",
-        "per_capsulam.deadline_near",
-    ]
+    assert services.list_blockers(db_session, question) == ["per_capsulam.no_clauses", "per_capsulam.deadline_near"]
     error = assert_refused(
         "transition.blocked",
-        lambda: services.send_question(
-            db_session, actor=director, decision_id=question.id, nobody_recused=False
-        ),
+        lambda: services.send_question(db_session, actor=director, decision_id=question.id, nobody_recused=False),
     )
     assert "per_capsulam.recusal" in error.details["reasons"]
-    services.edit_question(
-        db_session, actor=director, decision_id=question.id, facts=QuestionFacts(**FACTS)
-    )
+    services.edit_question(db_session, actor=director, decision_id=question.id, facts=QuestionFacts(**FACTS))
     assert services.list_blockers(db_session, question) == []
 
 
@@ -110,27 +101,16 @@ def test_a_paper_is_part_of_what_is_frozen(db_session, director, draft):
     services.send_question(db_session, **values, nobody_recused=True)
     assert paper.title == "Ansökan"
     assert paper.file_version.sha256 in question.frozen
-    assert_refused(
-        "per_capsulam.frozen",
-        lambda: services.remove_paper(db_session, **values, paper_id=paper.id),
-    )
+    assert_refused("per_capsulam.frozen", lambda: services.remove_paper(db_session, **values, paper_id=paper.id))
 
 
-def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
-    db_session, world, sent_question, submit_answer, outbox
-):
+def test_rule_pc_all_answers_decide_and_the_votes_are_printed(db_session, world, sent_question, submit_answer, outbox):
     *first, last = world.board_users[REGULARS]
     for user in first:
         assert submit_answer(user, sent_question).state is PcState.ASKED
-    question = submit_answer(
-        last, sent_question, matter=MatterAnswer.NO, statement="Inom kommunens egen ram."
-    )
+    question = submit_answer(last, sent_question, matter=MatterAnswer.NO, statement="Inom kommunens egen ram.")
 
-    assert (question.state, question.label, question.carried) == (
-        PcState.DECIDED,
-        "Per capsulam 1/2017",
-        True,
-    )
+    assert (question.state, question.label, question.carried) == (PcState.DECIDED, "Per capsulam 1/2017", True)
     context = question.file_version.data
     assert context["utfall"].endswith("I saken svarade de 4 ja och 1 nej.")
     assert [row["sak"] for row in context["svar"]] == ["Ja", "Ja", "Ja", "Ja", "Nej"]
@@ -139,9 +119,7 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     (record,) = register.list_records(db_session, question.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
     assert sealing.find_export(db_session, question.file_version_id, sealed=True) is not None
-    rows = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=date(2017, 2, 24)
-    )
+    rows = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=date(2017, 2, 24))
     assert [row.heading for row in rows] == [f"{question.label}, {question.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body
     assert [row.id for row in queries.list_for_case(db_session, question.case_id)] == [question.id]
@@ -163,8 +141,7 @@ def test_a_proposal_that_falls_is_a_decision_too(db_session, world, sent_questio
 
 
 @pytest.mark.parametrize(
-    ("form", "because"),
-    [(FormAnswer.NO, "sade nej till formen"), (FormAnswer.RECUSED, "är jävig")],
+    ("form", "because"), [(FormAnswer.NO, "sade nej till formen"), (FormAnswer.RECUSED, "är jävig")]
 )
 def test_rule_pc_one_no_to_the_form_stops_the_question_and_notifies_everybody(
     db_session, world, sent_question, submit_answer, outbox, form, because
@@ -176,29 +153,15 @@ def test_rule_pc_one_no_to_the_form_stops_the_question_and_notifies_everybody(
     emails = outbox()[5:]
     assert len(emails) == 7  # five regulars and the office
     assert "kort sammanträde på distans" in emails[0].body
-    assert_refused(
-        "per_capsulam.not_asked", lambda: submit_answer(world.board_users[2], sent_question)
-    )
+    assert_refused("per_capsulam.not_asked", lambda: submit_answer(world.board_users[2], sent_question))
 
 
-def test_rule_pc_only_voters_may_answer_and_only_once(
-    db_session, world, sent_question, submit_answer
-):
+def test_rule_pc_only_voters_may_answer_and_only_once(db_session, world, sent_question, submit_answer):
     submit_answer(world.board_users[0], sent_question)
-    assert_refused(
-        "per_capsulam.answered", lambda: submit_answer(world.board_users[0], sent_question)
-    )
-    assert_refused(
-        "per_capsulam.not_a_voter", lambda: submit_answer(world.board_users[5], sent_question)
-    )
-    assert_refused(
-        "per_capsulam.no_matter",
-        lambda: submit_answer(world.board_users[1], sent_question, matter=None),
-    )
-    assert_refused(
-        "accounts.wrong_code",
-        lambda: submit_answer(world.board_users[1], sent_question, code="000000"),
-    )
+    assert_refused("per_capsulam.answered", lambda: submit_answer(world.board_users[0], sent_question))
+    assert_refused("per_capsulam.not_a_voter", lambda: submit_answer(world.board_users[5], sent_question))
+    assert_refused("per_capsulam.no_matter", lambda: submit_answer(world.board_users[1], sent_question, matter=None))
+    assert_refused("accounts.wrong_code", lambda: submit_answer(world.board_users[1], sent_question, code="000000"))
     first = sent_question.voters[0].id
     for values in (
         f"{sent_question.id}, {first}, '{sent_question.frozen_sha256}', 'yes', 'yes'",  # twice
@@ -237,14 +200,9 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
         db_session, actor.user_id, purpose=Purpose.SIGN, bound_to=sent_question.frozen_sha256
     )
     assertion = key.get(options)
-    assert_refused(
-        "accounts.passkey_lapsed", lambda: submit_answer(user, other, assertion=assertion)
-    )
+    assert_refused("accounts.passkey_lapsed", lambda: submit_answer(user, other, assertion=assertion))
     submit_answer(user, sent_question, assertion=assertion)
-    assert (
-        queries.get_question(db_session, sent_question.id).answers[0].assurance
-        == "password_passkey"
-    )
+    assert queries.get_question(db_session, sent_question.id).answers[0].assurance == "password_passkey"
 
 
 def test_non_responders_are_reminded_once_and_then_the_question_lapses(
@@ -281,9 +239,7 @@ def test_question_in_an_existing_case_opens_no_new_case(db_session, director, dr
 
 
 def test_worker_leaves_a_question_that_was_withdrawn_meanwhile(db_session, director, sent_question):
-    services.withdraw_question(
-        db_session, actor=director, decision_id=sent_question.id, reason="Fel."
-    )
+    services.withdraw_question(db_session, actor=director, decision_id=sent_question.id, reason="Fel.")
     services._advance_question(db_session, sent_question.id)
     assert sent_question.state is PcState.WITHDRAWN
 
@@ -299,18 +255,12 @@ def test_non_responder_without_an_email_address_gets_no_reminder(
     assert len(outbox()) == 5  # nowhere to send it
 
 
-def test_withdrawing_a_question_requires_a_reason(
-    db_session, director, draft, sent_question, outbox
-):
+def test_withdrawing_a_question_requires_a_reason(db_session, director, draft, sent_question, outbox):
     assert_refused(
         "per_capsulam.no_withdrawal_reason",
-        lambda: services.withdraw_question(
-            db_session, actor=director, decision_id=sent_question.id, reason=" "
-        ),
+        lambda: services.withdraw_question(db_session, actor=director, decision_id=sent_question.id, reason=" "),
     )
-    services.withdraw_question(
-        db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp "
-    )
+    services.withdraw_question(db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp ")
     assert sent_question.state is PcState.WITHDRAWN
     assert "Fel belopp. Inget beslut har fattats." in outbox()[-1].body
     before = len(outbox())
@@ -326,21 +276,12 @@ def answer_yes_by_all(world, sent_question, submit_answer):
 
 def take_up(db_session, director, world):
     meeting = make.create_meeting(db_session, world)
-    (row,) = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=meeting.held_on
-    )
+    (row,) = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
     item = waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=row.id)
     agenda_services.enqueue_matter(
-        db_session,
-        actor=director,
-        body_id=world.board.id,
-        reason="wished",
-        kind="decision",
-        heading="Annat",
+        db_session, actor=director, body_id=world.board.id, reason="wished", kind="decision", heading="Annat"
     )
-    wished = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=meeting.held_on
-    )[-1]
+    wished = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
     waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.summon_and_open(db_session, world, meeting)
     return meeting, item
@@ -363,9 +304,7 @@ def test_rule_pc_untreated_decision_stays_unreported(
 ):
     question = answer_yes_by_all(world, sent_question, submit_answer)
     meeting, item = take_up(db_session, director, world)
-    statement = select(Paragraph).where(
-        Paragraph.meeting_id == meeting.id, Paragraph.agenda_item_id == item.id
-    )
+    statement = select(Paragraph).where(Paragraph.meeting_id == meeting.id, Paragraph.agenda_item_id == item.id)
     paragraph = db_session.scalars(statement).one()
     if outcome:
         paragraph.outcome = outcome
@@ -377,11 +316,7 @@ def test_rule_pc_untreated_decision_stays_unreported(
 
 class TestVerifying:
     def findings(self, db_session):
-        return [
-            finding.sentence
-            for verified in services.verify_answers(db_session)
-            for finding in verified.findings
-        ]
+        return [finding.sentence for verified in services.verify_answers(db_session) for finding in verified.findings]
 
     def test_untouched_questions_verify_without_findings(
         self, db_session, world, director, draft, sent_question, submit_answer
@@ -396,17 +331,11 @@ class TestVerifying:
         assert self.findings(db_session) == []
         assert services.verify_answers in list(audit_chain.verifications)
 
-    def test_a_changed_question_and_a_lost_document_are_named(
-        self, db_session, world, director, draft, submit_answer
-    ):
+    def test_a_changed_question_and_a_lost_document_are_named(self, db_session, world, director, draft, submit_answer):
         question = draft()
-        services.add_paper(
-            db_session, actor=director, decision_id=question.id, filename="A.pdf", content=PDF
-        )
+        services.add_paper(db_session, actor=director, decision_id=question.id, filename="A.pdf", content=PDF)
         db_session.expire_all()
-        services.send_question(
-            db_session, actor=director, decision_id=question.id, nobody_recused=True
-        )
+        services.send_question(db_session, actor=director, decision_id=question.id, nobody_recused=True)
         answer_yes_by_all(world, question, submit_answer)
 
         get_stored_path(question.file_version.sha256).unlink()

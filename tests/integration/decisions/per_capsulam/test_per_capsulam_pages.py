@@ -27,9 +27,7 @@ FORM = {
 PDF = b"%PDF-1.4\n%%EOF\n"
 
 
-def test_rule_pc_pages_warn_and_block_new_questions_while_the_form_is_off(
-    office, db_session, world
-):
+def test_rule_pc_pages_warn_and_block_new_questions_while_the_form_is_off(office, db_session, world):
     db_session.get_one(Setting, "per_capsulam").value = False
     page = office.get(PATH)
     assert "Formen är rättsligt osäker" in page.words
@@ -57,22 +55,16 @@ def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session,
     assert office.post(f"{question_url}/andra", data=FORM | {"do": "add"}).status_code == 200
     assert office.post(f"{question_url}/andra", data=FORM | {"heading": ""}).status_code == 422
     stale_form = office.get(f"{question_url}/skicka").form() | {"nobody_recused": "y"}
+    assert office.post(f"{question_url}/andra", data=FORM | {"background": "Oläst"}).location == question_url
     assert (
-        office.post(f"{question_url}/andra", data=FORM | {"background": "Oläst"}).location
-        == question_url
-    )
-    assert (
-        "Åtgärden utfördes inte"
-        in office.post(f"{question_url}/skicka", data=stale_form, follow_redirects=True).words
+        "Åtgärden utfördes inte" in office.post(f"{question_url}/skicka", data=stale_form, follow_redirects=True).words
     )
     assert "Granska och skicka frågan" in office.get(question_url).words
     assert "Ersättare svarar inte" in office.get(f"{question_url}/skicka").words
     refused = office.post(f"{question_url}/skicka", data={})
     assert refused.status_code == 422
     assert "ingen ordinarie ledamot är jävig" in refused.words
-    assert (
-        office.post(f"{question_url}/skicka", data={"nobody_recused": "y"}).location == question_url
-    )
+    assert office.post(f"{question_url}/skicka", data={"nobody_recused": "y"}).location == question_url
     for after in ("andra", "handlingar", "skicka"):
         assert office.get(f"{question_url}/{after}").location == question_url
     assert office.get(f"{question_url}/beslut.docx").location == question_url
@@ -81,9 +73,7 @@ def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session,
     assert office.get(f"{question_url}/svara").status_code == 403
 
 
-def test_rule_pc_from_the_question_to_the_decision(
-    office, new_client, sign_in, db_session, world, sent_question
-):
+def test_rule_pc_from_the_question_to_the_decision(office, new_client, sign_in, db_session, world, sent_question):
     question_url = f"{PATH}/{sent_question.id}"
     for number, user in enumerate(world.board_users[:5]):
         voter_browser = new_client()
@@ -95,16 +85,8 @@ def test_rule_pc_from_the_question_to_the_decision(
         code = code_for(db_session, user)
         values = {"form": "yes", "matter": "yes", "password": PASSWORD, "code": code}
         if number == 0:
-            assert (
-                voter_browser.post(f"{question_url}/svara", data=values | {"code": ""}).status_code
-                == 422
-            )
-            assert (
-                voter_browser.post(
-                    f"{question_url}/svara", data=values | {"matter": ""}
-                ).status_code
-                == 422
-            )
+            assert voter_browser.post(f"{question_url}/svara", data=values | {"code": ""}).status_code == 422
+            assert voter_browser.post(f"{question_url}/svara", data=values | {"matter": ""}).status_code == 422
         assert voter_browser.post(f"{question_url}/svara", data=values).location == question_url
         assert "Ja till formen" in voter_browser.get(question_url).words
         assert voter_browser.get(f"{question_url}/svara").location == question_url or number < 4
@@ -125,10 +107,7 @@ def test_question_is_withdrawn_on_its_page(office, db_session, sent_question):
     question_url = f"{PATH}/{sent_question.id}"
     assert "får veta det" in office.get(f"{question_url}/aterta").words
     assert office.post(f"{question_url}/aterta", data={"reason": ""}).status_code == 422
-    assert (
-        office.post(f"{question_url}/aterta", data={"reason": "Fel belopp."}).location
-        == question_url
-    )
+    assert office.post(f"{question_url}/aterta", data={"reason": "Fel belopp."}).location == question_url
     page = office.get(question_url)
     assert "Återtaget" in page.words
     assert "Planera ett sammanträde" in page.words
@@ -145,9 +124,7 @@ def test_only_the_office_sees_a_draft(client, sign_in, db_session, world, draft)
 
 
 @pytest.mark.parametrize("role", [Role.APPLICANT, Role.MEMBER])
-def test_applicants_and_group_members_may_not_see_questions(
-    client, sign_in, world, sent_question, role
-):
+def test_applicants_and_group_members_may_not_see_questions(client, sign_in, world, sent_question, role):
     sign_in(client, role)
     for address in (PATH, f"{PATH}/{sent_question.id}", f"{PATH}/{sent_question.id}/svara"):
         assert client.get(address).status_code == 403

@@ -36,18 +36,12 @@ def end_seat(db_session):
 def appoint(db_session, world):
     """``appoint("Per Ny", member)`` seats somebody from today, with a login."""
 
-    def create_holder(
-        name: str, member: int, role: Role = Role.REGULAR, *, login: bool = True
-    ) -> User:
+    def create_holder(name: str, member: int, role: Role = Role.REGULAR, *, login: bool = True) -> User:
         email = f"{name.split(maxsplit=1)[0].lower()}@alvbygden.example"
         person = create_person(db_session, name, email=email)
         place = {"body": world.board, "member": world.members[member]}
         create_seat(db_session, person, role, **place, valid_from=TODAY)
-        return (
-            create_login(db_session, person, password=None)
-            if not login
-            else create_login(db_session, person)
-        )
+        return create_login(db_session, person, password=None) if not login else create_login(db_session, person)
 
     return create_holder
 
@@ -71,9 +65,7 @@ def test_rule_pc_a_successor_is_asked_and_answers_instead(
     assert (mail.recipient, mail.heading) == (successor.person.email, EMAIL_SUBJECT)
     assert "Du svarar i stället för Mats Lundvall, vars uppdrag har upphört." in mail.body
     for user in staying:
-        assert (
-            submit_answer(user, sent_question).state is PcState.ASKED
-        )  # the answer of who has left counts no more
+        assert submit_answer(user, sent_question).state is PcState.ASKED  # the answer of who has left counts no more
     with pytest.raises(DomainError, match="not_a_voter"):
         submit_answer(leaving, sent_question)
     question = submit_answer(successor, sent_question)
@@ -81,10 +73,7 @@ def test_rule_pc_a_successor_is_asked_and_answers_instead(
     assert question.state is PcState.DECIDED
     context = question.file_version.data
     names = [row["namn"] for row in context["svar"]]
-    assert names == [
-        *(f"{u.person.name}, {_role(n)}" for n, u in enumerate(staying)),
-        "Per Ny, ledamot",
-    ]
+    assert names == [*(f"{u.person.name}, {_role(n)}" for n, u in enumerate(staying)), "Per Ny, ledamot"]
     assert context["utfall"] == (
         "Alla 5 ordinarie ledamöter har svarat och godtagit formen. I saken svarade de 5 ja och 0 "
         "nej. Per Ny svarade i stället för Mats Lundvall, vars uppdrag hade upphört. Svaret från "
@@ -119,27 +108,20 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
     ):
         with pytest.raises(DomainError, match=code):
             services.call_in_substitute(db_session, **values, voter_id=voter, person_id=person)
-    services.call_in_substitute(
-        db_session, **values, voter_id=place.id, person_id=substitute.person_id
-    )
+    services.call_in_substitute(db_session, **values, voter_id=place.id, person_id=substitute.person_id)
 
     assert recipients(outbox()[before:]) == [substitute.person.email]
     question = submit_answer(substitute, sent_question)
     assert question.state is PcState.DECIDED
     context = question.file_version.data
     assert context["svar"][-1]["namn"] == f"{substitute.person.name}, ersättare"
-    assert (
-        "varje ordinarie ledamot, eller en ersättare på ledig plats, har svarat"
-        in context["formen"]
-    )
+    assert "varje ordinarie ledamot, eller en ersättare på ledig plats, har svarat" in context["formen"]
     assert context["utfall"].startswith("Alla 5 tillfrågade har svarat")
     with pytest.raises(DomainError, match="not_asked"):
         services.call_in_substitute(db_session, **values, voter_id=place.id, person_id=1)
 
 
-def test_a_substitute_without_a_login_is_named_and_not_called_in(
-    db_session, world, director, sent_question, end_seat
-):
+def test_a_substitute_without_a_login_is_named_and_not_called_in(db_session, world, director, sent_question, end_seat):
     end_seat(world.board_users[4])
     substitute = world.board_users[9]
     substitute.password_hash = None
@@ -156,16 +138,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
 
 
 def test_the_successor_comes_before_the_substitute_who_was_called_in(
-    db_session,
-    world,
-    director,
-    sent_question,
-    submit_answer,
-    end_seat,
-    appoint,
-    outbox,
-    client,
-    sign_in,
+    db_session, world, director, sent_question, submit_answer, end_seat, appoint, outbox, client, sign_in
 ):
     leaving, substitute = world.board_users[4], world.board_users[5]  # of another member
     end_seat(leaving)
@@ -212,9 +185,7 @@ def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
     assert [voter.name for voter in sent_question.holders if voter.leads] == ["Bea Ek"]
 
 
-def test_new_holder_of_a_vacant_seat_is_asked_too(
-    db_session, world, sent_question, appoint, outbox
-):
+def test_new_holder_of_a_vacant_seat_is_asked_too(db_session, world, sent_question, appoint, outbox):
     new = appoint("Per Ny", 4)
     services.watch_deadlines(db_session)
     assert [voter.name for voter in sent_question.holders][5:] == ["Per Ny"]
@@ -253,9 +224,7 @@ def test_a_seat_that_was_ended_by_mistake_is_given_back_with_its_answer(
     assert sent_question.state is PcState.DECIDED
 
 
-def test_rule_f14_the_chair_of_the_day_breaks_a_tie(
-    db_session, world, sent_question, submit_answer, end_seat
-):
+def test_rule_f14_the_chair_of_the_day_breaks_a_tie(db_session, world, sent_question, submit_answer, end_seat):
     chair, vice, *_others = world.board_users[:5]
     for user, role in ((chair, Role.REGULAR), (vice, Role.CHAIR)):
         seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
@@ -286,9 +255,7 @@ def test_lapsed_question_records_missing_answers_and_vacant_places(
     )
 
 
-def test_unreachable_members_are_named_before_a_question_is_sent(
-    db_session, world, office, director, draft
-):
+def test_unreachable_members_are_named_before_a_question_is_sent(db_session, world, office, director, draft):
     world.board_users[2].password_hash = None
     world.board_users[3].person.email = ""
     db_session.flush()
@@ -302,16 +269,7 @@ def test_unreachable_members_are_named_before_a_question_is_sent(
 
 class TestThePages:
     def test_former_member_sees_what_leaving_means_for_their_answer(
-        self,
-        db_session,
-        world,
-        sent_question,
-        submit_answer,
-        end_seat,
-        appoint,
-        new_client,
-        sign_in,
-        director,
+        self, db_session, world, sent_question, submit_answer, end_seat, appoint, new_client, sign_in, director
     ):
         question_url = f"{PATH}/{sent_question.id}"
         silent, answered = world.board_users[3:5]
@@ -326,17 +284,12 @@ class TestThePages:
         assert "Kansliet ser till att någon svarar i stället för dig." in page.words
         assert browsers[silent].get(f"{question_url}/svara").location == question_url
         assert "Svara på frågan" not in browsers[silent].get("/oversikt").words
-        assert (
-            "räknas inte, eftersom ditt uppdrag upphörde"
-            in browsers[answered].get(question_url).words
-        )
+        assert "räknas inte, eftersom ditt uppdrag upphörde" in browsers[answered].get(question_url).words
 
         appoint("Per Ny", 3)
         services.watch_deadlines(db_session)
         assert "Per Ny svarar i stället för dig." in browsers[silent].get(question_url).words
-        services.withdraw_question(
-            db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp."
-        )
+        services.withdraw_question(db_session, actor=director, decision_id=sent_question.id, reason="Fel belopp.")
         assert "Fel belopp. Inget beslut har fattats." in browsers[silent].get(question_url).words
 
     def test_member_who_leaves_after_the_decision_sees_that_the_answer_counted(
@@ -366,10 +319,7 @@ class TestThePages:
         substitute = world.board_users[9]  # of the same member
         assert first.get("value") == str(substitute.person_id)
         assert office.post(call_in_url, data={}).status_code == 422
-        assert (
-            office.post(call_in_url, data={"person_id": first.get("value")}).location
-            == question_url
-        )
+        assert office.post(call_in_url, data={"person_id": first.get("value")}).location == question_url
 
         assert task not in office.get("/oversikt/att-gora").words
         assert office.get(call_in_url).location == question_url
@@ -379,18 +329,14 @@ class TestThePages:
         assert "Svara på frågan per capsulam" in substitute_browser.get("/oversikt").words
         assert substitute_browser.get(f"{question_url}/svara").status_code == 200
 
-    def test_the_office_sees_who_is_new_and_lacks_a_login(
-        self, world, office, sent_question, end_seat, appoint
-    ):
+    def test_the_office_sees_who_is_new_and_lacks_a_login(self, world, office, sent_question, end_seat, appoint):
         end_seat(world.board_users[4])
         appoint("Per Ny", 4, login=False)
         assert "Se till att Per Ny kan svara på frågan" in office.get("/oversikt/att-gora").words
         page = office.get(f"{PATH}/{sent_question.id}")
         assert "Per Ny är ny i styrelsen men saknar konto." in page.words
 
-    def test_new_member_with_a_login_creates_no_office_task(
-        self, world, office, sent_question, end_seat, appoint
-    ):
+    def test_new_member_with_a_login_creates_no_office_task(self, world, office, sent_question, end_seat, appoint):
         end_seat(world.board_users[4])
         appoint("Per Ny", 4)
         assert "per capsulam" not in office.get("/oversikt/att-gora").words
@@ -404,17 +350,13 @@ class TestThePages:
         assert "Det finns ingen ersättare som kan svara." in page.words
 
 
-def test_a_no_to_the_form_stops_the_question_also_when_a_place_is_empty(
-    world, sent_question, submit_answer, end_seat
-):
+def test_a_no_to_the_form_stops_the_question_also_when_a_place_is_empty(world, sent_question, submit_answer, end_seat):
     end_seat(world.board_users[4])
     question = submit_answer(world.chair, sent_question, form=FormAnswer.NO, matter=None)
     assert question.state is PcState.STOPPED
 
 
-def test_rule_pc_seat_vacant_from_the_start_is_mentioned(
-    db_session, world, director, draft, submit_answer, office
-):
+def test_rule_pc_seat_vacant_from_the_start_is_mentioned(db_session, world, director, draft, submit_answer, office):
     question = draft()
     db_session.merge(Setting(name="board_seats", value=6, changed_at=question.created_at))
     assert "Styrelsen har en vakant plats" in office.get(f"{PATH}/{question.id}/skicka").words

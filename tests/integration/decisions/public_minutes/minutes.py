@@ -15,8 +15,7 @@ from tests.support.kept import cached_factory
 
 SECRET = "811228-9874"
 SENSITIVE_TEXT = (
-    f"Anna Persson, {SECRET}, nås på 070-123 45 67 eller anna.persson@post.example. "
-    "Hon bor på Strandvägen 4."
+    f"Anna Persson, {SECRET}, nås på 070-123 45 67 eller anna.persson@post.example. Hon bor på Strandvägen 4."
 )
 PLACE = 4  # the index of the § that the tests write in
 
@@ -29,9 +28,7 @@ def draft_with_background(
     paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[PLACE]
     actor = cycle.office(world)
     if doors:
-        outcomes.set_closed_doors(
-            session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, closed=True
-        )
+        outcomes.set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, closed=True)
         paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[PLACE]
     writing.save_paragraph(
         session,
@@ -67,6 +64,4 @@ def catch_error(service, *args, **values):
 def decide(session, office, meeting, kind, verdict, **texts):
     review = public_minutes.load_masking_review(session, meeting.id)
     key = next(finding.key for finding in review.left if finding.kind is kind)
-    public_minutes.decide_finding(
-        session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **texts
-    )
+    public_minutes.decide_finding(session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **texts)

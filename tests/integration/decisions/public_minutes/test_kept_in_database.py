@@ -40,20 +40,14 @@ def published(minutes, decide_all, publish):
 def test_rule_o5_the_database_refuses_to_publish_what_is_not_attested(db_session, world, published):
     _, published_version = published
     _, waiting = cycle.create_frozen_minutes(db_session, world, cycle.HELD.replace(day=25))
-    voided, void = cycle.create_frozen_minutes(
-        db_session, world, cycle.HELD.replace(month=12, day=2)
-    )
+    voided, void = cycle.create_frozen_minutes(db_session, world, cycle.HELD.replace(month=12, day=2))
     from app.meetings.minutes import services as minutes_services
 
-    minutes_services.unlock_minutes(
-        db_session, actor=cycle.office(world), meeting=voided, reason="Fel"
-    )
+    minutes_services.unlock_minutes(db_session, actor=cycle.office(world), meeting=voided, reason="Fel")
     db_session.flush()
 
     for version in (waiting, void):
-        row = copy_columns(
-            published_version, id=99, minutes_version_id=version.id, number=1, supersedes_id=None
-        )
+        row = copy_columns(published_version, id=99, minutes_version_id=version.id, number=1, supersedes_id=None)
         assert is_rejected_by_database(db_session, insert(PublishedVersion).values(row))
     again = copy_columns(published_version, id=99, number=2, supersedes_id=published_version.id)
     assert not is_rejected_by_database(db_session, insert(PublishedVersion).values(again))
@@ -63,9 +57,7 @@ def test_rule_gdpr_the_database_keeps_what_was_published_and_decided(db_session,
     _, version = published
 
     for column, value in {"data": {}, "sha256": "0" * 64, "number": 7, "published_by": "X"}.items():
-        assert is_rejected_by_database(
-            db_session, update(PublishedVersion).values({column: value})
-        ), column
+        assert is_rejected_by_database(db_session, update(PublishedVersion).values({column: value})), column
     for model in (PublishedVersion, PublishedParagraph, Masking):
         assert is_rejected_by_database(db_session, delete(model)), model
     assert is_rejected_by_database(db_session, update(PublishedParagraph).values(text="annat"))
@@ -73,9 +65,7 @@ def test_rule_gdpr_the_database_keeps_what_was_published_and_decided(db_session,
     assert version.number == 1
 
 
-def test_rule_gdpr_database_rejects_maskings_without_reason_provision_or_valid_span(
-    db_session, published
-):
+def test_rule_gdpr_database_rejects_maskings_without_reason_provision_or_valid_span(db_session, published):
     _, version = published
     base = {
         "minutes_version_id": version.minutes_version_id,
@@ -113,12 +103,9 @@ def test_database_rejects_reverting_an_unpublication(db_session, office, publish
     db_session.flush()
 
     assert is_rejected_by_database(
-        db_session,
-        update(PublishedVersion).values(unpublished_at=None, unpublish_reason=""),
+        db_session, update(PublishedVersion).values(unpublished_at=None, unpublish_reason="")
     )
-    assert is_rejected_by_database(
-        db_session, update(PublishedVersion).values(unpublish_reason="Annat")
-    )
+    assert is_rejected_by_database(db_session, update(PublishedVersion).values(unpublish_reason="Annat"))
     assert version.unpublished_at is not None
 
 
@@ -128,8 +115,7 @@ def _without_triggers(session, table):
         session.execute(text(f"ALTER TABLE {table} DISABLE TRIGGER USER"))
         return
     names = session.execute(
-        text("SELECT name FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :t"),
-        {"t": table},
+        text("SELECT name FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :t"), {"t": table}
     ).scalars()
     for name in list(names):
         session.execute(text(f"DROP TRIGGER {name}"))

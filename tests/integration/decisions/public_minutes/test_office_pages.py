@@ -33,9 +33,7 @@ def publish(browser):
     return browser.post(f"{PAGE}/forhandsgranska", data=preview.form())
 
 
-def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(
-    browser, client, db_session, minutes
-):
+def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(browser, client, db_session, minutes):
     minutes(SENSITIVE_TEXT)
     page = browser.get(PAGE)
     assert "3 av 3 kvar att pröva" in page.words
@@ -69,9 +67,7 @@ def test_leaving_a_finding_visible_requires_a_reason(browser, minutes):
     refused = browser.post(address, data={"verdict": "stand"})
     assert refused.status_code == 422
     assert "Skriv varför uppgiften kan stå kvar." in refused.words
-    accepted = browser.post(
-        address, data={"verdict": "stand", f"f{mark}-reason": "Kansliets växel"}
-    )
+    accepted = browser.post(address, data={"verdict": "stand", f"f{mark}-reason": "Kansliets växel"})
     assert accepted.status_code == 303
     page = browser.post(address, data={"verdict": "mask"}, follow_redirects=True)  # an older page
     assert "är redan prövad" in page.words
@@ -105,9 +101,7 @@ def test_a_passage_is_masked_by_hand(browser, minutes):
     refused = browser.post(f"{PAGE}/maska", data=form)
     assert "Texten finns inte på det stället" in refused.words
     assert refused.value("hand-text") == "Storgatan"
-    assert (
-        browser.post(f"{PAGE}/maska", data=form | {"hand-text": "Strandvägen 4"}).status_code == 303
-    )
+    assert browser.post(f"{PAGE}/maska", data=form | {"hand-text": "Strandvägen 4"}).status_code == 303
     assert "[maskat: personuppgift]" in browser.get(f"{PAGE}/forhandsgranska").words
     front = form | {"hand-place": "front", "hand-text": "lokal Björnen"}
     assert browser.post(f"{PAGE}/maska", data=front).status_code == 303
@@ -138,9 +132,7 @@ def test_unpublishing_requires_a_reason(browser, client, minutes):
 
 
 @pytest.mark.parametrize("end", ["", "/forhandsgranska", "/avpublicera"])
-def test_rule_o5_there_is_nothing_to_publish_before_everybody_has_signed(
-    browser, db_session, world, end
-):
+def test_rule_o5_there_is_nothing_to_publish_before_everybody_has_signed(browser, db_session, world, end):
     cycle.create_frozen_minutes(db_session, world)
 
     assert browser.get(PAGE + end).status_code == 404
@@ -183,16 +175,7 @@ def test_publishing_page_stays_within_its_query_budget(browser, minutes, countin
     with counting() as statements:
         browser.get(PAGE)
 
-    assert (
-        len(
-            [
-                statement
-                for statement in statements
-                if statement.lstrip().upper().startswith("SELECT")
-            ]
-        )
-        <= 20
-    )
+    assert len([statement for statement in statements if statement.lstrip().upper().startswith("SELECT")]) <= 20
 
 
 def test_withdrawn_minutes_are_published_only_from_a_later_preview(browser, client, minutes):

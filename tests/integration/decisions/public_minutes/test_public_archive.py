@@ -119,19 +119,12 @@ def test_word_and_pdf_are_fetched_when_they_are_there(client, db_session, publis
     assert "Hämta som PDF" in client.get(PAGE).words
 
 
-def test_older_version_keeps_its_url_and_links_to_the_newer(
-    client, db_session, office, published, publish
-):
+def test_older_version_keeps_its_url_and_links_to_the_newer(client, db_session, office, published, publish):
     meeting, _ = published("Ring 0910-12 34 50.")
     key = services.load_masking_review(db_session, meeting.id).findings[0].key
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
     services.decide_finding(
-        db_session,
-        actor=office,
-        meeting_id=meeting.id,
-        key=key,
-        verdict="stand",
-        reason="Kansliets växel",
+        db_session, actor=office, meeting_id=meeting.id, key=key, verdict="stand", reason="Kansliets växel"
     )
     publish(meeting)
 
@@ -162,9 +155,7 @@ def test_rule_gdpr_what_is_no_longer_published_says_since_when_and_shows_nothing
     assert client.get("/protokoll/2016").status_code == 404
 
 
-def test_a_replaced_version_that_showed_more_leads_to_the_newer(
-    client, db_session, office, published, publish
-):
+def test_a_replaced_version_that_showed_more_leads_to_the_newer(client, db_session, office, published, publish):
     meeting, _ = published()
     services.mask_by_hand(
         db_session,
@@ -185,9 +176,7 @@ def test_a_replaced_version_that_showed_more_leads_to_the_newer(
     assert "Anna" not in client.get(PAGE).text
 
 
-def test_minutes_are_gone_at_midnight_of_their_last_day_before_the_worker_comes(
-    client, published, clock
-):
+def test_minutes_are_gone_at_midnight_of_their_last_day_before_the_worker_comes(client, published, clock):
     published(unpublish_on=date(2016, 12, 1))
     assert client.get(PAGE).status_code == 200
 
@@ -207,21 +196,14 @@ def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, publish
     assert "<mark>ÅTERGÅNG</mark>" in page.text
     assert f"{PAGE}#p-5" in {a.get("href") for a in page.tree.iter("a")}
     for secret in (SECRET, "070-123", "anna.persson"):
-        assert (
-            "Inget publicerat protokoll innehåller"
-            in client.get("/protokoll", query_string={"sok": secret}).words
-        )
+        assert "Inget publicerat protokoll innehåller" in client.get("/protokoll", query_string={"sok": secret}).words
     assert client.get("/protokoll?sok=%20").heading == "Protokoll"
     assert "innehåller ”återgång”" in client.get("/protokoll?sok=%00återgång").words
 
 
 @pytest.mark.both_databases
-def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_write_them(
-    client, published
-):
-    _, version = published(
-        "Hyran är 480\u00a0000 kr om året från den 3 maj 2016, och lokalen ligger vid torget."
-    )
+def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_write_them(client, published):
+    _, version = published("Hyran är 480\u00a0000 kr om året från den 3 maj 2016, och lokalen ligger vid torget.")
     year, serial = version.data["dnr"].split("/")
 
     for query, anchor in (
@@ -260,9 +242,7 @@ def test_public_pages_stay_within_their_query_budgets(client, published, countin
         client.get(address)
         with counting() as statements:
             client.get(address)
-        selects = [
-            statement for statement in statements if statement.lstrip().upper().startswith("SELECT")
-        ]
+        selects = [statement for statement in statements if statement.lstrip().upper().startswith("SELECT")]
         assert len(selects) <= most, (address, selects)
 
 
@@ -289,10 +269,7 @@ def test_rule_k20_the_watch_sees_a_notice_whose_minutes_are_published(app, db_se
     db_session.commit()
 
     with serve_wsgi(app) as server:
-        assert (
-            probe_public_url(f"http://127.0.0.1:{server.server_port}", [notice.id])
-            is ProbeResult.SHOWN
-        )
+        assert probe_public_url(f"http://127.0.0.1:{server.server_port}", [notice.id]) is ProbeResult.SHOWN
 
 
 def test_rule_unl_correction_is_flagged_at_once_and_printed_in_the_next_version(
@@ -301,9 +278,7 @@ def test_rule_unl_correction_is_flagged_at_once_and_printed_in_the_next_version(
     meeting, _ = published("Ingenting.")
     clock.stop("2016-12-05T10:00")
     add_correction(db_session, office, meeting, 5, was="31 mars 2017", should_be="31 mars 2018")
-    add_correction(
-        db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2
-    )
+    add_correction(db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2)
 
     (waiting,) = queries.list_awaiting_publication(db_session, date(2017, 1, 1))
     assert waiting.published
@@ -323,9 +298,7 @@ def test_rule_unl_correction_is_flagged_at_once_and_printed_in_the_next_version(
 def add_correction(session, office, meeting, number, *, was, should_be, **values):
     """Insert a rättelse directly, as the correction service would."""
     version = minutes_queries.find_current_version(session, meeting.id)
-    paragraph = next(
-        row for row in minutes_queries.list_paragraphs(session, meeting.id) if row.number == number
-    )
+    paragraph = next(row for row in minutes_queries.list_paragraphs(session, meeting.id) if row.number == number)
     session.add(
         Correction(
             meeting_id=meeting.id,
@@ -347,18 +320,10 @@ def add_correction(session, office, meeting, number, *, was, should_be, **values
 
 
 @pytest.mark.both_databases
-def test_cited_decision_resolves_to_the_url_of_its_published_paragraph(
-    app, db_session, minutes, decide_all, publish
-):
+def test_cited_decision_resolves_to_the_url_of_its_published_paragraph(app, db_session, minutes, decide_all, publish):
     meeting = minutes("Utan personuppgifter.")
-    case_id = next(
-        row.case_id
-        for row in cycle.load_minutes_facts(db_session, meeting).paragraphs
-        if row.case_id
-    )
-    [record] = [
-        row for row in register.list_records(db_session, case_id) if "Beslut" in row.content
-    ]
+    case_id = next(row.case_id for row in cycle.load_minutes_facts(db_session, meeting).paragraphs if row.case_id)
+    [record] = [row for row in register.list_records(db_session, case_id) if "Beslut" in row.content]
     label = record.content.partition("Beslut ")[2].partition(",")[0]
     cited = {DecisionCited(record.id, label)}
 
@@ -374,16 +339,10 @@ def test_cited_decision_resolves_to_the_url_of_its_published_paragraph(
     assert address == f"{PAGE}#p-{label.removeprefix('§ ')}"
 
 
-def test_rule_o3_case_marked_after_publishing_warns_the_office(
-    db_session, client, sign_in, published
-):
+def test_rule_o3_case_marked_after_publishing_warns_the_office(db_session, client, sign_in, published):
     meeting, _ = published("Utan personuppgifter.")
     sign_in(client, Role.ADMINISTRATOR)
-    case_id = next(
-        row.case_id
-        for row in cycle.load_minutes_facts(db_session, meeting).paragraphs
-        if row.case_id
-    )
+    case_id = next(row.case_id for row in cycle.load_minutes_facts(db_session, meeting).paragraphs if row.case_id)
     assert OFFICE not in client.get(f"/diarium/{case_id}").text
 
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", kernel_clock.today())

@@ -19,9 +19,7 @@ from tests.integration.decisions.public_minutes.minutes import (
 )
 
 
-def test_new_version_that_masks_more_unpublishes_the_earlier_one(
-    db_session, office, minutes, publish, decide_all
-):
+def test_new_version_that_masks_more_unpublishes_the_earlier_one(db_session, office, minutes, publish, decide_all):
     meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     first = publish(meeting)
@@ -42,9 +40,7 @@ def test_new_version_that_masks_more_unpublishes_the_earlier_one(
     assert second.word.document_id == first.word.document_id
 
 
-def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
-    db_session, office, minutes, publish, decide_all
-):
+def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(db_session, office, minutes, publish, decide_all):
     meeting = minutes("Ring 0910-12 34 50.")
     decide_all(meeting)
     first = publish(meeting)
@@ -62,15 +58,11 @@ def test_the_pdf_is_asked_for_when_the_minutes_are_published(db_session, minutes
     assert sealing.find_export(db_session, version.word_id, sealed=True) is not None
 
 
-def test_unpublishing_requires_a_reason_and_allows_republishing(
-    db_session, office, minutes, publish
-):
+def test_unpublishing_requires_a_reason_and_allows_republishing(db_session, office, minutes, publish):
     meeting = minutes("Ingenting.")
 
     def act(reason):
-        return services.unpublish_meeting(
-            db_session, actor=office, meeting_id=meeting.id, reason=reason
-        )
+        return services.unpublish_meeting(db_session, actor=office, meeting_id=meeting.id, reason=reason)
 
     assert catch_error(act, "Fel") == ("disclosure.not_published", None)
     version = publish(meeting)
@@ -117,9 +109,7 @@ def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes,
     version = publish(meeting)
 
     row = db_session.scalars(select(PublishedVersion)).one()
-    assert row.minutes_version.file_version.data["paragrafer"][PLACE]["bakgrund"] == [
-        {"stycke": "Ingenting."}
-    ]
+    assert row.minutes_version.file_version.data["paragrafer"][PLACE]["bakgrund"] == [{"stycke": "Ingenting."}]
     assert version.paragraphs == "§§ 1–8"
     assert len(version.published_paragraphs) == 8
 
@@ -127,10 +117,7 @@ def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes,
 def test_draft_minutes_cannot_be_loaded_for_masking(db_session, world):
     meeting = draft_with_background(db_session, world, "Ingenting.")
 
-    assert catch_error(services.load_masking_review, db_session, meeting.id) == (
-        "disclosure.not_attested",
-        None,
-    )
+    assert catch_error(services.load_masking_review, db_session, meeting.id) == ("disclosure.not_attested", None)
 
 
 def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish):

@@ -19,26 +19,15 @@ from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database.audit_log import AuditEntry
 from tests.factories import cycle
-from tests.integration.decisions.public_minutes.minutes import (
-    PLACE,
-    SECRET,
-    SENSITIVE_TEXT,
-    catch_error,
-    decide,
-)
+from tests.integration.decisions.public_minutes.minutes import PLACE, SECRET, SENSITIVE_TEXT, catch_error, decide
 
 PROVISION = "26 kap. 1 § OSL"
 
 
-def test_rule_o5_minutes_are_published_only_when_everybody_has_signed(
-    db_session, world, office, minutes
-):
+def test_rule_o5_minutes_are_published_only_when_everybody_has_signed(db_session, world, office, minutes):
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
 
-    assert catch_error(services.load_masking_review, db_session, meeting.id) == (
-        "disclosure.not_attested",
-        None,
-    )
+    assert catch_error(services.load_masking_review, db_session, meeting.id) == ("disclosure.not_attested", None)
 
 
 def test_rule_gdpr_everything_that_may_be_private_waits_for_a_person(db_session, office, minutes):
@@ -53,9 +42,7 @@ def test_rule_gdpr_everything_that_may_be_private_waits_for_a_person(db_session,
     assert {finding.where for finding in review.left} == {"§ 5, Bakgrund"}
 
 
-def test_rule_gdpr_nothing_is_published_while_anything_is_undecided(
-    db_session, office, minutes, publish
-):
+def test_rule_gdpr_nothing_is_published_while_anything_is_undecided(db_session, office, minutes, publish):
     meeting = minutes(SENSITIVE_TEXT)
 
     with pytest.raises(DomainError) as refused:
@@ -78,13 +65,8 @@ def test_rule_gdpr_leaving_a_finding_visible_needs_a_reason(db_session, office, 
         "disclosure.holds_masked",
         "reason",
     )
-    assert act(Kind.EMAIL, Verdict.STAND, reason=f"Hör till {SECRET}") == (
-        "disclosure.holds_number",
-        "reason",
-    )
-    decide(
-        db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets eget nummer"
-    )
+    assert act(Kind.EMAIL, Verdict.STAND, reason=f"Hör till {SECRET}") == ("disclosure.holds_number", "reason")
+    decide(db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets eget nummer")
     assert len(services.load_masking_review(db_session, meeting.id).left) == 2
 
 
@@ -93,24 +75,13 @@ def test_rule_gdpr_what_only_looks_like_a_personnummer_may_be_published_and_is_l
 ):
     meeting = minutes("Serienumret är 811228-9874.")
 
-    decide(
-        db_session,
-        office,
-        meeting,
-        Kind.PERSONAL_NUMBER,
-        Verdict.STAND,
-        reason="Det är ett serienummer",
-    )
+    decide(db_session, office, meeting, Kind.PERSONAL_NUMBER, Verdict.STAND, reason="Det är ett serienummer")
     version = publish(meeting)
 
     assert "811228-9874" in str(version.data)
     assert [verification.findings for verification in services.verify_published(db_session)] == [()]
     sentences = [entry.sentence for entry in db_session.scalars(select(AuditEntry))]
-    assert [
-        sentence
-        for sentence in sentences
-        if "lät ett personnummer stå kvar i § 5, Bakgrund" in sentence
-    ]
+    assert [sentence for sentence in sentences if "lät ett personnummer stå kvar i § 5, Bakgrund" in sentence]
 
 
 def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
@@ -133,15 +104,10 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
     secret = [SECRET, "070-123 45 67", "anna.persson@post.example", "Strandvägen"]
     word = files.read_content(version.word)
     with zipfile.ZipFile(BytesIO(word)) as package:
-        parts = "".join(
-            package.read(name).decode("utf-8", "replace") for name in package.namelist()
-        )
-    log = "".join(
-        f"{row.sentence} {row.details}" for row in db_session.scalars(select(AuditEntry)).all()
-    )
+        parts = "".join(package.read(name).decode("utf-8", "replace") for name in package.namelist())
+    log = "".join(f"{row.sentence} {row.details}" for row in db_session.scalars(select(AuditEntry)).all())
     rows = "".join(
-        f"{row.key} {row.path} {row.reason} {row.provision}"
-        for row in db_session.scalars(select(Masking)).all()
+        f"{row.key} {row.path} {row.reason} {row.provision}" for row in db_session.scalars(select(Masking)).all()
     )
     for text in (str(version.data), parts, log, rows):
         assert not [word for word in secret if word in text]
@@ -150,9 +116,7 @@ def test_rule_gdpr_no_masked_word_is_left_in_what_is_published_nor_in_the_log(
     assert "maskade ett personnummer i § 5, Bakgrund inför publiceringen" in log
 
 
-def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(
-    db_session, minutes, publish
-):
+def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(db_session, minutes, publish):
     version = publish(minutes("Ingenting."))
 
     with zipfile.ZipFile(BytesIO(files.read_content(version.word))) as package:
@@ -163,14 +127,11 @@ def test_rule_gdpr_the_word_file_says_its_title_and_language_and_nothing_else(
         settings = package.read("word/settings.xml").decode()
         dates = {entry.date_time for entry in package.infolist()}
     assert core.endswith(
-        "<dc:title>Protokoll 2016-11-18, §§ 1–8</dc:title>"
-        "<dc:language>sv-SE</dc:language></cp:coreProperties>"
+        "<dc:title>Protokoll 2016-11-18, §§ 1–8</dc:title><dc:language>sv-SE</dc:language></cp:coreProperties>"
     )
     assert app.endswith('extended-properties"/>')
     assert not [name for name in names if "custom" in name or "comment" in name or "people" in name]
-    assert not [
-        sign for sign in ("rsid", "w:ins ", "w:del ", "w:comment") if sign in text + settings
-    ]
+    assert not [sign for sign in ("rsid", "w:ins ", "w:del ", "w:comment") if sign in text + settings]
     assert dates == {(1980, 1, 1, 0, 0, 0)}
 
 
@@ -186,17 +147,13 @@ def test_rule_gdpr_signatures_are_replaced_by_a_text_line(db_session, minutes, p
     ]
 
 
-def test_rule_o3_a_paragraph_behind_closed_doors_is_masked_as_a_whole_or_tried(
-    db_session, office, minutes, publish
-):
+def test_rule_o3_a_paragraph_behind_closed_doors_is_masked_as_a_whole_or_tried(db_session, office, minutes, publish):
     meeting = minutes("Ärendet rör en enskild.", doors=True)
     (finding,) = services.load_masking_review(db_session, meeting.id).left
     assert finding.grounds == ("Ärendet behandlades inom stängda dörrar.",)
 
     def act(verdict, **words):
-        return catch_error(
-            decide, db_session, office, meeting, Kind.CONFIDENTIALITY, verdict, **words
-        )
+        return catch_error(decide, db_session, office, meeting, Kind.CONFIDENTIALITY, verdict, **words)
 
     assert act(Verdict.MASK) == ("disclosure.no_provision", "provision")
     assert act(Verdict.STAND) == ("disclosure.no_trial", "reason")
@@ -207,9 +164,7 @@ def test_rule_o3_a_paragraph_behind_closed_doors_is_masked_as_a_whole_or_tried(
     assert (paragraph["nummer"], paragraph["beslut"], paragraph["narvaro"]) == ("§ 5", [], [])
 
 
-def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
-    db_session, office, minutes, publish
-):
+def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(db_session, office, minutes, publish):
     meeting = minutes("Ingenting.")
     number = services.load_masking_review(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
     case = register_queries.get_case_by_number(db_session, number)
@@ -235,30 +190,19 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
     assert again.provision == "25 kap. 1 § OSL"
 
 
-def test_undone_decision_makes_the_finding_undecided_again(
-    db_session, office, minutes, publish, decide_all
-):
+def test_undone_decision_makes_the_finding_undecided_again(db_session, office, minutes, publish, decide_all):
     meeting = minutes(SENSITIVE_TEXT)
     decide_all(meeting)
     key = services.load_masking_review(db_session, meeting.id).findings[0].key
 
     services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
 
-    assert [
-        finding.key for finding in services.load_masking_review(db_session, meeting.id).left
-    ] == [key]
+    assert [finding.key for finding in services.load_masking_review(db_session, meeting.id).left] == [key]
     assert catch_error(publish, meeting) == ("disclosure.undecided", None)
-    again = catch_error(
-        services.undo_masking_decision, db_session, actor=office, meeting_id=meeting.id, key=key
-    )
+    again = catch_error(services.undo_masking_decision, db_session, actor=office, meeting_id=meeting.id, key=key)
     assert again == ("disclosure.unknown", None)
     unknown = catch_error(
-        services.decide_finding,
-        db_session,
-        actor=office,
-        meeting_id=meeting.id,
-        key="x",
-        verdict=Verdict.MASK,
+        services.decide_finding, db_session, actor=office, meeting_id=meeting.id, key="x", verdict=Verdict.MASK
     )
     assert unknown == ("disclosure.unknown", None)
 

@@ -102,9 +102,7 @@ def test_what_is_wrong_with_a_template_is_listed(run_documents_command, tmp_path
 
 def test_the_server_refuses_to_start_with_a_faulty_template(tmp_path, monkeypatch):
     shutil.copytree(services.TEMPLATES, tmp_path / "mallar")
-    (tmp_path / "mallar" / KALLELSE.template).write_bytes(
-        (services.TEMPLATES / PROTOKOLL.template).read_bytes()
-    )
+    (tmp_path / "mallar" / KALLELSE.template).write_bytes((services.TEMPLATES / PROTOKOLL.template).read_bytes())
     services.exit_on_invalid_templates()  # the delivered ones are in order
     monkeypatch.setattr(templates, "TEMPLATES", tmp_path / "mallar")
     with pytest.raises(SystemExit, match=r"meetings/kallelse\.docx: "):
@@ -144,7 +142,4 @@ def test_unusable_template_folder_gives_a_clear_error(run_documents_command, tmp
 
     command_run = run_documents_command("restyle", "protokoll")
 
-    assert (command_run.exit_code, command_run.output[:33]) == (
-        1,
-        "Error: Mallen kan inte kopieras: ",
-    )
+    assert (command_run.exit_code, command_run.output[:33]) == (1, "Error: Mallen kan inte kopieras: ")

@@ -41,11 +41,7 @@ def test_a_stored_file_is_found_again_by_its_fingerprint(db_session, clock):
 
     loaded_version = queries.get_file_version(db_session, version.id)
     assert loaded_version.sha256 == hashlib.sha256(PDF).hexdigest()
-    assert (loaded_version.size, loaded_version.number, loaded_version.filename) == (
-        len(PDF),
-        1,
-        "Årets budget.pdf",
-    )
+    assert (loaded_version.size, loaded_version.number, loaded_version.filename) == (len(PDF), 1, "Årets budget.pdf")
     assert loaded_version.document.title == "Budget"
     assert loaded_version.data == {"år": 2017}
     assert services.read_content(loaded_version) == PDF
@@ -101,10 +97,7 @@ def test_a_file_that_was_changed_on_disk_is_never_handed_out(db_session, clock):
     ("name", "header"),
     [
         ("beslut.pdf", "attachment; filename=\"beslut.pdf\"; filename*=UTF-8''beslut.pdf"),
-        (
-            "Årsbok.pdf",
-            "attachment; filename=\"Arsbok.pdf\"; filename*=UTF-8''%C3%85rsbok.pdf",
-        ),
+        ("Årsbok.pdf", "attachment; filename=\"Arsbok.pdf\"; filename*=UTF-8''%C3%85rsbok.pdf"),
         ('a"b\\c.pdf', "attachment; filename=\"abc.pdf\"; filename*=UTF-8''a%22b%5Cc.pdf"),
         ("報告", "attachment; filename=\"fil\"; filename*=UTF-8''%E5%A0%B1%E5%91%8A"),
         ("a\r\nb.pdf", "attachment; filename=\"ab.pdf\"; filename*=UTF-8''a%0D%0Ab.pdf"),

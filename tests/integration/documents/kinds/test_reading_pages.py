@@ -78,9 +78,7 @@ ONLY_IN_WORD = {
     TJANSTESKRIVELSE,
 }
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
-every_page = pytest.mark.parametrize(
-    "name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD]
-)
+every_page = pytest.mark.parametrize("name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD])
 
 
 @cache
@@ -93,9 +91,7 @@ def templates() -> Environment:
         lstrip_blocks=True,
     )
     environment.filters.update(FILTERS, laid_out=layout_blocks)
-    environment.globals["url_if_allowed"] = lambda *_, **__: (
-        ""
-    )  # nobody in particular reads these pages
+    environment.globals["url_if_allowed"] = lambda *_, **__: ""  # nobody in particular reads these pages
     return environment
 
 
@@ -130,9 +126,7 @@ def test_what_is_missing_is_a_dash(name: str) -> None:
 
 
 def test_each_paragraph_is_a_section_that_can_be_linked_to() -> None:
-    root = html5lib.parse(
-        render_page("protokoll", load_sample("protokoll")), namespaceHTMLElements=False
-    )
+    root = html5lib.parse(render_page("protokoll", load_sample("protokoll")), namespaceHTMLElements=False)
     headings = {e.get("id"): text_of(e) for e in root.iter("h2") if e.get("id")}
     assert headings["p62"] == "§ 62 Förlängning av projekttiden för tre projekt"
     assert len(headings) == 14

@@ -25,10 +25,7 @@ from app.documents.word import Properties, render
 from app.kernel.core.errors import format_error
 from tests.support import letterheads
 
-pytestmark = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+pytestmark = [pytest.mark.libreoffice, pytest.mark.slow]
 CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 
@@ -58,9 +55,7 @@ def test_branded_document_conforms_to_pdfa_and_pdfua(app, letterhead):
     kind, emblem = KINDS["kallelse"], clean_logotype(letterheads.LOGOTYPE.read_bytes())
     cleaned_letterhead = clean_letterhead(letterhead())[0] if letterhead else None
     plain = files.read_disk_template(kind)
-    branded = branding.apply_branding(
-        plain, plain, branding.Branding("Förbundet", emblem, cleaned_letterhead)
-    )
+    branded = branding.apply_branding(plain, plain, branding.Branding("Förbundet", emblem, cleaned_letterhead))
 
     pdf_content = to_archival_pdf(render_word(kind, template=branded))
 
@@ -88,12 +83,8 @@ def test_no_stream_ends_with_a_carriage_return(app):
         buffer = BytesIO()
         pdf.save(buffer, compress_streams=False)
 
-    with pikepdf.open(
-        BytesIO(archival.postprocess(buffer.getvalue(), render_word(PROTOKOLL)))
-    ) as pdf:
-        streams = [
-            pdf_object for pdf_object in pdf.objects if isinstance(pdf_object, pikepdf.Stream)
-        ]
+    with pikepdf.open(BytesIO(archival.postprocess(buffer.getvalue(), render_word(PROTOKOLL)))) as pdf:
+        streams = [pdf_object for pdf_object in pdf.objects if isinstance(pdf_object, pikepdf.Stream)]
         assert not any(stream.read_raw_bytes().endswith(b"\r") for stream in streams)
         assert pdf.Root.Klubba.read_bytes() == b"q Q\r"
 
@@ -135,10 +126,7 @@ def test_what_a_later_libreoffice_writes_itself_is_left_alone(app):
 
     again = archival.postprocess(pdf_content, render_word(ANSLAGSBEVIS))
 
-    with (
-        pikepdf.open(BytesIO(pdf_content)) as original,
-        pikepdf.open(BytesIO(again)) as reprocessed,
-    ):
+    with pikepdf.open(BytesIO(pdf_content)) as original, pikepdf.open(BytesIO(again)) as reprocessed:
         assert original.Root.Metadata.read_bytes() == reprocessed.Root.Metadata.read_bytes()
     assert has_one_extension_schema(pdf_content)
 
@@ -176,9 +164,7 @@ def test_a_plain_word_file_without_dates_or_text_can_be_made(app):
     stream = BytesIO()
     document.save(stream)
 
-    assert (
-        b"%PDF-" in to_archival_pdf(_replace_zip_entry("docProps/core.xml", stream.getvalue()))[:8]
-    )
+    assert b"%PDF-" in to_archival_pdf(_replace_zip_entry("docProps/core.xml", stream.getvalue()))[:8]
     assert to_archival_pdf(stream.getvalue()).startswith(b"%PDF-")
 
 
@@ -195,11 +181,7 @@ def test_a_file_without_a_title_gets_the_one_that_it_is_known_by(app, nothing):
 
     pdf_content = to_archival_pdf(stream.getvalue(), title="Känd som detta")
 
-    assert [
-        fault
-        for fault in list_conformance_failures(pdf_content)
-        if "TITLE" in fault or "VIEWER" in fault
-    ] == []
+    assert [fault for fault in list_conformance_failures(pdf_content) if "TITLE" in fault or "VIEWER" in fault] == []
     with pikepdf.open(BytesIO(pdf_content)) as pdf:
         assert str(pdf.docinfo.Title) == "Känd som detta"
         identity = bytes(pdf.trailer.ID[0])
@@ -215,9 +197,7 @@ def test_what_is_no_word_file_is_refused(app, content):
 
 
 def test_a_word_file_with_broken_xml_is_refused(app):
-    broken = _replace_zip_entry(
-        "docProps/core.xml", render_word(ANSLAGSBEVIS), replacement=b"<trasig"
-    )
+    broken = _replace_zip_entry("docProps/core.xml", render_word(ANSLAGSBEVIS), replacement=b"<trasig")
 
     with pytest.raises(ConversionError):
         to_archival_pdf(broken)

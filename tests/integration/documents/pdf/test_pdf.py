@@ -22,20 +22,13 @@ from docx.opc.constants import RELATIONSHIP_TYPE
 
 from app.config import ROOT
 from app.documents.pdf import ConversionError, ConverterUnavailableError, libreoffice, to_pdf
-from app.documents.pdf.libreoffice import (
-    ConversionTimeoutError,
-    find_executable,
-    list_missing_components,
-)
+from app.documents.pdf.libreoffice import ConversionTimeoutError, find_executable, list_missing_components
 from app.kernel.core.errors import format_error
 from app.kernel.core.state_machine import RetryableError
 from app.kernel.database import storage
 from tests.unit.documents.files.files import presentation
 
-pytestmark = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+pytestmark = [pytest.mark.libreoffice, pytest.mark.slow]
 
 
 def make_docx(text: str) -> bytes:
@@ -63,9 +56,7 @@ def test_an_office_file_becomes_a_pdf_with_its_text(app):
     assert "Räksmörgås på kansliet" in text_of(pdf)
 
 
-@pytest.mark.parametrize(
-    ("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)]
-)
+@pytest.mark.parametrize(("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)])
 def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
     if part in list_missing_components(find_executable()):
         pytest.skip(f"libreoffice-{part}-nogui saknas")
@@ -73,9 +64,7 @@ def test_sheets_and_presentations_become_pdfs(app, part, suffix, make):
     assert "Räksmörgås" in text_of(to_pdf(make("Räksmörgås"), suffix=suffix))
 
 
-@pytest.mark.parametrize(
-    ("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)]
-)
+@pytest.mark.parametrize(("part", "suffix", "make"), [("calc", ".xlsx", make_xlsx), ("impress", ".pptx", presentation)])
 def test_without_its_part_of_the_program_the_package_is_named(app, monkeypatch, part, suffix, make):
     monkeypatch.setattr(libreoffice, "list_missing_components", lambda program: [part])
 
@@ -133,21 +122,15 @@ def test_a_program_that_makes_nothing_is_at_fault_and_not_the_file(app, fake_lib
 
 def test_a_program_that_was_ended_by_a_restart_is_started_again(app, fake_libreoffice, tmp_path):
     once = tmp_path / "en-gang"
-    fake_libreoffice(
-        f'[ -e {once} ] || {{ touch {once}; kill $$; }}\nexec {shutil.which("soffice")} "$@"'
-    )
+    fake_libreoffice(f'[ -e {once} ] || {{ touch {once}; kill $$; }}\nexec {shutil.which("soffice")} "$@"')
 
     assert "Hel text" in text_of(to_pdf(make_docx("Hel text"), suffix=".docx"))
 
 
 @pytest.mark.parametrize("ending", ["kill -9 $$", "exit 137"])
-def test_a_program_that_is_killed_twice_blames_no_file_and_leaves_none(
-    app, fake_libreoffice, temp_root, ending
-):
+def test_a_program_that_is_killed_twice_blames_no_file_and_leaves_none(app, fake_libreoffice, temp_root, ending):
     real = shutil.which("soffice")
-    fake_libreoffice(
-        f'case "$*" in *.docx) touch "$TMPDIR/lu1.tmp"; {ending};; esac\nexec {real} "$@"'
-    )
+    fake_libreoffice(f'case "$*" in *.docx) touch "$TMPDIR/lu1.tmp"; {ending};; esac\nexec {real} "$@"')
 
     with pytest.raises(RetryableError):
         to_pdf(make_docx("Hel text"), suffix=".docx")
@@ -177,9 +160,7 @@ def has_process_using(folder: Path) -> bool:
     return False
 
 
-def test_a_program_that_hangs_is_ended_with_all_that_it_started(
-    app, fake_libreoffice, temp_root, monkeypatch
-):
+def test_a_program_that_hangs_is_ended_with_all_that_it_started(app, fake_libreoffice, temp_root, monkeypatch):
     monkeypatch.setattr(libreoffice, "_SHORT_TIMEOUT", 0.5)
     fake_libreoffice(HANGS)
 

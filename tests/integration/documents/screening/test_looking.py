@@ -15,13 +15,7 @@ from tests.support import tampering
 
 def store(session, content: bytes):
     return files.store(
-        session,
-        actor=None,
-        kind="bilaga",
-        title="Lista",
-        filename="lista.txt",
-        media_type=TXT,
-        content=content,
+        session, actor=None, kind="bilaga", title="Lista", filename="lista.txt", media_type=TXT, content=content
     )
 
 
@@ -52,9 +46,7 @@ def test_approval_reason_may_not_contain_a_personnummer(app, db_session, clock):
     findings = list(scan_text("Anna 811228-9874", place="agenda_item:1", where="Ärende 1"))
 
     with pytest.raises(DomainError, match=r"release\.holds_number"):
-        services.approve_findings(
-            db_session, actor=None, findings=findings, reason="Hon är 811228-9874"
-        )
+        services.approve_findings(db_session, actor=None, findings=findings, reason="Hon är 811228-9874")
     services.approve_findings(db_session, actor=None, findings=findings, reason=" ")
     assert queries.list_unapproved_findings(db_session, findings) == findings
     services.approve_findings(db_session, actor=None, findings=findings, reason="Påhittat")

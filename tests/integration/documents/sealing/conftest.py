@@ -78,9 +78,7 @@ def tagged() -> bytes:
     """A small tagged PDF with one page, as an archival one is built."""
     pdf = pikepdf.new()
     pdf.add_blank_page()
-    document = pdf.make_indirect(
-        pikepdf.Dictionary(Type=pikepdf.Name.StructElem, S=pikepdf.Name.Document)
-    )
+    document = pdf.make_indirect(pikepdf.Dictionary(Type=pikepdf.Name.StructElem, S=pikepdf.Name.Document))
     part = pikepdf.Dictionary(Type=pikepdf.Name.StructElem, S=pikepdf.Name.P, P=document)
     document.K = pdf.make_indirect(part)
     pdf.Root.StructTreeRoot = pdf.make_indirect(
@@ -105,9 +103,7 @@ def configure_seal(app, clock, monkeypatch):
     """``configure_seal(key_file=…)`` runs the application with settings of the seal."""
 
     def use(*, production: bool = False, **values):
-        settings = dataclasses.replace(
-            app.extensions["settings"], production=production, seal=SealSettings(**values)
-        )
+        settings = dataclasses.replace(app.extensions["settings"], production=production, seal=SealSettings(**values))
         monkeypatch.setitem(app.extensions, "settings", settings)
 
     with app.app_context():
@@ -115,23 +111,15 @@ def configure_seal(app, clock, monkeypatch):
 
 
 def pem(key: SealKey, password: bytes | None = None) -> bytes:
-    encryption = (
-        serialization.BestAvailableEncryption(password)
-        if password
-        else serialization.NoEncryption()
-    )
-    private = key.key.private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption
-    )
+    encryption = serialization.BestAvailableEncryption(password) if password else serialization.NoEncryption()
+    private = key.key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption)
     chain = [key.certificate, *key.others]
     return b"".join([private, *(c.public_bytes(serialization.Encoding.PEM) for c in chain)])
 
 
 def p12(key: SealKey, password: bytes) -> bytes:
     encryption = serialization.BestAvailableEncryption(password)
-    return pkcs12.serialize_key_and_certificates(
-        b"sigill", key.key, key.certificate, key.others, encryption
-    )
+    return pkcs12.serialize_key_and_certificates(b"sigill", key.key, key.certificate, key.others, encryption)
 
 
 def seal(tagged: bytes, key: SealKey, **values) -> bytes:

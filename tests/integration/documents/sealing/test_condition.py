@@ -28,12 +28,9 @@ def test_production_without_a_key_is_stopped(configure_seal):
 
 
 @pytest.mark.parametrize(
-    ("before", "state"),
-    [(61 * DAY, HealthState.OK), (59 * DAY, HealthState.WARNING), (-DAY, HealthState.STOPPED)],
+    ("before", "state"), [(61 * DAY, HealthState.OK), (59 * DAY, HealthState.WARNING), (-DAY, HealthState.STOPPED)]
 )
-def test_certificate_expiry_warns_sixty_days_ahead(
-    configure_seal, own_key, tmp_path, clock, before, state
-):
+def test_certificate_expiry_warns_sixty_days_ahead(configure_seal, own_key, tmp_path, clock, before, state):
     file = tmp_path / "nyckel.pem"
     file.write_bytes(pem(own_key))
     configure_seal(key_file=file)

@@ -117,9 +117,7 @@ def test_unreadable_key_file_raises(configure_seal, own_key, tmp_path, fault):
     }[fault]
     if content is not None:
         file.write_bytes(content)
-    configure_seal(
-        key_file=file, password="" if fault in {"no certificate", "no key"} else "hemligt"
-    )
+    configure_seal(key_file=file, password="" if fault in {"no certificate", "no key"} else "hemligt")
 
     with pytest.raises(DomainError) as refused:
         keys.get_seal_key(NAME)

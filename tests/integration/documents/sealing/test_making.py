@@ -25,10 +25,7 @@ from app.kernel.database import audit_log
 from app.kernel.jobs import worker
 from app.kernel.jobs.job_queue import LEASE_DURATION, LeaseLost
 
-pytestmark = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+pytestmark = [pytest.mark.libreoffice, pytest.mark.slow]
 
 
 def run_export(db_session, export: PdfExport) -> PdfExport:
@@ -57,18 +54,14 @@ def test_a_document_becomes_a_sealed_pdf_that_everybody_can_check(db_session, st
     assert check.at == export.finished_at
     file = tmp_path / "fil.pdf"
     file.write_bytes(content)
-    pdfsig_output = subprocess.run(
-        ["pdfsig", file], capture_output=True, text=True, check=False
-    ).stdout
+    pdfsig_output = subprocess.run(["pdfsig", file], capture_output=True, text=True, check=False).stdout
     assert "Signature is Valid." in pdfsig_output
     assert "Total document signed" in pdfsig_output
     assert "ETSI.CAdES.detached" in pdfsig_output
     log_text = db_session.scalars(
         select(audit_log.AuditEntry.sentence).where(audit_log.AuditEntry.action == "sealing.sealed")
     ).one()
-    assert log_text == (
-        "förseglade Bevis om anslag.pdf med sigill av Samordningsförbundet Älvbygden"
-    )
+    assert log_text == ("förseglade Bevis om anslag.pdf med sigill av Samordningsförbundet Älvbygden")
 
 
 def test_without_a_seal_it_is_only_made(db_session, store):
@@ -146,16 +139,11 @@ def test_worker_that_lost_its_lease_records_no_failure(db_session, store, clock,
     ("error", "expected_reason"),
     [
         (RuntimeError("trasig"), JOB_FAILED_MESSAGE),
-        (
-            ConversionTimeoutError("documents.pdf_too_slow"),
-            "Filen tog för lång tid att göra om till PDF.",
-        ),
+        (ConversionTimeoutError("documents.pdf_too_slow"), "Filen tog för lång tid att göra om till PDF."),
     ],
     ids=["by chance", "too slow"],
 )
-def test_transient_error_is_retried_and_then_fails(
-    db_session, store, clock, monkeypatch, error, expected_reason
-):
+def test_transient_error_is_retried_and_then_fails(db_session, store, clock, monkeypatch, error, expected_reason):
     export = services.request_pdf(db_session, source=store(), sealed=False)
     db_session.commit()
     real_convert = export_job.to_archival_pdf
@@ -204,12 +192,8 @@ def test_without_libreoffice_all_wait_as_one_task_and_are_made_once_it_is_there(
     assert queries.list_failed_or_blocked(db_session) == []
 
 
-def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(
-    db_session, store, clock, monkeypatch
-):
-    first, second = (
-        services.request_pdf(db_session, source=store(), sealed=False) for _ in range(2)
-    )
+def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(db_session, store, clock, monkeypatch):
+    first, second = (services.request_pdf(db_session, source=store(), sealed=False) for _ in range(2))
     db_session.commit()
 
     def full(*_, **__):
@@ -240,9 +224,7 @@ def test_one_that_kills_its_worker_every_time_is_given_up(db_session, store, clo
 
 
 def test_damaged_document_fails_the_export(db_session, store):
-    export = run_export(
-        db_session, services.request_pdf(db_session, source=store(b"ingen fil"), sealed=True)
-    )
+    export = run_export(db_session, services.request_pdf(db_session, source=store(b"ingen fil"), sealed=True))
 
     assert export.state is JobState.FAILED
     assert "Den kan vara skadad" in export.failed_because
@@ -282,9 +264,7 @@ def test_a_killed_worker_leaves_nothing_half_made(db_session, app, store, clock,
         "    export_job.run_next_export()\n"
     )
     killed = subprocess.run(
-        [sys.executable, "-c", code, settings.database_url, str(settings.storage_dir)],
-        check=False,
-        capture_output=True,
+        [sys.executable, "-c", code, settings.database_url, str(settings.storage_dir)], check=False, capture_output=True
     )
     assert killed.returncode == -9, killed.stderr.decode()
     db_session.refresh(export)

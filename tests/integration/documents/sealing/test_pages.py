@@ -20,10 +20,7 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
 from tests.integration.documents.sealing.conftest import NOW, own_seal, pem
 
-needs_libreoffice = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+needs_libreoffice = [pytest.mark.libreoffice, pytest.mark.slow]
 
 
 @pytest.fixture
@@ -134,9 +131,7 @@ def test_the_office_asks_again_and_twice_is_once(office, export, db_session):
     assert (export.state, export.failed_because) == (JobState.QUEUED, "")
 
 
-def test_failed_export_is_an_office_task_until_retried(
-    app, db_session, export, sign_in, client, new_client
-):
+def test_failed_export_is_an_office_task_until_retried(app, db_session, export, sign_in, client, new_client):
     director, chair = sign_in(client, Role.DIRECTOR), sign_in(new_client(), Role.CHAIR)
     mark_failed(db_session, export)
 
@@ -193,9 +188,7 @@ def test_anybody_may_check_a_pdf_and_it_is_not_stored(client, world, tagged, app
     assert list(app.extensions["settings"].storage_dir.rglob("*")) == []
 
 
-def test_a_key_that_cannot_be_read_does_not_stop_the_page(
-    client, world, tagged, app, tmp_path, monkeypatch
-):
+def test_a_key_that_cannot_be_read_does_not_stop_the_page(client, world, tagged, app, tmp_path, monkeypatch):
     seal_key = own_seal(tmp_path / "own")
     sealed = pades.seal(tagged, key=seal_key, moment=NOW)
     file = tmp_path / "nyckel.pem"
@@ -214,9 +207,7 @@ def test_the_commands_make_a_seal_and_check_a_file(app, db_session, world, tagge
     db_session.commit()
     run = app.test_cli_runner().invoke
     init_run = run(args=["sealing", "init"])
-    assert init_run.output.startswith(
-        "Sigill av Samordningsförbundet Älvbygden, giltigt till 2019-"
-    )
+    assert init_run.output.startswith("Sigill av Samordningsförbundet Älvbygden, giltigt till 2019-")
     file = tmp_path / "fil.pdf"
     file.write_bytes(pades.seal(tagged, key=keys.get_seal_key(""), moment=kernel_clock.now()))
     assert "oförändrad" in run(args=["sealing", "check", str(file)]).output

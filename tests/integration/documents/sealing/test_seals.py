@@ -35,9 +35,7 @@ def blank() -> bytes:
     return stream.getvalue()
 
 
-def test_a_seal_stays_valid_when_the_certificate_has_ended(
-    configure_seal, own_key, tagged, tmp_path, clock
-):
+def test_a_seal_stays_valid_when_the_certificate_has_ended(configure_seal, own_key, tagged, tmp_path, clock):
     file = tmp_path / "nyckel.pem"
     file.write_bytes(pem(own_key))
     configure_seal(key_file=file)
@@ -48,9 +46,7 @@ def test_a_seal_stays_valid_when_the_certificate_has_ended(
     assert check_seal(sealed).valid
 
 
-def test_a_seal_dated_outside_the_certificate_is_not_valid(
-    configure_seal, own_key, tagged, tmp_path
-):
+def test_a_seal_dated_outside_the_certificate_is_not_valid(configure_seal, own_key, tagged, tmp_path):
     file = tmp_path / "nyckel.pem"
     file.write_bytes(pem(own_key))
     configure_seal(key_file=file)
@@ -60,9 +56,7 @@ def test_a_seal_dated_outside_the_certificate_is_not_valid(
     assert "gällde inte då" in check_seal(late).fault
 
 
-def test_anothers_seal_from_a_trusted_issuer_is_not_the_associations(
-    configure_seal, own_key, tagged, tmp_path
-):
+def test_anothers_seal_from_a_trusted_issuer_is_not_the_associations(configure_seal, own_key, tagged, tmp_path):
     authority_pair = keys._load_key_pair(tmp_path / "own" / "authority.pem")
     key, certificate = keys._new_seal("Någon annan", *authority_pair, NOW)
     file = tmp_path / "nyckel.pem"
@@ -192,13 +186,9 @@ def _make_timestamp_key_pair(tmp_path):
 
     key = rsa.generate_private_key(65537, 2048)
     name = keys._x509_name("Stämpeltjänsten", "Stämpeltjänsten")
-    builder = keys._certificate_builder(
-        name, name, key, NOW - timedelta(days=1), NOW + timedelta(days=9)
-    )
+    builder = keys._certificate_builder(name, name, key, NOW - timedelta(days=1), NOW + timedelta(days=9))
     use = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.TIME_STAMPING])
-    builder = builder.add_extension(use, critical=True).add_extension(
-        keys._key_usage(authority=False), critical=True
-    )
+    builder = builder.add_extension(use, critical=True).add_extension(keys._key_usage(authority=False), critical=True)
     return key, builder.sign(key, hashes.SHA256())
 
 
@@ -249,9 +239,7 @@ def test_a_document_waits_while_the_timestamp_authority_is_away(
 
 @pytest.mark.parametrize("fault", ["sealed already", "not tagged", "no PDF"])
 def test_unsealable_content_raises(own_key, tagged, fault):
-    content = {"sealed already": seal(tagged, own_key), "not tagged": blank(), "no PDF": b"x"}[
-        fault
-    ]
+    content = {"sealed already": seal(tagged, own_key), "not tagged": blank(), "no PDF": b"x"}[fault]
 
     with pytest.raises(DomainError) as refused:
         seal(content, own_key)
@@ -272,9 +260,7 @@ def test_unsealable_content_raises(own_key, tagged, fault):
 def test_most_serious_fault_is_reported(status, words):
     full_status = {"intact": True, "valid": True, "trusted": True, "bottom_line": True, **status}
 
-    message = pades._describe_fault(
-        SimpleNamespace(**full_status), covers_file=True, is_own_seal=True
-    )
+    message = pades._describe_fault(SimpleNamespace(**full_status), covers_file=True, is_own_seal=True)
 
     assert words in message
     assert bool(message) is bool(words)

@@ -26,11 +26,7 @@ def sealed(db_session, store, tagged):
     """A PDF that has been made, sealed and stored, without LibreOffice."""
 
     def make_export(
-        *,
-        seal: bool = True,
-        source_sha256: str = "",
-        named: str = "",
-        change: Callable[[bytes], bytes] = bytes,
+        *, seal: bool = True, source_sha256: str = "", named: str = "", change: Callable[[bytes], bytes] = bytes
     ) -> PdfExport:
         source = store()
         export = services.request_pdf(db_session, source=source, sealed=seal)
@@ -97,13 +93,9 @@ def test_rule_o4_one_changed_byte_on_disk_is_named(app, db_session, sealed):
     content[200] ^= 1
     path.write_bytes(content)
 
-    assert list_findings(db_session) == [
-        f"pdf_export {export.id}: Filen Bevis.pdf har ändrats sedan den sparades."
-    ]
+    assert list_findings(db_session) == [f"pdf_export {export.id}: Filen Bevis.pdf har ändrats sedan den sparades."]
     shutil.rmtree(path.parent)
-    assert list_findings(db_session) == [
-        f"pdf_export {export.id}: Filen Bevis.pdf finns inte längre."
-    ]
+    assert list_findings(db_session) == [f"pdf_export {export.id}: Filen Bevis.pdf finns inte längre."]
 
 
 def test_rule_o4_a_file_changed_together_with_its_row_is_named_by_the_seal(app, db_session, sealed):
@@ -118,18 +110,12 @@ def test_rule_o4_a_pdf_of_another_document_is_named(app, db_session, sealed):
     strange = sealed(named="b" * 64)
 
     source_finding, id_finding = list_findings(db_session)
-    assert source_finding == (
-        f"pdf_export {other.id}: Filen Bevis.pdf är inte gjord av det dokument som den hör till."
-    )
-    assert id_finding == (
-        f"pdf_export {strange.id}: Filen Bevis.pdf anger ett annat dokument som källa."
-    )
+    assert source_finding == (f"pdf_export {other.id}: Filen Bevis.pdf är inte gjord av det dokument som den hör till.")
+    assert id_finding == (f"pdf_export {strange.id}: Filen Bevis.pdf anger ett annat dokument som källa.")
     assert not is_generated_from(b"%PDF-trasig", "a" * 64)
 
 
-def test_the_database_refuses_a_finished_pdf_without_a_file_and_a_silent_failure(
-    app, db_session, store
-):
+def test_the_database_refuses_a_finished_pdf_without_a_file_and_a_silent_failure(app, db_session, store):
     from sqlalchemy.exc import IntegrityError
 
     export = services.request_pdf(db_session, source=store(), sealed=True)
@@ -145,10 +131,7 @@ def test_the_database_refuses_a_finished_pdf_without_a_file_and_a_silent_failure
             db_session.execute(change)
         db_session.rollback()
     twice = PdfExport(
-        source_id=export.source_id,
-        sealed=True,
-        asked_at=export.asked_at,
-        claimed_until=export.claimed_until,
+        source_id=export.source_id, sealed=True, asked_at=export.asked_at, claimed_until=export.claimed_until
     )
     db_session.add(twice)
     with pytest.raises(IntegrityError):

@@ -119,18 +119,12 @@ def test_words_keep_the_look_that_the_template_gives_them():
     assert texts(content)[0] == "Om: en fet sak!"
     runs = "//w:p[1]/w:r/w:rPr"
     assert xpath(content, f"{runs}/w:sz/@w:val") == ["20"] * 3
-    assert xpath(content, f"{runs}[w:b]/*/@w:val | {runs}[w:b]/*/@w:ascii") == [
-        "Arial",
-        "AA0000",
-        "20",
-    ]
+    assert xpath(content, f"{runs}[w:b]/*/@w:val | {runs}[w:b]/*/@w:ascii") == ["Arial", "AA0000", "20"]
 
 
 def test_number_is_printed_as_text_in_a_template_without_lists():
     template = word(p("{{text.punkt}}"), numbered=False)
-    assert (
-        texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
-    )
+    assert texts(filled(template, {"text": parse_prose("7. Sju", marked=True)}).content)[0] == "7. Sju"
 
 
 def test_a_table_of_heads_alone_is_printed():
@@ -147,9 +141,7 @@ def test_letters_are_a_list_of_their_own_and_a_number_after_them_starts_another(
         {"punkt": "Avsluta", "nummer": 2, "bokstav": True},
         {"punkt": "Tredje", "nummer": 3},
     ]
-    document = docx.Document(
-        BytesIO(render_with_text(KALLELSE, False, "bakgrund", RichText.from_blocks(points)))
-    )
+    document = docx.Document(BytesIO(render_with_text(KALLELSE, False, "bakgrund", RichText.from_blocks(points))))
     numbering = document.part.numbering_part.element
 
     def read_label(point):

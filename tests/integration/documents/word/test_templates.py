@@ -26,19 +26,8 @@ from docx.shared import Pt
 from lxml import etree
 from openxml_audit import OpenXmlValidator
 
-from app.devtools.bench.documents import (
-    convert_template_to_docxtpl,
-    render_with_docxtpl,
-    wrap_list_strings,
-)
-from app.documents.kinds import (
-    ANSLAGSBEVIS,
-    KALLELSE,
-    KINDS,
-    PROTOKOLL,
-    PROTOKOLLSUTDRAG,
-    DocumentKind,
-)
+from app.devtools.bench.documents import convert_template_to_docxtpl, render_with_docxtpl, wrap_list_strings
+from app.documents.kinds import ANSLAGSBEVIS, KALLELSE, KINDS, PROTOKOLL, PROTOKOLLSUTDRAG, DocumentKind
 from app.documents.word import Properties, Rendered, parse_prose, render, validate_template
 from app.documents.word.validation import find_leftover_braces
 from tests.support import processes
@@ -92,9 +81,7 @@ def render_sample(kind: DocumentKind, data: str = "full") -> Rendered:
 
 
 def fill_template(kind: DocumentKind, file: bytes, values: dict[str, Any]) -> Rendered:
-    properties = Properties(
-        kind.title, "Styrelsen", "möte", "Förbundet", datetime(2016, 11, 18, 13, tzinfo=UTC), "1/2"
-    )
+    properties = Properties(kind.title, "Styrelsen", "möte", "Förbundet", datetime(2016, 11, 18, 13, tzinfo=UTC), "1/2")
     return render(file, values, properties=properties, vocabulary=kind.vocabulary)
 
 
@@ -132,9 +119,7 @@ def test_the_template_passes_its_own_check(kind: DocumentKind) -> None:
 
 @every_kind
 @every_data
-def test_the_document_opens_again_with_nothing_left_of_the_template(
-    kind: DocumentKind, data: str
-) -> None:
+def test_the_document_opens_again_with_nothing_left_of_the_template(kind: DocumentKind, data: str) -> None:
     content = render_sample(kind, data).content
     assert open_docx(content).sections
     assert find_leftover_braces(content) == [] or data == "hostile"
@@ -152,9 +137,7 @@ def test_the_document_is_valid_open_xml(kind: DocumentKind, data: str, tmp_path:
 
 @every_kind
 @every_data
-def test_fields_are_balanced_and_numbers_of_pictures_are_unique(
-    kind: DocumentKind, data: str
-) -> None:
+def test_fields_are_balanced_and_numbers_of_pictures_are_unique(kind: DocumentKind, data: str) -> None:
     for root in stories(render_sample(kind, data).content):
         kinds = [e.get(qn("w:fldCharType")) for e in root.iter(qn("w:fldChar"))]
         assert kinds.count("begin") == kinds.count("separate") == kinds.count("end")
@@ -172,9 +155,7 @@ def test_every_text_of_the_data_is_in_the_document(kind: DocumentKind) -> None:
     file = open_docx(render_sample(kind).content)
     section = file.sections[0]
     margins = [section.header, section.footer, section.first_page_header, section.first_page_footer]
-    everything = extract_text(file) + "".join(
-        text for margin in margins for text in margin._element.itertext()
-    )
+    everything = extract_text(file) + "".join(text for margin in margins for text in margin._element.itertext())
     for text in _texts(sample(kind), kind):
         assert all(piece in everything for piece in re.split(r"[\n\t]", text)), text
 
@@ -217,9 +198,7 @@ def test_the_same_data_give_the_same_bytes_also_in_another_process() -> None:
     for name, kind in KINDS.items():
         again = fill_template(kind, template(kind), sample(kind)).content
         assert again == render_sample(kind).content, name
-        assert (
-            other_checksums[name] == render_sample(kind).sha256 == hashlib.sha256(again).hexdigest()
-        ), name
+        assert other_checksums[name] == render_sample(kind).sha256 == hashlib.sha256(again).hexdigest(), name
 
 
 @every_kind
@@ -241,9 +220,7 @@ def test_headings_come_in_order_without_gaps(kind: DocumentKind) -> None:
 
 
 @every_kind
-def test_no_borders_on_paragraphs_and_every_list_table_repeats_its_header(
-    kind: DocumentKind,
-) -> None:
+def test_no_borders_on_paragraphs_and_every_list_table_repeats_its_header(kind: DocumentKind) -> None:
     file = open_docx(render_sample(kind).content)
     with zipfile.ZipFile(BytesIO(render_sample(kind).content)) as archive:
         assert b"<w:pBdr" not in archive.read("word/styles.xml")
@@ -255,11 +232,7 @@ def test_no_borders_on_paragraphs_and_every_list_table_repeats_its_header(
 
 def test_each_paragraph_restarts_its_att_sats_numbering() -> None:
     body = open_docx(render_sample(PROTOKOLL).content).element.body
-    numbers = [
-        (p.find(f".//{qn('w:numId')}").get(qn("w:val")))
-        for p in body.iter(qn("w:p"))
-        if p.style == "Attsats"
-    ]
+    numbers = [(p.find(f".//{qn('w:numId')}").get(qn("w:val"))) for p in body.iter(qn("w:p")) if p.style == "Attsats"]
     lists = [par[key] for par in sample(PROTOKOLL)["paragrafer"] for key in ("forslag", "beslut")]
     expected = [n for n, clauses in enumerate(filter(None, lists)) for _ in clauses]
     assert [sorted(set(numbers), key=int).index(n) for n in numbers] == expected
@@ -267,9 +240,7 @@ def test_each_paragraph_restarts_its_att_sats_numbering() -> None:
 
 def test_every_footer_of_the_minutes_has_a_place_for_each_signer() -> None:
     for kind in (PROTOKOLL, PROTOKOLLSUTDRAG):
-        footer = "".join(
-            open_docx(render_sample(kind).content).sections[0].footer._element.itertext()
-        )
+        footer = "".join(open_docx(render_sample(kind).content).sections[0].footer._element.itertext())
         assert "Justering (sign)" in footer
         assert "Utdragsbestyrkande" in footer
         assert all(signer["namn"] in footer for signer in sample(kind)["signatarer"])
@@ -279,11 +250,7 @@ def test_the_decision_is_last_or_by_choice_first() -> None:
     data = sample(PROTOKOLL)
     for first in (False, True):
         text = extract_text(
-            open_docx(
-                fill_template(
-                    PROTOKOLL, template(PROTOKOLL), {**data, "beslut_forst": first}
-                ).content
-            )
+            open_docx(fill_template(PROTOKOLL, template(PROTOKOLL), {**data, "beslut_forst": first}).content)
         )
         background, decision = (
             "Medlemssamråd har hållits",
@@ -332,9 +299,7 @@ def test_a_template_that_the_office_restyled_still_fills() -> None:
     text = extract_text(open_docx(rendered.content))
     assert find_leftover_braces(rendered.content) == []
     assert text.index("§ 70") < text.index("vice ordförande")
-    assert sorted(text.split()) == sorted(
-        extract_text(open_docx(render_sample(PROTOKOLL).content)).split()
-    )
+    assert sorted(text.split()) == sorted(extract_text(open_docx(render_sample(PROTOKOLL).content)).split())
 
 
 def _split_every_token(file: Document) -> None:
@@ -365,11 +330,7 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
         if kind in phrases_by_kind:
             (tmp_path / f"{kind.name}.docx").write_bytes(render_sample(kind).content)
         # The heading of 2 500 words takes most of the time, and is the same in all of them.
-        worst = (
-            build_context(kind, "hostile")
-            if kind in phrases_by_kind
-            else make_hostile(sample(kind))
-        )
+        worst = build_context(kind, "hostile") if kind in phrases_by_kind else make_hostile(sample(kind))
         hostile = fill_template(kind, template(kind), worst)
         (tmp_path / f"{kind.name}-hostile.docx").write_bytes(hostile.content)
     profile = f"-env:UserInstallation=file://{tmp_path}/profile"
@@ -388,16 +349,13 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
 
 
 def _pdf_text(path: Path) -> str:
-    run = subprocess.run(
-        ["pdftotext", "-layout", str(path), "-"], capture_output=True, text=True, check=True
-    )
+    run = subprocess.run(["pdftotext", "-layout", str(path), "-"], capture_output=True, text=True, check=True)
     return run.stdout.replace("\u00a0", " ")
 
 
 def test_docxtpl_is_measured_with_a_template_that_gives_the_same_text() -> None:
     theirs = render_with_docxtpl(
-        convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)),
-        wrap_list_strings(sample(PROTOKOLL)),
+        convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)), wrap_list_strings(sample(PROTOKOLL))
     )
     ours = render_sample(PROTOKOLL).content
     assert _text_without_whitespace(theirs) == _text_without_whitespace(ours)

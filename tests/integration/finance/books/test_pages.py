@@ -27,15 +27,7 @@ from app.funding.payments.services import adjusting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.reporting.year_end import queries as year_end
-from tests.factories.books import (
-    BUREAU,
-    DATA,
-    KOMMUN,
-    OPEN,
-    build_rows_from_outcomes,
-    printed_rows,
-    sie,
-)
+from tests.factories.books import BUREAU, DATA, KOMMUN, OPEN, build_rows_from_outcomes, printed_rows, sie
 from tests.factories.economy import STAFF, create_financed_initiative
 from tests.factories.people import create_world
 
@@ -64,15 +56,12 @@ class Office:
         # Put together here: for a large file the client would leave a temporary one open.
         boundary, body = encode_multipart({"file": FileStorage(io.BytesIO(content), name)})
         content_type = f"multipart/form-data; boundary={boundary}"
-        return self.client.post(
-            "/bokforing", data=body, content_type=content_type, follow_redirects=True
-        )
+        return self.client.post("/bokforing", data=body, content_type=content_type, follow_redirects=True)
 
     def send(self, page, action=None, **form_values):
         """Post the page's form; ``rad_x`` and ``insats_x`` stand for ``rad-x`` and ``insats-x``."""
         data = page.form(action) | {
-            re.sub("^(rad|insats)_", r"\1-", name): field_value
-            for name, field_value in form_values.items()
+            re.sub("^(rad|insats)_", r"\1-", name): field_value for name, field_value in form_values.items()
         }
         return self.client.post(action or page.request.path, data=data, follow_redirects=True)
 
@@ -107,9 +96,7 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
     assert placing.heading == "15 konton, 15 nya: vart hör de?"
     own_line_keys = ("14711", "14712", "2991", "2992", "20_58_10", "20_58_20", "20_58_30")
     kommun = f"member-{office.world.members[3].id}"
-    summary_page = office.send(
-        placing, rad_3513=kommun, **{f"rad_{key}": "new" for key in own_line_keys}
-    )
+    summary_page = office.send(placing, rad_3513=kommun, **{f"rad_{key}": "new" for key in own_line_keys})
     assert queries.find_outcome(office.session, 2018) is None
     assert queries.find_pending_book(office.session, 2018).unplaced == []
 
@@ -133,21 +120,14 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
         "note_5.salaries": keys["Upplupna löner"],
     }
     years = queries.map_outcomes_by_year(office.session, [2017, 2018])
-    assert (
-        build_rows_from_outcomes([years[2018], years[2017]], notes).items()
-        >= printed_rows(KOMMUN).items()
-    )
+    assert build_rows_from_outcomes([years[2018], years[2017]], notes).items() >= printed_rows(KOMMUN).items()
 
     behind = office.client.get(f"/bokforing/2018/rader/{keys['Arena Ungdom']}").words
     assert "4631 Köp av verksamhet, Arena Ungdom 421 789,00 365 682,70" in behind
     assert "Summa 2 031 371,80" in office.client.get("/bokforing/2018/rader/cost").words
     assert "jämförelsetal" in office.client.get("/bokforing/2017").words
-    sheets = openpyxl.load_workbook(
-        io.BytesIO(office.client.get("/bokforing/2018/bokforing.xlsx").data)
-    )
-    assert any(
-        row[0] == "1951 Bank" and row[-1] == 858376.3 for row in sheets.worksheets[-1].values
-    )
+    sheets = openpyxl.load_workbook(io.BytesIO(office.client.get("/bokforing/2018/bokforing.xlsx").data))
+    assert any(row[0] == "1951 Bank" and row[-1] == 858376.3 for row in sheets.worksheets[-1].values)
 
 
 def test_next_year_only_the_new_account_is_asked_about(office):
@@ -205,9 +185,7 @@ def test_a_place_is_refused_by_the_service_too(office):
     services.confirm_period(office.session, **on, version=1, period=period)
 
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        services.confirm_period(
-            office.session, **on, version=2, period=replace(period, year_index=-1)
-        )
+        services.confirm_period(office.session, **on, version=2, period=replace(period, year_index=-1))
     for line in ("cash", "new"):
         places = {"1930" if line == "new" else "4010": LinePlacement(line)}
         with pytest.raises(DomainError, match=r"books\.wrong_line"):
@@ -218,10 +196,7 @@ def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
     office.use(sie())
     office.use(sie(OPEN.replace("700", "600").replace("400", "500")))
     states = lambda: [book.state for book in queries.list_books(office.session)]  # noqa: E731
-    assert (states(), queries.find_outcome(office.session, 2016).result) == (
-        ["in_use", "replaced"],
-        40_000,
-    )
+    assert (states(), queries.find_outcome(office.session, 2016).result) == (["in_use", "replaced"], 40_000)
     assert "Ersatta filer" in office.client.get("/bokforing").words
     assert "Nu används bok.se" in office.client.get("/bokforing/filer/1").words
     assert office.client.get("/bokforing/filer/2/period").status_code == 303
@@ -237,10 +212,7 @@ def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
 
 
 def test_partial_years_coexist_and_latest_one_counts(office):
-    assert (
-        "Skriv en dag under den tiden"
-        in office.send(office.bring(sie()), ends_on="2017-01-01").words
-    )
+    assert "Skriv en dag under den tiden" in office.send(office.bring(sie()), ends_on="2017-01-01").words
     assert "finns sedan 2004" in office.send(office.bring(sie(year=1999))).words
     assert "Datumet ligger i framtiden" in office.send(office.bring(sie(year=2019))).words
 
@@ -274,9 +246,7 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
 
 
 def test_comparison_figures_never_displace_the_years_own_books(office):
-    january = sie(
-        NEXT_YEAR_RECORDS + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017
-    )
+    january = sie(NEXT_YEAR_RECORDS + "#RAR -1 20160101 20161231" + OPEN.replace(" 0 ", " -1 "), year=2017)
     office.use(january, "2017-01-08")
     assert get_booked_to(office, 2016) is None
     assert "/bokforing/filer/1" in office.client.get("/bokforing/2016").text
@@ -320,9 +290,7 @@ def test_rule_books_opening_balance_differing_from_last_closing_is_flagged(offic
 
     warning = "1930 Företagskonto slutade förra året på 400 kr men börjar året på 410 kr."
     assert f"{warning} Det skiljer 10 kr." in year.words
-    assert [gap.account for gap in queries.list_opening_gaps_for_year(office.session, 2017)] == [
-        "1930"
-    ]
+    assert [gap.account for gap in queries.list_opening_gaps_for_year(office.session, 2017)] == ["1930"]
 
     office.use(sie("#KPTYP KOMMUNBAS" + NEXT_YEAR_RECORDS.replace("1930", "1951"), year=2018))
     (cash_gap,) = queries.list_opening_gaps_for_year(office.session, 2018)
@@ -341,10 +309,7 @@ def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(offi
     assert (
         queries.find_outcome(office.session, 2016).result,
         queries.list_opening_gaps_for_year(office.session, 2016),
-    ) == (
-        30_000,
-        [],
-    )
+    ) == (30_000, [])
 
 
 def test_garbled_account_names_are_taken_from_earlier_file(office):
@@ -358,29 +323,20 @@ def booked_by_initiative(session):
     return read_ledger(session, 2017).by_initiative(Measure.BOOKED, 2017)
 
 
-def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
-    db_session, client, sign_in, clock
-):
+def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(db_session, client, sign_in, clock):
     office = Office(db_session, client, sign_in)
     initiative, _ = create_financed_initiative(db_session, office.world)
     clock.stop("2017-09-15T12:00")
     office.actor = sign_in(client, office.world.administrator)
-    entry = adjusting.Adjustment(
-        office.actor, initiative, payments.get_account_version(db_session, initiative), "A1"
-    )
-    adjusting.record_earlier_payment(
-        db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3)
-    )
+    entry = adjusting.Adjustment(office.actor, initiative, payments.get_account_version(db_session, initiative), "A1")
+    adjusting.record_earlier_payment(db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3))
     project = f'#OBJEKT 6 1 "{initiative.name}"\n#OUB 0 4010 {{6 1}} 500'
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")
     assert f"{initiative.name} 500 – 450 50 kr mer bokfört än utbetalt" in year.words
     assert booked_by_initiative(db_session) == {initiative.id: 50_000}
     assert "Summa 500,00" in client.get(f"/bokforing/2017/insatser/{initiative.id}").words
-    assert (
-        "Stämmer"
-        in office.use(sie(OPEN + project.replace("500", "450"), year=2017), "2017-08-31").words
-    )
+    assert "Stämmer" in office.use(sie(OPEN + project.replace("500", "450"), year=2017), "2017-08-31").words
 
     office.fill("/bokforing/filer/2/konton", insats_6_58_1="")
     assert booked_by_initiative(db_session) == {}
@@ -443,10 +399,7 @@ def test_page_and_command_refuse_the_broken_and_the_too_large_alike(office, app,
     file, run = tmp_path / "bok.se", app.test_cli_runner().invoke
     broken, large = sie(OPEN.replace("700", "710")), b"#" * (25 * 1024**2 + 1)
 
-    for content, status, error in (
-        (broken, 422, "det skiljer 10"),
-        (large, 413, "större än 25 MB"),
-    ):
+    for content, status, error in ((broken, 422, "det skiljer 10"), (large, 413, "större än 25 MB")):
         file.write_bytes(content)
         page, command = office.bring(content), run(args=["books", "read", str(file), "--json"])
         assert (page.status_code, command.exit_code, command.stdout) == (status, 1, "")
@@ -462,18 +415,14 @@ def test_the_command_prints_what_was_understood(app):
     year = parsed["years"]["0"]
     assert (parsed["accounts"], parsed["vouchers"], parsed["booked_to"]) == (29, 12, "2024-12-31")
     assert (year["sum_ub"], year["sum_res"], year["state"]) == ("423486.30", "-423486.30", "open")
-    assert {balance["account"]: balance for balance in year["balances"]}["4020"]["objects"][
-        "6:203"
-    ] == "596000.00"
+    assert {balance["account"]: balance for balance in year["balances"]}["4020"]["objects"]["6:203"] == "596000.00"
     assert "varav 203 SÖKA" in run(args=args).stdout
 
 
 def test_key_figures_for_ten_years_take_five_queries(office, counting):
     for year in range(2009, 2019):
         book = services.add_book(
-            office.session,
-            actor=office.actor,
-            upload=services.parse_upload("bok.se", sie(year=year)),
+            office.session, actor=office.actor, upload=services.parse_upload("bok.se", sie(year=year))
         )
         kwargs = {"actor": office.actor, "book": book}
         period = services.Period(date(year, 12, 31), book.chart, "")
@@ -491,9 +440,7 @@ def test_key_figures_for_ten_years_take_five_queries(office, counting):
     assert len(statements_run) == 5
 
 
-def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
-    office, new_client, sign_in
-):
+def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(office, new_client, sign_in):
     office.use(sie())
     auditor, member = new_client(), new_client()
     sign_in(auditor, Role.AUDITOR)
@@ -521,9 +468,7 @@ def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
 #PSALDO 0 201606 4010 {6 2} 200
 """
 
-    office.use(
-        sie(OPEN + projects), insats_6_58_2=projects_by_name["Lotsen"].key, rad_6_58_2="structural"
-    )
+    office.use(sie(OPEN + projects), insats_6_58_2=projects_by_name["Lotsen"].key, rad_6_58_2="structural")
 
     booked = queries.find_outcome(session, 2016)
     assert {post.activity: post.ore for post in booked.posts if post.activity} == {

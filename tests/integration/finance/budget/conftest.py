@@ -56,11 +56,7 @@ class Desk:
 
     def duties(self):
         self.session.expire_all()
-        return {
-            duty.kind: duty.reference
-            for duty in calendar.list_duties(self.session, 2017)
-            if duty.done_on
-        }
+        return {duty.kind: duty.reference for duty in calendar.list_duties(self.session, 2017) if duty.done_on}
 
 
 @pytest.fixture

@@ -22,17 +22,11 @@ def extract_answer_link(mail):
 
 
 def post_answer(client, link, **form_values):
-    data = (
-        client.get(link).form()
-        | {"stance": "remarks", "answered_by": "Siv Alm, chef"}
-        | form_values
-    )
+    data = client.get(link).form() | {"stance": "remarks", "answered_by": "Siv Alm, chef"} | form_values
     return client.post(link, data=data, follow_redirects=True)
 
 
-def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
-    desk, new_client, outbox
-):
+def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(desk, new_client, outbox):
     meeting, member = create_meeting(desk.session, desk.world), new_client()
     desk.draft()
     desk.fill(HOME, {f"email-{desk.ids[-1]}": "kansli@norrsele.example"})
@@ -53,14 +47,8 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     post_answer(member, link, text="Mer till inlandet.")
     assert [email.heading[:8] for email in outbox()[1:]] == ["Ert svar"] * 2
     member_url = f"{HOME}/medlemmar/{desk.ids[0]}"
-    assert (
-        "skickades ut"
-        in post_answer(desk.client, member_url, stance="agrees", answered_on="1/2 2017").words
-    )
-    assert (
-        "eller ett tidigare"
-        in post_answer(desk.client, member_url, stance="agrees", answered_on="16/2 2017").words
-    )
+    assert "skickades ut" in post_answer(desk.client, member_url, stance="agrees", answered_on="1/2 2017").words
+    assert "eller ett tidigare" in post_answer(desk.client, member_url, stance="agrees", answered_on="16/2 2017").words
     post_answer(desk.client, member_url, stance="agrees")
     assert "redan svarat" in desk.send(ACT, {"do": "ta-tillbaka"}).words
     assert desk.client.get(f"{HOME}/svar.docx").data.startswith(b"PK")
@@ -77,9 +65,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     assert [title[:13] for title in titles] == ["Förslag till ", "Medlemssamråd"]
     assert "2 av 5 medlemmar har svarat" in item.background
     annex = docx.Document(io.BytesIO(desk.client.get(f"{HOME}/svar.docx").data))
-    assert [paragraph.text for paragraph in annex.paragraphs if "Mer till" in paragraph.text] == [
-        "Mer till inlandet."
-    ]
+    assert [paragraph.text for paragraph in annex.paragraphs if "Mer till" in paragraph.text] == ["Mer till inlandet."]
 
 
 def test_new_link_replaces_old_and_budget_decision_ends_consultation(desk, client, outbox):
@@ -106,20 +92,12 @@ def test_new_link_replaces_old_and_budget_decision_ends_consultation(desk, clien
 def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
     desk.share()
     desk.draft()
-    document = writing.create_document(
-        desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018
-    )
+    document = writing.create_document(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
 
     def write(text):
         for section in document.sections:
-            section_args = {
-                "section_id": section.id,
-                "version": section.version_id,
-                "heading": section.heading,
-            }
-            writing.save_section(
-                desk.session, actor=desk.actor, document_id=document.id, text=text, **section_args
-            )
+            section_args = {"section_id": section.id, "version": section.version_id, "heading": section.heading}
+            writing.save_section(desk.session, actor=desk.actor, document_id=document.id, text=text, **section_args)
 
     write("Om 19121212-1212.")
     assert "Bara budgeten skickas ut" in desk.client.get(HOME).words

@@ -19,11 +19,7 @@ def reload_contribution(desk, index=-1):
 def test_contributions_are_requested_in_parts_registered_mailed_and_received(desk, outbox):
     desk.share()
     first, last = desk.ids[3:]
-    form_values = {
-        f"email-{last}": "kassa@norrsele.example",
-        f"ore-{first}": "",
-        "giro": "670-6600",
-    }
+    form_values = {f"email-{last}": "kassa@norrsele.example", f"ore-{first}": "", "giro": "670-6600"}
 
     page = desk.fill("/bidrag/2018/begar?delar=2", form_values, message="Första halvåret.")
 
@@ -33,29 +29,20 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     assert (mail.recipient, len(mail.attachments)) == ("kassa@norrsele.example", 1)
     assert "100\xa0000\xa0kr" in mail.body
     contribution_year = queries.find_contribution_year(desk.session, 2018)
-    assert [
-        record.direction
-        for record in register.list_records(desk.session, contribution_year.case_id)
-    ] == ["out"] * 3
+    assert [record.direction for record in register.list_records(desk.session, contribution_year.case_id)] == [
+        "out"
+    ] * 3
     home, entry = f"/bidrag/2018/medlemmar/{last}", contribution_year.contributions[-1].entries[0]
-    letter = docx.Document(
-        io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data)
-    )
+    letter = docx.Document(io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data))
     cells = [cell.text for table in letter.tables for row in table.rows for cell in row.cells]
     assert {"Norrsele kommun", "Bankgiro 670-6600", "8\xa0000\xa0000\xa0kr"} <= set(cells)
 
     desk.fill(home, ore="60 000")
     assert "har ändrats" in desk.send(home, desk.sent).words
     assert desk.client.get(home).value("ore") == "40\xa0000"
-    assert (reload_contribution(desk).requested, reload_contribution(desk).received) == (
-        100_000_00,
-        60_000_00,
-    )
+    assert (reload_contribution(desk).requested, reload_contribution(desk).received) == (100_000_00, 60_000_00)
     desk.send(f"{home}/poster/{entry.id}", desk.client.get(home).form())
-    assert (reload_contribution(desk).requested, reload_contribution(desk).to_request) == (
-        0,
-        140_000_00,
-    )
+    assert (reload_contribution(desk).requested, reload_contribution(desk).to_request) == (0, 140_000_00)
     assert "återkallad" in outbox()[-1].heading
     assert desk.client.get("/bidrag/2018/bidrag.xlsx").mimetype == XLSX
 
@@ -82,10 +69,7 @@ def test_invalid_contribution_input_is_refused_with_reason(desk):
     assert "hela kronor" in desk.fill(f"{home}/beslut", decided="-5").words
     desk.fill(home)
     assert "kan inte vara lägre" in desk.share(total="4 000 000", basis="per_cent").words
-    assert (reload_contribution(desk).decided, reload_contribution(desk).requested) == (
-        200_000_00,
-        0,
-    )
+    assert (reload_contribution(desk).decided, reload_contribution(desk).requested) == (200_000_00, 0)
 
 
 def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
@@ -103,15 +87,11 @@ def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
 
 
 @pytest.mark.both_databases
-def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
-    desk, clock, sign_in, outbox
-):
+def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(desk, clock, sign_in, outbox):
     desk.share()
     last = desk.ids[-1]
     home, task = f"/bidrag/2018/medlemmar/{last}", "Påminn Norrsele kommun om bidraget för 2018"
-    form_values = {f"ore-{member_id}": "" for member_id in desk.ids[1:-1]} | {
-        f"email-{last}": "k@norrsele.example"
-    }
+    form_values = {f"ore-{member_id}": "" for member_id in desk.ids[1:-1]} | {f"email-{last}": "k@norrsele.example"}
     desk.fill("/bidrag/2018/begar", form_values, giro="670-6600", due_on="2017-02-15")
     desk.fill(home, ore="50 000")
     assert task not in desk.client.get("/oversikt").words

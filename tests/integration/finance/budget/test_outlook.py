@@ -45,13 +45,9 @@ def import_books(desk, ends_on):
     brought = bookkeeping.parse_upload("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
     new_book = bookkeeping.add_book(session, upload=brought, **actor_kwarg)
     period = bookkeeping.Period(ends_on, AccountChart.BAS, new_book.dimension)
-    bookkeeping.confirm_period(
-        session, book=new_book, version=new_book.version_id, period=period, **actor_kwarg
-    )
+    bookkeeping.confirm_period(session, book=new_book, version=new_book.version_id, period=period, **actor_kwarg)
     places = books.suggest_placements(session, new_book)
-    bookkeeping.place_accounts(
-        session, book=new_book, version=new_book.version_id, places=places, **actor_kwarg
-    )
+    bookkeeping.place_accounts(session, book=new_book, version=new_book.version_id, places=places, **actor_kwarg)
     bookkeeping.use_book(session, book=new_book, version=new_book.version_id, **actor_kwarg)
 
 
@@ -64,10 +60,7 @@ def initiative(desk, clock, sign_in):
 
     def entry():
         return adjusting.Adjustment(
-            desk.actor,
-            financed_initiative,
-            payments.get_account_version(desk.session, financed_initiative),
-            "",
+            desk.actor, financed_initiative, payments.get_account_version(desk.session, financed_initiative), ""
         )
 
     paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
@@ -77,11 +70,7 @@ def initiative(desk, clock, sign_in):
 
 
 def read_row_cells(page, label):
-    row = next(
-        table_row
-        for table_row in page.tree.iter("tr")
-        if "".join(table_row[0].itertext()).strip() == label
-    )
+    row = next(table_row for table_row in page.tree.iter("tr") if "".join(table_row[0].itertext()).strip() == label)
     return [" ".join("".join(cell.itertext()).split()) for cell in row[1:]]
 
 
@@ -96,24 +85,8 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
 
     page = desk.client.get("/ekonomi")
 
-    assert read_row_cells(page, "Vägen vidare") == [
-        "95 000",
-        "100 000",
-        "5 000",
-        "50 000",
-        "42 000",
-        "95 000",
-        "0",
-    ]
-    assert read_row_cells(page, "Lokalhyra") == [
-        "12 000",
-        "–",
-        "–",
-        "–",
-        "5 000",
-        "12 000",
-        "7 000",
-    ]
+    assert read_row_cells(page, "Vägen vidare") == ["95 000", "100 000", "5 000", "50 000", "42 000", "95 000", "0"]
+    assert read_row_cells(page, "Lokalhyra") == ["12 000", "–", "–", "–", "5 000", "12 000", "7 000"]
     assert read_row_cells(page, "Summa insatser")[0::6] == ["300 000", "200 000"]
     assert read_row_cells(page, "Resultat")[4] == "48 000"
     assert frame_queries.load_frame_facts(desk.session).decided[2017] == 95_000 * KR
@@ -132,9 +105,7 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     assert desk.client.get("/ekonomi/2017/rader/audit").status_code == 404
 
 
-def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(
-    desk, initiative, clock, sign_in
-):
+def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, initiative, clock, sign_in):
     send_report(desk.session, desk.actor, initiative, {STAFF: 30_000 * KR}, accept=True)
     clock.stop("2018-02-20T12:00")
     send_report(desk.session, desk.actor, initiative, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
@@ -149,11 +120,7 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(
 
     assert "den 20 augusti 2017 blir prognosen för kostnaderna det året 95 000 kr" in page_text
     assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in page_text
-    assert desk.plan().by_line() == {
-        "state": 100_000 * KR,
-        "individual": 45_000 * KR,
-        "rent": 7_000 * KR,
-    }
+    assert desk.plan().by_line() == {"state": 100_000 * KR, "individual": 45_000 * KR, "rent": 7_000 * KR}
     assert queries.name_budget_using_line(desk.session, "rent") == "budgeten för 2018"
     assert queries.name_budget_using_line(desk.session, "audit") == ""
 
@@ -186,9 +153,7 @@ def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, initiat
     assert statements() == few
 
 
-def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_new_paragraph(
-    desk, initiative
-):
+def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_new_paragraph(desk, initiative):
     desk.draft(2017, frame="")
     planned = {"new-0-name": "Vägen", "new-0-line": "individual", "new-0-0": "90 000"}
     desk.fill("/budget/2017/1/andra", planned | {f"individual-{initiative.id}-0": ""})
@@ -199,15 +164,7 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
 
     page = desk.send(link.partition("#")[0], {"same_as": f"initiative-{initiative.id}"})
 
-    assert read_row_cells(page, "Summa insatser") == [
-        "90 000",
-        "100 000",
-        "5 000",
-        "50 000",
-        "–",
-        "95 000",
-        "−5 000",
-    ]
+    assert read_row_cells(page, "Summa insatser") == ["90 000", "100 000", "5 000", "50 000", "–", "95 000", "−5 000"]
     row = f"/ekonomi/2017/rader/individual-{initiative.id}"
     desk.send(row, desk.sent)
     assert desk.send(row, {"same_as": "Något annat"}).request.path == row
@@ -216,26 +173,16 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
 
 def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(desk):
     desk.draft(2017, frame="")
-    desk.fill(
-        "/budget/2017/1/andra",
-        {"new-0-name": "Lotsen", "new-0-line": "individual", "new-0-0": "90 000"},
-    )
+    desk.fill("/budget/2017/1/andra", {"new-0-name": "Lotsen", "new-0-line": "individual", "new-0-0": "90 000"})
     desk.enter(2017)
     import_books(desk, date(2017, 1, 31))
-    (row,) = {
-        link.partition("#")[0]
-        for link in desk.client.get("/ekonomi").tree.xpath("//tr[th='Lotsen']//a/@href")
-    }
+    (row,) = {link.partition("#")[0] for link in desk.client.get("/ekonomi").tree.xpath("//tr[th='Lotsen']//a/@href")}
     (booked,) = (project for project in list_projects(desk.session) if project.name != "Lotsen")
 
     desk.send(row, {"same_as": booked.key})
 
     desk.session.expire_all()
-    costs = next(
-        table
-        for table in build_closing_statements(desk.session, 2017).tables
-        if table.key == "costs"
-    )
+    costs = next(table for table in build_closing_statements(desk.session, 2017).tables if table.key == "costs")
     assert [(row.label, row.cells[0].value, row.cells[1].value) for row in costs.rows[:-2]] == [
         ("Lotsen", 42_000 * KR, 90_000 * KR)
     ]
@@ -258,18 +205,14 @@ def test_revision_shows_changes_and_what_is_already_spent(desk, initiative):
 
 
 @pytest.mark.parametrize(
-    ("ends_on", "opening"),
-    [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")],
+    ("ends_on", "opening"), [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")]
 )
 def test_draft_shows_projected_equity(desk, ends_on, opening):
     import_books(desk, ends_on)
 
     page_text = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
 
-    assert (
-        f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017"
-        in page_text
-    )
+    assert f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in page_text
     assert "tar det egna kapitalet slut 2017" in page_text
 
 

@@ -46,9 +46,7 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
     assert desk.frames() == {}
 
     clock.stop("2017-02-24T15:00")
-    board.close_and_attest(
-        desk.session, desk.world, board.summon_and_open(desk.session, desk.world, meeting)
-    )
+    board.close_and_attest(desk.session, desk.world, board.summon_and_open(desk.session, desk.world, meeting))
 
     plan = desk.plan()
     assert (plan.adopted, plan.decided_on) == (True, date(2017, 2, 24))
@@ -134,9 +132,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
 
 def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(desk):
     desk.draft(audit="5")
-    table = (
-        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t75-\t\nVäxtplats\t-300\t1\nResultat\t9"
-    )
+    table = "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t75-\t\nVäxtplats\t-300\t1\nResultat\t9"
     for heading in ("\t2016", 'Post\t"Budget\r\n2016"', "Post\tUtfall\tBudget"):
         refused = desk.fill(WRITE, do="paste", pasted=f"{heading}\r\nHyra\t1")
         assert "nämner inte 2018" in refused.words
@@ -150,18 +146,12 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     emptied = {"new-1-name": "", "new-1-0": ""}
     page = desk.send(WRITE, page.form() | {"new-0-line": "structural", "new-0-own": "y"} | emptied)
 
-    assert "hade resultatet 9 000 kr för 2018, men budgeten ger 3 625 000" in " ".join(
-        page.words.split()
-    )
+    assert "hade resultatet 9 000 kr för 2018, men budgeten ger 3 625 000" in " ".join(page.words.split())
     assert (desk.plan().for_initiatives(), desk.plan().frame()) == (300_000_00, 0)
     assert desk.plan().amounts == {
         BudgetItem("state"): (4_000_000_00, 4_100_000_00, 0),
         BudgetItem("rent"): (75_000_00, 0, 0),
-        BudgetItem("structural", "Växtplats", build_project_activity("Växtplats", 1)): (
-            300_000_00,
-            1_000_00,
-            0,
-        ),
+        BudgetItem("structural", "Växtplats", build_project_activity("Växtplats", 1)): (300_000_00, 1_000_00, 0),
     }
     new = {"new-0-0": "1", "new-0-line": "individual"}
     assert "vad den nya raden heter" in desk.fill(WRITE, new).words
@@ -204,25 +194,16 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
         adopting.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)
     adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
 
-    assert (desk.plan().words, desk.frames()) == (
-        "version 1, fastställd 2017-02-15, § 9",
-        {2018: 5_000_000},
-    )
+    assert (desk.plan().words, desk.frames()) == ("version 1, fastställd 2017-02-15, § 9", {2018: 5_000_000})
 
 
 def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     desk.draft()
-    kwargs = {
-        "actor": desk.actor,
-        "budget": queries.get_version(desk.session, 2018, 1),
-        "version": None,
-    }
+    kwargs = {"actor": desk.actor, "budget": queries.get_version(desk.session, 2018, 1), "version": None}
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
         adopting.propose_budget(desk.session, meeting_id=99, **kwargs)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        adopting.record_external_adoption(
-            desk.session, day=date(2017, 1, 1), reference=" ", **kwargs
-        )
+        adopting.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

@@ -54,15 +54,10 @@ class NewYear(Story):
         self.seen = set()
 
     def adopt_budget(self):
-        which = {
-            "actor": self.actor,
-            "budget": drafting.create_draft(self.session, actor=None, year=2017),
-        }
+        which = {"actor": self.actor, "budget": drafting.create_draft(self.session, actor=None, year=2017)}
         self.session.flush()
         version = budgets.find_budget_year(self.session, 2017).version_id
-        adopting.record_external_adoption(
-            self.session, version=version, day=clock.today(), reference="9", **which
-        )
+        adopting.record_external_adoption(self.session, version=version, day=clock.today(), reference="9", **which)
 
     def pay(self, kronor):
         session, initiative = self.session, self.initiative
@@ -82,9 +77,7 @@ class NewYear(Story):
         for step, actor in steps:
             step(session, actor=actor, row=row, version=row.version_id)
             session.commit()
-        requesting.mark_paid(
-            session, actor=director, row=row, version=row.version_id, day=clock.today()
-        )
+        requesting.mark_paid(session, actor=director, row=row, version=row.version_id, day=clock.today())
 
     def in_ore(self, kronor):
         return {key: amount * KR for key, amount in kronor.items()}
@@ -99,9 +92,7 @@ class NewYear(Story):
 
     def book(self, kronor, ends_on=date(2017, 12, 31)):
         content = SIE.format(cost=kronor, bank=500_000 - kronor).encode("cp437")
-        book = books.add_book(
-            self.session, actor=self.actor, upload=books.parse_upload("bok.se", content)
-        )
+        book = books.add_book(self.session, actor=self.actor, upload=books.parse_upload("bok.se", content))
         which = {"actor": self.actor, "book": book}
         period = books.Period(ends_on, AccountChart.BAS, book.dimension)
         books.confirm_period(self.session, version=book.version_id, period=period, **which)
@@ -111,10 +102,7 @@ class NewYear(Story):
 
     def amounts(self, year, as_of=None):
         """Return each measure in thousands of kronor."""
-        ledger, activity = (
-            read_ledger(self.session, year, as_of),
-            build_initiative_activity(self.initiative),
-        )
+        ledger, activity = (read_ledger(self.session, year, as_of), build_initiative_activity(self.initiative))
         ore = (ledger.amount(measure, year, activity) for measure in Measure)
         return tuple(None if value is None else value / KR / 1000 for value in ore)
 
@@ -123,9 +111,7 @@ class NewYear(Story):
         for year in years:
             places = measures.list_places(self.initiative, year)
             places |= measures.list_files(self.initiative, year) if files else {}
-            compared = measures.compare_with_ledger(
-                self.session, self.office, self.initiative, year, places
-            )
+            compared = measures.compare_with_ledger(self.session, self.office, self.initiative, year, places)
             assert {place: pair for place, pair in compared.items() if pair[0] != pair[1]} == {}
             self.seen |= {(address, measure) for address, measure in compared if year == 2017}
 
@@ -173,22 +159,14 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     assert story.amounts(2018)[:7] == (None, 75, 0, 60, 85, None, None)
     assert story.frame == {2017: 125_000, 2018: 75_000}
     story.check_places(2017, 2018, files=True)
-    assert (
-        change.paragraph_label
-        in story.owner.get(f"/beviljade-insatser/{story.initiative.id}").words
-    )
+    assert change.paragraph_label in story.owner.get(f"/beviljade-insatser/{story.initiative.id}").words
     audit = " ".join(story.office.get("/aret/2017/revision").words.split())
     assert "Betalt under 2017 100 000 kr Utbetalt för 2017 125 000 kr" in audit
     values = build_export(db_session, "finsam", 2017).values
-    assert [value.fact.value for key, value in values.items() if "outcome" in key] == [
-        0,
-        125_000 * KR,
-    ]
+    assert [value.fact.value for key, value in values.items() if "outcome" in key] == [0, 125_000 * KR]
 
     # Every place and every measure but one has been compared; that one has no row by initiative.
-    everywhere = measures.list_places(story.initiative, 2017) | measures.list_files(
-        story.initiative, 2017
-    )
+    everywhere = measures.list_places(story.initiative, 2017) | measures.list_files(story.initiative, 2017)
     assert {address for address, _ in story.seen} == everywhere.keys()
     assert {measure for _, measure in story.seen} == set(Measure) - {Measure.PAID_IN_YEAR}
 
@@ -206,9 +184,7 @@ def check_earlier_days(story):
     participants = [int(paper.fields["deltagare"].value) for paper in (interim, annual)]
     assert participants[0] < participants[1]
 
-    document = writing.create_document(
-        db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017
-    )
+    document = writing.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
     (page,) = build_draft(db_session, document).pages
     printed = {row.label: row.cells[0].value for row in page.amounts.rows}
     assert printed == {"Beviljat": 150_000 * KR, "Förbrukat": 125_000 * KR}
@@ -216,11 +192,7 @@ def check_earlier_days(story):
 
 def check_command(story, app):
     story.session.commit()
-    output = (
-        app.test_cli_runner()
-        .invoke(cli.command, ["2017", "--as-of", "2017-12-31", "--json"])
-        .output
-    )
+    output = app.test_cli_runner().invoke(cli.command, ["2017", "--as-of", "2017-12-31", "--json"]).output
     assert json.loads(output) == {
         "year": 2017,
         "as_of": "2017-12-31",

@@ -58,9 +58,7 @@ def _form_values(agreement, **changes):
     values = {"version": str(agreement.version_id), "do": "save", "terms": agreement.terms}
     for index, cost in enumerate(agreement.budget["costs"]):
         values |= {f"costs-{index}-category": cost["category"], f"costs-{index}-text": cost["text"]}
-        values |= {
-            f"costs-{index}-ore_{year}": str(ore // 100) for year, ore in cost["amounts"].items()
-        }
+        values |= {f"costs-{index}-ore_{year}": str(ore // 100) for year, ore in cost["amounts"].items()}
     for index, report in enumerate(agreement.reports):
         values[f"reports-{index}-due_on"] = report.due_on.isoformat()
         if report.final:
@@ -68,12 +66,7 @@ def _form_values(agreement, **changes):
     for index, payment in enumerate(agreement.payments):
         values[f"payments-{index}-due_on"] = payment.due_on.isoformat()
         values[f"payments-{index}-ore"] = str(payment.ore // 100)
-    return {
-        **values,
-        "owner_signatory": agreement.owner_signatory,
-        "our_signatory": "Maj",
-        **changes,
-    }
+    return {**values, "owner_signatory": agreement.owner_signatory, "our_signatory": "Maj", **changes}
 
 
 def test_rule_agr_the_agreement_from_draft_to_initiative(
@@ -92,16 +85,11 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     assert "Skicka för underskrift" in office.get(url).text
     before = len(outbox())
     offer = office.get(url).form(f"{url}/steg")
-    stale_response = office.post(
-        f"{url}/steg", data=offer | {"version": "1"}, follow_redirects=True
-    )
+    stale_response = office.post(f"{url}/steg", data=offer | {"version": "1"}, follow_redirects=True)
     assert "Åtgärden utfördes inte" in stale_response.words
     office.post(f"{url}/steg", data=offer)
     late = office.post(url, data={"version": "1", "terms": "Ett sent villkor"})
-    assert (late.status_code, late.tree.find(".//textarea").text.strip()) == (
-        422,
-        "Ett sent villkor",
-    )
+    assert (late.status_code, late.tree.find(".//textarea").text.strip()) == (422, "Ett sent villkor")
     db_session.expire_all()
     assert agreement.state is AgreementState.OFFERED
     assert len(outbox()) == before + 1
@@ -109,26 +97,17 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     signing_url = f"{url}/underskrift"
     refused = office.post(signing_url, data={"signed_on": "2017-02-24", "signed_by": "on_paper"})
     assert "Lägg till den undertecknade överenskommelsen" in refused.text
-    for wrong_date, error in (
-        ("2017-02-15", "före beslutet"),
-        ("2017-03-01", "ligger i framtiden"),
-    ):
+    for wrong_date, error in (("2017-02-15", "före beslutet"), ("2017-03-01", "ligger i framtiden")):
         assert error in office.post(signing_url, data=_signing_form(wrong_date)).text
     text_upload = {**_signing_form("2017-02-27"), "file": (io.BytesIO(b"text"), "namn.txt")}
     assert "pdf" in office.post(signing_url, data=text_upload).text
     stale_version = {"version": str(agreement.version_id - 1)}
-    assert (
-        office.post(signing_url, data=_signing_form("2017-02-27") | stale_version).status_code
-        == 422
-    )
+    assert office.post(signing_url, data=_signing_form("2017-02-27") | stale_version).status_code == 422
     office.post(signing_url, data=office.get(signing_url).form() | _signing_form("2017-02-27"))
     db_session.expire_all()
     assert (agreement.state, application.state) == (AgreementState.SIGNED, ApplicationState.CLOSED)
     (initiative,) = db_session.scalars(select(Initiative)).all()
-    assert (initiative.agreement_id, sum_granted(db_session, initiative)) == (
-        agreement.id,
-        60_000_000,
-    )
+    assert (initiative.agreement_id, sum_granted(db_session, initiative)) == (agreement.id, 60_000_000)
     assert "De undertecknade sidorna" in office.get(url).text
     assert office.get(f"{url}/undertecknad").data == PDF
     assert office.get(f"{url}/word").data[:2] == b"PK"
@@ -138,16 +117,10 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
 
 
 def _signing_form(day: str) -> dict[str, object]:
-    return {
-        "signed_on": day,
-        "signed_by": "on_paper",
-        "file": (io.BytesIO(PDF), "undertecknad.pdf"),
-    }
+    return {"signed_on": day, "signed_by": "on_paper", "file": (io.BytesIO(PDF), "undertecknad.pdf")}
 
 
-def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(
-    office, db_session, world, application
-):
+def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     _create_agreement(office, application)
     terms = agreement_services.read_terms(queries.find_agreement(db_session, application.id))
@@ -159,9 +132,7 @@ def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(
     assert (same["budgeten_visar_aren"], other["budgeten_visar_aren"]) == (True, False)
 
 
-def test_decision_letter_page_warns_until_appeal_court_is_set(
-    office, db_session, world, application
-):
+def test_decision_letter_page_warns_until_appeal_court_is_set(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     url = f"/ansokningar/{application.id}/beslutsmeddelande"
     link = ".//main//a[@href='/forbundet/installningar#appeal_court']"
@@ -174,9 +145,7 @@ def test_decision_letter_page_warns_until_appeal_court_is_set(
     assert (warns(""), warns("Förvaltningsrätten i Umeå")) == (True, False)
 
 
-def test_an_agreement_that_does_not_add_up_is_saved_but_not_offered(
-    office, db_session, world, application
-):
+def test_an_agreement_that_does_not_add_up_is_saved_but_not_offered(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     address = _create_agreement(office, application)
     row = queries.find_agreement(db_session, application.id)
@@ -199,9 +168,7 @@ def test_adding_agreement_rows_keeps_typed_values(office, db_session, world, app
     assert "Fyll i både dag och belopp" in incomplete_response.text
 
 
-def test_offered_agreement_can_be_recalled_and_given_up(
-    office, db_session, world, application, outbox
-):
+def test_offered_agreement_can_be_recalled_and_given_up(office, db_session, world, application, outbox):
     board.create_decided_application(db_session, world, application=application)
     url = _create_agreement(office, application)
     agreement = queries.find_agreement(db_session, application.id)
@@ -217,9 +184,7 @@ def test_offered_agreement_can_be_recalled_and_given_up(
         assert agreement.state is state
     assert office.post(f"{url}/steg", data={"do": "annat"}).status_code == 404
     question = office.get(f"{url}/lat-falla")
-    assert (
-        "får ett e-postmeddelande om att överenskommelsen inte ska undertecknas" in question.words
-    )
+    assert "får ett e-postmeddelande om att överenskommelsen inte ska undertecknas" in question.words
     assert agreement.state is AgreementState.OFFERED
     office.post(f"{url}/lat-falla")
     db_session.expire_all()
@@ -234,9 +199,7 @@ def test_offered_agreement_can_be_recalled_and_given_up(
     assert queries.find_agreement(db_session, application.id).number == 2
 
 
-def test_concurrent_agreement_edits_are_merged_and_conflicts_shown(
-    office, db_session, world, application
-):
+def test_concurrent_agreement_edits_are_merged_and_conflicts_shown(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     url = _create_agreement(office, application)
     assert office.post(url).status_code == 303  # the same button once more
@@ -285,12 +248,8 @@ def test_draft_agreement_is_given_up_without_email_and_signed_one_cannot_be(
     assert agreement.state is AgreementState.SIGNED
 
 
-def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(
-    office, db_session, world, application
-):
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(office, db_session, world, application):
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     clauses = [
         "bevilja 600 000 kr under förutsättning att kommunen bidrar med lokal",
         "beslutet gäller på villkor att rapport lämnas varje kvartal",
@@ -327,10 +286,6 @@ def test_the_agreement_is_called_sent_only_with_a_mail_server(
 
 def test_reasons_that_begin_with_a_minus_are_no_list_in_the_letter(db_session, world, application):
     reasons = "- 120 000 kr i underskott"
-    board.create_decided_application(
-        db_session, world, DecisionKind.REJECT, application=application, reasons=reasons
-    )
+    board.create_decided_application(db_session, world, DecisionKind.REJECT, application=application, reasons=reasons)
 
-    assert letters.get_decision_and_letter(db_session, application)[1]["skal"] == [
-        {"stycke": reasons}
-    ]
+    assert letters.get_decision_and_letter(db_session, application)[1]["skal"] == [{"stycke": reasons}]

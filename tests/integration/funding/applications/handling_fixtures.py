@@ -73,9 +73,7 @@ def ask(db_session, office_actor):
 
     def request_completion(application, **changes):
         kwargs = {"points": POINTS, "due_on": DUE, **changes}
-        return _request_completion(
-            db_session, actor=office_actor, application_id=application.id, **kwargs
-        )
+        return _request_completion(db_session, actor=office_actor, application_id=application.id, **kwargs)
 
     return request_completion
 
@@ -97,9 +95,7 @@ def answer(db_session, applicant_actor):
     """``answer(application)`` sends the completion."""
 
     def send_completion(application):
-        return completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        return completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
 
     return send_completion
 

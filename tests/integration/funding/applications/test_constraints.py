@@ -19,9 +19,7 @@ from tests.factories.people import create_world
 @pytest.fixture
 def decided_application(db_session):
     create_world(db_session)
-    return create_application(
-        db_session, state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART
-    )
+    return create_application(db_session, state=ApplicationState.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
 
 
 @pytest.mark.parametrize(
@@ -42,13 +40,9 @@ def decided_application(db_session):
         "ends_on = '2016-01-01'",
     ],
 )
-def test_rule_dec_and_part_the_database_refuses_what_goes_around_the_service(
-    db_session, decided_application, change
-):
+def test_rule_dec_and_part_the_database_refuses_what_goes_around_the_service(db_session, decided_application, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
-        db_session.execute(
-            text(f"UPDATE application SET {change} WHERE id = :id"), {"id": decided_application.id}
-        )
+        db_session.execute(text(f"UPDATE application SET {change} WHERE id = :id"), {"id": decided_application.id})
 
 
 def test_a_submission_is_never_changed(db_session, decided_application):
@@ -86,8 +80,7 @@ def completion_request(db_session):
 def test_database_refuses_inconsistent_completion_request(db_session, completion_request, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.execute(
-            text(f"UPDATE completion_request SET {change} WHERE id = :id"),
-            {"id": completion_request.id},
+            text(f"UPDATE completion_request SET {change} WHERE id = :id"), {"id": completion_request.id}
         )
 
 

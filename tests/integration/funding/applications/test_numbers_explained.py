@@ -14,10 +14,7 @@ from app.kernel.database.audit_log import AuditEntry
 from tests.factories.applications import create_application
 from tests.factories.people import create_person, create_world
 from tests.integration.funding.applying.applicant_acts import PDF
-from tests.integration.funding.preparation.preparing_acts import (
-    create_application_in_preparation,
-    snapshot_opinion,
-)
+from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, snapshot_opinion
 
 pytestmark = pytest.mark.usefixtures("clock")
 NUMBER = "811228-9874"
@@ -35,9 +32,7 @@ def application(db_session, world):
 
 
 def list_logged_explanations(session):
-    return session.scalars(
-        select(AuditEntry.sentence).where(AuditEntry.sentence.endswith(EXPLANATION))
-    ).all()
+    return session.scalars(select(AuditEntry.sentence).where(AuditEntry.sentence.endswith(EXPLANATION))).all()
 
 
 def test_member_can_explain_number_in_opinion(client, sign_in, db_session, world, application):
@@ -94,8 +89,7 @@ def test_a_request_for_completion_goes_out_whole_when_its_number_is_explained(
 
 
 @pytest.mark.parametrize(
-    ("page", "field"),
-    [("beredning/stallningstagande", "notes"), ("forslag", "conditions"), ("avskriv", "reason")],
+    ("page", "field"), [("beredning/stallningstagande", "notes"), ("forslag", "conditions"), ("avskriv", "reason")]
 )
 def test_office_can_explain_number(client, sign_in, world, application, page, field):
     sign_in(client, world.director)
@@ -129,11 +123,7 @@ def test_applicants_explanation_of_number_is_logged(client, sign_in, db_session)
     form_values = client.get(url).form() | {"need": f"Se {NUMBER}", "do": "save"}
 
     refused = client.post(url, data=form_values)
-    answer = refused.form() | {
-        "no_personal_numbers": NUMBER,
-        "what_number": EXPLANATION,
-        "do": "save",
-    }
+    answer = refused.form() | {"no_personal_numbers": NUMBER, "what_number": EXPLANATION, "do": "save"}
 
     assert refused.status_code == 422
     assert client.post(url, data=answer).status_code == 303

@@ -30,11 +30,7 @@ def open_call(session, **values):
 def add_collaborator(session, application, person, part):
     session.add(
         Collaborator(
-            application_id=application.id,
-            person_id=person.id,
-            part=part,
-            added_at=kernel_clock.now(),
-            added_by="x",
+            application_id=application.id, person_id=person.id, part=part, added_at=kernel_clock.now(), added_by="x"
         )
     )
     session.flush()

@@ -36,11 +36,7 @@ def section_url(draft, key):
 def add_collaborator(session, application, person_id, part):
     session.add(
         Collaborator(
-            application_id=application.id,
-            person_id=person_id,
-            part=part,
-            added_at=clock.now(),
-            added_by="Fatima",
+            application_id=application.id, person_id=person_id, part=part, added_at=clock.now(), added_by="Fatima"
         )
     )
     session.flush()
@@ -68,9 +64,7 @@ def test_remarks_are_written_and_settled_on_a_part(client, draft):
 def upload(client, draft, *names, title=""):
     files = [(io.BytesIO(PDF), name) for name in names]
     return client.post(
-        f"/ansokningar/{draft.id}/bilagor",
-        data={"file": files, "title": title},
-        content_type="multipart/form-data",
+        f"/ansokningar/{draft.id}/bilagor", data={"file": files, "title": title}, content_type="multipart/form-data"
     )
 
 
@@ -99,11 +93,7 @@ def test_one_bad_file_keeps_all_of_them_out(client, draft):
 
 def test_every_file_that_is_refused_is_named(client, draft):
     files = [(io.BytesIO(PDF), "program.exe"), (io.BytesIO(PDF[:25]), "halv.pdf")]
-    answer = client.post(
-        f"/ansokningar/{draft.id}/bilagor",
-        data={"file": files},
-        content_type="multipart/form-data",
-    )
+    answer = client.post(f"/ansokningar/{draft.id}/bilagor", data={"file": files}, content_type="multipart/form-data")
 
     assert answer.status_code == 422
     assert "program.exe kan inte tas emot" in answer.words

@@ -35,12 +35,7 @@ def draft(db_session, fatima):
 
 def add_attachment(session, actor, application, filename="intyg_2016.pdf", content=PDF, title=""):
     return drafts.add_file(
-        session,
-        actor=actor,
-        application_id=application.id,
-        filename=filename,
-        content=content,
-        title=title,
+        session, actor=actor, application_id=application.id, filename=filename, content=content, title=title
     )
 
 
@@ -81,9 +76,7 @@ def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatim
         ("bild.pdf", b"\x89PNG\r\n\x1a\n", "documents.not_what_it_says"),
     ],
 )
-def test_a_file_of_the_wrong_kind_or_with_macros_is_refused(
-    db_session, fatima, draft, filename, content, code
-):
+def test_a_file_of_the_wrong_kind_or_with_macros_is_refused(db_session, fatima, draft, filename, content, code):
     with pytest.raises(DomainError) as refused:
         add_attachment(db_session, fatima, draft, filename, content)
 
@@ -130,9 +123,7 @@ def test_attachments_are_closed_once_the_application_is_sent(db_session, fatima)
 
 
 def add_comment(session, actor, application, text="Räcker det?", key="need"):
-    return collaborators.add_comment(
-        session, actor=actor, application_id=application.id, key=key, text=text
-    )
+    return collaborators.add_comment(session, actor=actor, application_id=application.id, key=key, text=text)
 
 
 def test_comment_is_counted_on_its_section_until_settled(db_session, fatima, draft):
@@ -140,16 +131,13 @@ def test_comment_is_counted_on_its_section_until_settled(db_session, fatima, dra
     add_comment(db_session, fatima, draft, key="files", text="Vilket intyg?")
     db_session.flush()
 
-    assert [
-        listed_comment.text
-        for listed_comment in queries.list_comments(db_session, draft.id, "need")
-    ] == ["Räcker det?"]
+    assert [listed_comment.text for listed_comment in queries.list_comments(db_session, draft.id, "need")] == [
+        "Räcker det?"
+    ]
     assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1, "need": 1}
 
     for _ in range(2):
-        collaborators.settle_comment(
-            db_session, actor=fatima, application_id=draft.id, comment_id=need_comment.id
-        )
+        collaborators.settle_comment(db_session, actor=fatima, application_id=draft.id, comment_id=need_comment.id)
     assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1}
     sentences = [entry.sentence for entry in audit_log.list_entries(db_session, draft)]
     assert sentences.count("markerade en kommentar från Fatima Hadad som klar") == 1
@@ -169,6 +157,4 @@ def test_comment_on_unknown_section_or_other_application_is_not_found(db_session
     other_comment = add_comment(db_session, fatima, other)
     db_session.flush()
     with pytest.raises(NotFound):
-        collaborators.settle_comment(
-            db_session, actor=fatima, application_id=draft.id, comment_id=other_comment.id
-        )
+        collaborators.settle_comment(db_session, actor=fatima, application_id=draft.id, comment_id=other_comment.id)

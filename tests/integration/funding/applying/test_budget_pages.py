@@ -117,12 +117,7 @@ def test_sums_are_shown_of_what_is_typed_though_it_cannot_be_saved_yet(post):
     ],
 )
 def test_invalid_value_is_refused_at_its_cell(db_session, draft, post, bad_values, error):
-    valid_values = {
-        "periods-0": "2027",
-        "costs-0-category": "staff",
-        "costs-0-text": "Lön",
-        "costs-0-amounts-0": "5",
-    }
+    valid_values = {"periods-0": "2027", "costs-0-category": "staff", "costs-0-text": "Lön", "costs-0-amounts-0": "5"}
     response = post(**{**valid_values, **bad_values})
 
     assert response.status_code == 422
@@ -147,12 +142,7 @@ def test_too_many_rows_are_refused_and_all_are_still_there(db_session, draft, po
 @pytest.fixture
 def saved_budget(db_session, draft):
     drafts.save_section(
-        db_session,
-        actor=_actor(db_session, draft),
-        application_id=draft.id,
-        key="budget",
-        version=0,
-        content=BUDGET,
+        db_session, actor=_actor(db_session, draft), application_id=draft.id, key="budget", version=0, content=BUDGET
     )
 
 
@@ -164,9 +154,7 @@ def test_a_period_is_added_as_a_column_of_every_row(saved_budget, post):
     assert answer.value("costs-5-amounts-1").replace("\u00a0", " ") == "2 665 724"
 
 
-def test_period_is_removed_with_its_amounts(
-    client, db_session, draft, saved_budget, budget_url, post
-):
+def test_period_is_removed_with_its_amounts(client, db_session, draft, saved_budget, budget_url, post):
     response = post(do="periods:remove:0")
 
     assert response.value("periods-0") == "Genomförande"
@@ -231,10 +219,7 @@ def cost_row(index, text, kronor):
 
 
 def kronor_by_cost(session, draft):
-    return {
-        row["text"]: row["amounts"]["2027"] // 100
-        for row in find_saved_budget(session, draft)["costs"]
-    }
+    return {row["text"]: row["amounts"]["2027"] // 100 for row in find_saved_budget(session, draft)["costs"]}
 
 
 @pytest.fixture
@@ -252,10 +237,7 @@ def older_page(client, budget_url, post):
     [
         (cost_row(0, "Coach", "90"), {"Coach": 90, "Lokal": 20, "Resor": 5}),
         (cost_row(3, "Tolk", "8"), {"Coach": 100, "Lokal": 20, "Resor": 5, "Tolk": 8}),
-        (
-            cost_row(1, "Resor", "5") | cost_row(2, "", "") | {"costs-2-category": ""},
-            {"Coach": 100, "Resor": 5},
-        ),
+        (cost_row(1, "Resor", "5") | cost_row(2, "", "") | {"costs-2-category": ""}, {"Coach": 100, "Resor": 5}),
     ],
 )
 def test_the_second_writer_chooses_between_two_whole_budgets(
@@ -275,9 +257,7 @@ def test_the_second_writer_chooses_between_two_whole_budgets(
     assert kronor_by_cost(db_session, draft) == own_budget
 
 
-def test_autosave_of_a_wrong_row_does_not_count_the_others_budget_as_seen(
-    client, budget_url, older_page
-):
+def test_autosave_of_a_wrong_row_does_not_count_the_others_budget_as_seen(client, budget_url, older_page):
     typed = older_page | cost_row(0, "Coach", "mycket")
     saved = client.post(budget_url, data=typed, headers={"Accept": "application/json"}).json
 

@@ -8,9 +8,7 @@ from app.funding.applications.domain import ApplicationState, WriterPart
 from tests.factories.applications import create_application
 
 
-def test_new_contact_takes_over_and_both_are_notified(
-    db_session, world, office, new_client, sign_in, fatima, outbox
-):
+def test_new_contact_takes_over_and_both_are_notified(db_session, world, office, new_client, sign_in, fatima, outbox):
     application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=fatima)
     url = f"/ansokningar/{application.id}"
     assert f"{url}/byt-kontakt" in office.get(url).text
@@ -34,9 +32,7 @@ def test_new_contact_takes_over_and_both_are_notified(
     assert "i stället för" in office.get(url).words
 
 
-def test_the_office_lets_somebody_into_a_draft_without_reading_it(
-    db_session, world, office, fatima, applicant, client
-):
+def test_the_office_lets_somebody_into_a_draft_without_reading_it(db_session, world, office, fatima, applicant, client):
     draft = create_application(db_session, state=ApplicationState.DRAFT, applicant=fatima)
     url = f"/ansokningar/{draft.id}/byt-kontakt"
     form = office.get(url).form() | {

@@ -11,12 +11,7 @@ from sqlalchemy.exc import IntegrityError
 from app.association.accounts.models import Person
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
-from app.funding.applications.domain import (
-    ApplicationKind,
-    ApplicationOutcome,
-    ApplicationState,
-    WriterPart,
-)
+from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, WriterPart
 from app.funding.applications.domain.merging import compute_fingerprints
 from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.domain.tailoring import FILES, TailoredForm, list_sections
@@ -125,9 +120,7 @@ def test_summary_columns_are_cleared_when_answers_are_removed(db_session, fatima
 
 def test_bad_answers_are_refused_whole(db_session, fatima, draft):
     with pytest.raises(AnswersRefused) as refused:
-        save_section(
-            db_session, fatima, draft, "organisation", {"name": "Medlefors", "bankgiro": "1"}
-        )
+        save_section(db_session, fatima, draft, "organisation", {"name": "Medlefors", "bankgiro": "1"})
 
     assert [fault.path for fault in refused.value.faults] == [("bankgiro",)]
     assert queries.find_section_row(db_session, draft.id, "organisation") is None
@@ -147,9 +140,7 @@ def test_saving_the_same_again_changes_nothing(db_session, fatima, draft):
     row = save_section(db_session, fatima, draft, "need", {"need": "Stöd"})
     version = row.version_id
 
-    assert (
-        save_section(db_session, fatima, draft, "need", {"need": "Stöd"}, 0).version_id == version
-    )
+    assert save_section(db_session, fatima, draft, "need", {"need": "Stöd"}, 0).version_id == version
 
 
 def list_log_messages(session, draft):
@@ -172,14 +163,10 @@ def test_the_log_has_one_row_for_each_person_and_sitting(db_session, fatima, arv
 def test_concurrent_edits_of_same_field_conflict(db_session, fatima, arvid, draft):
     first = save_section(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
     version = first.version_id
-    save_section(
-        db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version
-    )
+    save_section(db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version)
 
     with pytest.raises(EditConflict) as conflict:
-        save_section(
-            db_session, fatima, draft, "need", {"need": "Annat", "analysis": "Delat"}, version
-        )
+        save_section(db_session, fatima, draft, "need", {"need": "Annat", "analysis": "Delat"}, version)
 
     assert conflict.value.fields == (("need", "Behov", "Annat", "Mer stöd"),)
     assert conflict.value.other_person == "Arvid Tornberg"
@@ -190,37 +177,23 @@ def test_concurrent_edits_of_same_field_conflict(db_session, fatima, arvid, draf
 def test_concurrent_edits_of_different_fields_are_merged(db_session, fatima, arvid, draft):
     first = save_section(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
     version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
-    save_section(
-        db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version
-    )
+    save_section(db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version)
 
     own_answers = {"need": "Stöd", "analysis": "Mycket delat", "background": "Länge"}
     row = save_section(db_session, fatima, draft, "need", own_answers, version, seen_fingerprints)
 
-    assert row.content == {
-        "need": "Mer stöd",
-        "analysis": "Mycket delat",
-        "background": "Länge",
-    }
+    assert row.content == {"need": "Mer stöd", "analysis": "Mycket delat", "background": "Länge"}
 
 
 def test_days_of_two_writers_that_do_not_fit_together_are_refused(db_session, fatima, arvid, draft):
     days = {"starts_on": "2017-04-01", "ends_on": "2018-12-31"}
     first = save_section(db_session, fatima, draft, "initiative", days)
     version, seen_fingerprints = first.version_id, compute_fingerprints(first.content)
-    save_section(
-        db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version
-    )
+    save_section(db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version)
 
     with pytest.raises(AnswersRefused):
         save_section(
-            db_session,
-            fatima,
-            draft,
-            "initiative",
-            days | {"ends_on": "2017-12-31"},
-            version,
-            seen_fingerprints,
+            db_session, fatima, draft, "initiative", days | {"ends_on": "2017-12-31"}, version, seen_fingerprints
         )
 
 
@@ -244,9 +217,7 @@ def test_a_list_that_both_changed_is_shown_whole(db_session, fatima, arvid, draf
 
     with pytest.raises(EditConflict) as conflict:
         changed = [{**goals[0], "target": "60 procent"}, goals[1]]
-        save_section(
-            db_session, fatima, draft, "goals", {"goals": changed}, version, seen_fingerprints
-        )
+        save_section(db_session, fatima, draft, "goals", {"goals": changed}, version, seen_fingerprints)
 
     ((_, _, own_text, saved),) = conflict.value.fields
     parts = ("60 procent", "50 procent", "Deltagare mår bättre.")
@@ -282,14 +253,9 @@ def test_budget_changed_by_one_writer_does_not_conflict(db_session, fatima, arvi
     assert merged_section.content["applied"] == {"2017": 100}
 
     own_budget = {**VAGEN_VIDARE["budget"], "applied": {"2017": 300}}
-    again = save_section(
-        db_session, fatima, draft, "budget", own_budget, version, compute_fingerprints(row.content)
-    )
+    again = save_section(db_session, fatima, draft, "budget", own_budget, version, compute_fingerprints(row.content))
     assert again.content["applied"] == {"2017": 300}
-    assert (
-        save_section(db_session, fatima, draft, "budget", own_budget, version).content
-        == again.content
-    )
+    assert save_section(db_session, fatima, draft, "budget", own_budget, version).content == again.content
 
 
 def request_completion(session, application, *keys):
@@ -304,27 +270,18 @@ def request_completion(session, application, *keys):
     session.add(request)
     session.flush()
     for position, key in enumerate(keys):
-        point = CompletionPoint(
-            request_id=request.id, position=position, key=key, text="Beskriv mer."
-        )
+        point = CompletionPoint(request_id=request.id, position=position, key=key, text="Beskriv mer.")
         session.add(point)
     session.flush()
     return request
 
 
 def list_writable_sections(session, application):
-    return set(
-        filter(
-            queries.load_access(session, application).can_edit_page,
-            map_section_titles(application.form),
-        )
-    )
+    return set(filter(queries.load_access(session, application).can_edit_page, map_section_titles(application.form)))
 
 
 def test_every_part_of_a_draft_can_be_written(db_session, draft):
-    assert list_writable_sections(db_session, draft) == {
-        page.key for page in list_sections(TailoredForm(1))
-    } | {FILES}
+    assert list_writable_sections(db_session, draft) == {page.key for page in list_sections(TailoredForm(1))} | {FILES}
 
 
 @pytest.mark.parametrize("state", [s for s in ApplicationState if s is not ApplicationState.DRAFT])
@@ -343,13 +300,8 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
 
     assert list_writable_sections(db_session, application) == {"need", "risks"}
     request = queries.find_open_completion_request(db_session, application.id)
-    assert {point.key: point.text for point in request.points} == {
-        "need": "Beskriv mer.",
-        "risks": "Beskriv mer.",
-    }
-    assert save_section(db_session, fatima, application, "need", {"need": "Mer"}, 1).content == {
-        "need": "Mer"
-    }
+    assert {point.key: point.text for point in request.points} == {"need": "Beskriv mer.", "risks": "Beskriv mer."}
+    assert save_section(db_session, fatima, application, "need", {"need": "Mer"}, 1).content == {"need": "Mer"}
     with pytest.raises(DomainError) as refused:
         save_section(db_session, fatima, application, "goals", {}, 1)
     assert refused.value.code == "application.section_not_asked"
@@ -363,11 +315,7 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
     application = drafts.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
 
     answers = queries.get_answers(db_session, application.id)
-    assert (application.extends_id, application.kind, application.name) == (
-        earlier.id,
-        kind,
-        "Vägen vidare",
-    )
+    assert (application.extends_id, application.kind, application.name) == (earlier.id, kind, "Vägen vidare")
     assert answers["initiative"]["kind"] == kind
     assert answers["goals"] == full_answers()["goals"]
     assert ("budget" in answers, application.applied_ore) == (False, 0)
@@ -375,23 +323,17 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
     the_day_after = earlier.ends_on + timedelta(days=1)
     extended = (the_day_after, None)
     same = (earlier.starts_on, earlier.ends_on)
-    assert (application.starts_on, application.ends_on) == (
-        extended if kind is ApplicationKind.EXTENSION else same
-    )
+    assert (application.starts_on, application.ends_on) == (extended if kind is ApplicationKind.EXTENSION else same)
     assert queries.get_answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
 
 
 @pytest.mark.parametrize("outcome", [ApplicationOutcome.REJECTED, None])
 def test_only_what_was_granted_can_be_extended(db_session, fatima, outcome):
     state = ApplicationState.DECIDED if outcome else ApplicationState.SUBMITTED
-    earlier = create_application(
-        db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED, actor=fatima
-    )
+    earlier = create_application(db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED, actor=fatima)
 
     with pytest.raises(DomainError) as refused:
-        drafts.create_draft(
-            db_session, actor=fatima, kind=ApplicationKind.EXTENSION, extends_id=earlier.id
-        )
+        drafts.create_draft(db_session, actor=fatima, kind=ApplicationKind.EXTENSION, extends_id=earlier.id)
     assert refused.value.code == "application.cannot_extend"
 
 
@@ -420,9 +362,7 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
 def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, draft, statement):
     save_section(db_session, fatima, draft, "need", {"need": "Stöd"})
     save_section(db_session, fatima, draft, "budget", {"applied": {"2018": 500}})
-    collaborators.add_comment(
-        db_session, actor=fatima, application_id=draft.id, key="need", text="Räcker det?"
-    )
+    collaborators.add_comment(db_session, actor=fatima, application_id=draft.id, key="need", text="Räcker det?")
     db_session.flush()
 
     with pytest.raises(IntegrityError):
@@ -439,12 +379,8 @@ def test_draft_based_on_last_application_copies_only_reusable_answers(db_session
     answers = {"organisation": {"name": "Medlefors"}, "initiative": {"name": "Bron"}}
     person = db_session.get(Person, fatima.person_id)
     create_world(db_session)
-    create_application(
-        db_session, applicant=person, state=ApplicationState.SUBMITTED, answers=answers
-    )
+    create_application(db_session, applicant=person, state=ApplicationState.SUBMITTED, answers=answers)
 
     application = drafts.create_draft(db_session, actor=fatima, as_last_time=True)
 
-    assert queries.get_answers(db_session, application.id) == {
-        "organisation": {"name": "Medlefors"}
-    }
+    assert queries.get_answers(db_session, application.id) == {"organisation": {"name": "Medlefors"}}

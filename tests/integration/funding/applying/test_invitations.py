@@ -90,14 +90,9 @@ def test_the_chair_accepts_with_her_own_login_and_can_leave(
 
     chair = as_user(world.chair)
     assert chair.post(link).status_code == 303
-    assert queries.get_collaborator_ids(db_session, application.id) == {
-        fatima.id,
-        world.chair.person_id,
-    }
+    assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id, world.chair.person_id}
     assert chair.post(f"{collaborators_url}/{fatima.id}/ta-bort").status_code == 404
-    assert (
-        f"{collaborators_url}/{world.chair.person_id}/ta-bort" in chair.get(collaborators_url).text
-    )
+    assert f"{collaborators_url}/{world.chair.person_id}/ta-bort" in chair.get(collaborators_url).text
     assert chair.post(f"{collaborators_url}/{world.chair.person_id}/ta-bort").status_code == 303
     assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id}
 
@@ -132,17 +127,11 @@ def test_an_ended_invitation_cannot_be_accepted(
         assert new_client().post(link, data={"do": "decline"}).status_code == 200
         assert "Har tackat nej" in client.get(collaborators_url).words
     elif ending == "withdrawn":
-        client.post(
-            *client.get(collaborators_url).tree.xpath(
-                '//form[contains(@action, "aterkalla")]/@action'
-            )
-        )
+        client.post(*client.get(collaborators_url).tree.xpath('//form[contains(@action, "aterkalla")]/@action'))
     elif ending == "expired":
         clock.move(days=14)
     else:
-        add_collaborator(
-            db_session, application, people.create_person(db_session), WriterPart.SUBMIT
-        )
+        add_collaborator(db_session, application, people.create_person(db_session), WriterPart.SUBMIT)
         client.post(f"{collaborators_url}/{fatima.id}/ta-bort")
     assert new_client().post(link, data=NEW_LOGIN).status_code == 410
     assert accounts.find_user_by_email(db_session, ARVID) is None
@@ -170,9 +159,7 @@ def test_the_limits_hold_for_an_application_a_login_and_the_installation(
         for number in range(40):
             colleague = Colleague("A", "B", f"{number}@utanfor.example")
             try:
-                invitations.invite(
-                    db_session, actor=actor, application_id=draft.id, colleague=colleague
-                )
+                invitations.invite(db_session, actor=actor, application_id=draft.id, colleague=colleague)
             except DomainError as error:
                 return number, error.code.removeprefix("invitation.too_many_")
         return None

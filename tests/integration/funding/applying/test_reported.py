@@ -25,22 +25,13 @@ def office(db_session, clock):
 
 
 @pytest.mark.parametrize("seed", [*REPORTED_2021, *REPORTED_2024], ids=lambda seed: seed.name)
-def test_a_reported_initiative_is_applied_for_and_read_back_whole(
-    db_session, office, seed: SeedInitiative
-):
-    answers = build_answers(seed) | {
-        "initiative": build_answers(seed)["initiative"] | {"kind": "new"}
-    }
+def test_a_reported_initiative_is_applied_for_and_read_back_whole(db_session, office, seed: SeedInitiative):
+    answers = build_answers(seed) | {"initiative": build_answers(seed)["initiative"] | {"kind": "new"}}
     application = drafts.create_draft(db_session, actor=office, on_paper=True)
     db_session.flush()
     for key, content in answers.items():
         drafts.save_section(
-            db_session,
-            actor=office,
-            application_id=application.id,
-            key=key,
-            version=0,
-            content=content,
+            db_session, actor=office, application_id=application.id, key=key, version=0, content=content
         )
     submission = submissions.submit_application(
         db_session,

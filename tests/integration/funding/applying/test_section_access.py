@@ -48,35 +48,22 @@ def application_to_complete(db_session, writer):
     )
     db_session.add(request)
     db_session.flush()
-    for position, (key, text) in enumerate(
-        [("need", "Beskriv hur många det gäller."), ("files", "Bifoga stadgarna.")]
-    ):
+    for position, (key, text) in enumerate([("need", "Beskriv hur många det gäller."), ("files", "Bifoga stadgarna.")]):
         point = CompletionPoint(request_id=request.id, position=position, key=key, text=text)
         db_session.add(point)
     db_session.flush()
     return application
 
 
-def test_requested_section_shows_what_to_complete_and_can_be_saved(
-    client, db_session, application_to_complete
-):
+def test_requested_section_shows_what_to_complete_and_can_be_saved(client, db_session, application_to_complete):
     response = client.get(section_url(application_to_complete, "need"))
     assert "Kansliet ber om en komplettering" in response.words
     assert "Beskriv hur många det gäller." in response.words
     assert "ska kompletteras" in response.words
 
-    form_values = {
-        **response.form(section_url(application_to_complete, "need")),
-        "need": "Det gäller 78 personer.",
-    }
-    assert (
-        client.post(section_url(application_to_complete, "need"), data=form_values).status_code
-        == 303
-    )
-    assert (
-        queries.get_answers(db_session, application_to_complete.id)["need"]["need"]
-        == "Det gäller 78 personer."
-    )
+    form_values = {**response.form(section_url(application_to_complete, "need")), "need": "Det gäller 78 personer."}
+    assert client.post(section_url(application_to_complete, "need"), data=form_values).status_code == 303
+    assert queries.get_answers(db_session, application_to_complete.id)["need"]["need"] == "Det gäller 78 personer."
 
 
 def test_a_part_that_is_not_asked_about_is_locked(client, db_session, application_to_complete):
@@ -85,16 +72,10 @@ def test_a_part_that_is_not_asked_about_is_locked(client, db_session, applicatio
     assert "låst" in response.words
     assert "Spara och fortsätt" not in response.text
 
-    answer = client.post(
-        section_url(application_to_complete, "goals"),
-        data={"goals-0-goal": "Annat", "version": "1"},
-    )
+    answer = client.post(section_url(application_to_complete, "goals"), data={"goals-0-goal": "Annat", "version": "1"})
     assert answer.status_code == 422
     assert "kan inte ändras" in answer.words
-    assert (
-        queries.get_answers(db_session, application_to_complete.id)["goals"]
-        == VAGEN_VIDARE["goals"]
-    )
+    assert queries.get_answers(db_session, application_to_complete.id)["goals"] == VAGEN_VIDARE["goals"]
 
 
 def test_attachments_that_are_asked_for_can_be_added(client, application_to_complete):
@@ -109,10 +90,7 @@ def test_the_office_writes_what_came_on_paper(client, db_session, sign_in):
     draft = drafts.create_draft(db_session, actor=office, on_paper=True)
     db_session.flush()
 
-    form_values = {
-        **client.get(section_url(draft, "need")).form(section_url(draft, "need")),
-        "need": "Stöd",
-    }
+    form_values = {**client.get(section_url(draft, "need")).form(section_url(draft, "need")), "need": "Stöd"}
     assert client.post(section_url(draft, "need"), data=form_values).status_code == 303
     assert queries.get_answers(db_session, draft.id)["need"] == {"need": "Stöd"}
 
@@ -141,9 +119,7 @@ def test_section_query_count_does_not_grow_with_content(client, db_session, writ
     empty = drafts.create_draft(db_session, actor=writer)
     full = drafts.create_draft(db_session, actor=writer)
     for key, content in VAGEN_VIDARE.items():
-        drafts.save_section(
-            db_session, actor=writer, application_id=full.id, key=key, version=0, content=content
-        )
+        drafts.save_section(db_session, actor=writer, application_id=full.id, key=key, version=0, content=content)
     client.get(section_url(full, "goals"))
     query_counts = []
     for draft in (empty, full):
@@ -154,9 +130,7 @@ def test_section_query_count_does_not_grow_with_content(client, db_session, writ
     assert query_counts[0] == query_counts[1] <= 12
 
 
-def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(
-    client, db_session, writer, sign_in, new_client
-):
+def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(client, db_session, writer, sign_in, new_client):
     draft = drafts.create_draft(db_session, actor=writer)
     draft.name = "Vägen vidare"
     lead = db_session.get_one(Person, writer.person_id)
@@ -166,15 +140,9 @@ def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(
     colleague = db_session.get_one(Person, other.person_id)
     add_collaborator(db_session, draft, colleague, WriterPart.WRITE)
     url = section_url(draft, "need")
-    form_values = {
-        **other_browser.get(url).form(url),
-        "need": "Det gäller\n78 personer.",
-        "experience": "Goda.",
-    }
+    form_values = {**other_browser.get(url).form(url), "need": "Det gäller\n78 personer.", "experience": "Goda."}
 
-    collaborators.remove_collaborator(
-        db_session, actor=writer, application_id=draft.id, person_id=other.person_id
-    )
+    collaborators.remove_collaborator(db_session, actor=writer, application_id=draft.id, person_id=other.person_id)
     response = other_browser.post(url, data=form_values)
 
     assert response.status_code == 404

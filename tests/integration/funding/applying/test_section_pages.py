@@ -36,9 +36,7 @@ def draft(db_session, writer):
 @copied
 def fill_in_all_sections(session, writer, draft):
     for key, content in VAGEN_VIDARE.items():
-        drafts.save_section(
-            session, actor=writer, application_id=draft.id, key=key, version=0, content=content
-        )
+        drafts.save_section(session, actor=writer, application_id=draft.id, key=key, version=0, content=content)
     return draft
 
 
@@ -72,9 +70,7 @@ def test_every_part_has_a_page_when_empty(client, draft, key):
 
 
 @pytest.mark.parametrize("key", [section.key for section in list_sections(TailoredForm(1))])
-def test_vagen_vidare_is_the_same_after_being_shown_and_saved(
-    client, db_session, complete_draft, key
-):
+def test_vagen_vidare_is_the_same_after_being_shown_and_saved(client, db_session, complete_draft, key):
     answer = post_section(client, complete_draft, key, do="save")
 
     assert answer.status_code == 303
@@ -85,11 +81,7 @@ def test_saving_and_going_on_leads_through_every_part_to_the_attachments(client,
     keys = [section.key for section in list_sections(TailoredForm(1))]
     for key, next_key in zip(keys, [*keys[1:], None], strict=True):
         response = post_section(client, complete_draft, key, do="next")
-        expected = (
-            section_url(complete_draft, next_key)
-            if next_key
-            else f"/ansokningar/{complete_draft.id}/bilagor"
-        )
+        expected = section_url(complete_draft, next_key) if next_key else f"/ansokningar/{complete_draft.id}/bilagor"
         assert response.location.endswith(expected)
 
 
@@ -169,11 +161,7 @@ def test_rows_are_added_moved_and_removed_without_javascript(client, db_session,
     response = post_section(client, draft, "goals", **build_goal_rows(2), do="goals:add")
     assert response.value("goals-2-goal") == ""
 
-    form_values = {
-        **response.form(section_url(draft, "goals")),
-        "goals-2-goal": "Mål 3",
-        "do": "goals:up:2",
-    }
+    form_values = {**response.form(section_url(draft, "goals")), "goals-2-goal": "Mål 3", "do": "goals:up:2"}
     response = client.post(section_url(draft, "goals"), data=form_values)
     assert [response.value(f"goals-{n}-goal") for n in range(3)] == ["Mål 1", "Mål 3", "Mål 2"]
 
@@ -184,14 +172,8 @@ def test_rows_are_added_moved_and_removed_without_javascript(client, db_session,
     assert [response.value(f"goals-{n}-goal") for n in range(2)] == ["Mål 2", "Mål 3"]
 
     assert find_saved_answers(db_session, draft, "goals") is None
-    client.post(
-        section_url(draft, "goals"),
-        data={**response.form(section_url(draft, "goals")), "do": "save"},
-    )
-    assert [row["goal"] for row in find_saved_answers(db_session, draft, "goals")["goals"]] == [
-        "Mål 2",
-        "Mål 3",
-    ]
+    client.post(section_url(draft, "goals"), data={**response.form(section_url(draft, "goals")), "do": "save"})
+    assert [row["goal"] for row in find_saved_answers(db_session, draft, "goals")["goals"]] == ["Mål 2", "Mål 3"]
 
 
 def test_a_row_that_cannot_be_read_yet_moves_as_it_was_typed(client, draft):
@@ -227,10 +209,7 @@ def test_kommuner_of_the_association_are_chosen_and_others_stay(client, db_sessi
 
     post_section(client, draft, "initiative", municipalities=["Skellefteå", "Älvsbyn"])
 
-    assert find_saved_answers(db_session, draft, "initiative")["municipalities"] == [
-        "Skellefteå",
-        "Älvsbyn",
-    ]
+    assert find_saved_answers(db_session, draft, "initiative")["municipalities"] == ["Skellefteå", "Älvsbyn"]
 
 
 def test_autosave_returns_version_and_skips_only_invalid_fields(client, draft, db_session):
@@ -238,9 +217,7 @@ def test_autosave_returns_version_and_skips_only_invalid_fields(client, draft, d
     assert response.json["version"] == 1
     assert response.json["hidden"]["seen"].startswith('{"need"')
 
-    again = post_section(
-        client, draft, "need", need="811228-9874", analysis="Vår analys", headers=AUTOSAVE
-    )
+    again = post_section(client, draft, "need", need="811228-9874", analysis="Vår analys", headers=AUTOSAVE)
     (error,) = again.json["wrong"]
     assert error["name"] == "need"
     assert "personnummer" in error["text"]
@@ -251,11 +228,7 @@ def test_autosave_returns_version_and_skips_only_invalid_fields(client, draft, d
 def add_collaborator(session, application, person_id, part):
     session.add(
         Collaborator(
-            application_id=application.id,
-            person_id=person_id,
-            part=part,
-            added_at=clock.now(),
-            added_by="Fatima",
+            application_id=application.id, person_id=person_id, part=part, added_at=clock.now(), added_by="Fatima"
         )
     )
     session.flush()
@@ -269,64 +242,38 @@ def colleague(db_session, new_client, sign_in, complete_draft):
     return other
 
 
-def test_concurrent_edits_of_same_field_show_both_texts(
-    client, colleague, db_session, complete_draft
-):
-    stale_form = client.get(section_url(complete_draft, "need")).form(
-        section_url(complete_draft, "need")
-    )
+def test_concurrent_edits_of_same_field_show_both_texts(client, colleague, db_session, complete_draft):
+    stale_form = client.get(section_url(complete_draft, "need")).form(section_url(complete_draft, "need"))
     post_section(colleague, complete_draft, "need", need="Deras text")
 
-    response = client.post(
-        section_url(complete_draft, "need"), data={**stale_form, "need": "Min text"}
-    )
+    response = client.post(section_url(complete_draft, "need"), data={**stale_form, "need": "Min text"})
 
     assert response.status_code == 409
     assert response.value("need") == "Min text"
     assert "Deras text" in response.words
     again = client.post(section_url(complete_draft, "need"), data=response.form())
     assert again.status_code == 303
-    assert find_saved_answers(db_session, complete_draft, "need") == {
-        **VAGEN_VIDARE["need"],
-        "need": "Min text",
-    }
+    assert find_saved_answers(db_session, complete_draft, "need") == {**VAGEN_VIDARE["need"], "need": "Min text"}
 
 
-def test_concurrent_edits_of_different_fields_merge_also_on_autosave(
-    client, colleague, db_session, complete_draft
-):
-    stale_form = client.get(section_url(complete_draft, "need")).form(
-        section_url(complete_draft, "need")
-    )
+def test_concurrent_edits_of_different_fields_merge_also_on_autosave(client, colleague, db_session, complete_draft):
+    stale_form = client.get(section_url(complete_draft, "need")).form(section_url(complete_draft, "need"))
     post_section(colleague, complete_draft, "need", need="Deras text")
 
     first = client.post(
-        section_url(complete_draft, "need"),
-        data={**stale_form, "analysis": "Min analys"},
-        headers=AUTOSAVE,
+        section_url(complete_draft, "need"), data={**stale_form, "analysis": "Min analys"}, headers=AUTOSAVE
     )
     assert first.status_code == 200
     stale_form |= {"seen": first.json["hidden"]["seen"], "version": str(first.json["version"])}
-    client.post(
-        section_url(complete_draft, "need"), data={**stale_form, "analysis": "Min längre analys"}
-    )
+    client.post(section_url(complete_draft, "need"), data={**stale_form, "analysis": "Min längre analys"})
 
     saved_answers = find_saved_answers(db_session, complete_draft, "need")
     assert (saved_answers["need"], saved_answers["analysis"]) == ("Deras text", "Min längre analys")
 
 
-def test_other_writers_table_survives_conflict_in_text_field(
-    client, colleague, db_session, complete_draft
-):
-    stale_form = client.get(section_url(complete_draft, "parties")).form(
-        section_url(complete_draft, "parties")
-    )
-    post_section(
-        colleague,
-        complete_draft,
-        "parties",
-        **{"parties-2-party_type": "region", "owner": "Regionen"},
-    )
+def test_other_writers_table_survives_conflict_in_text_field(client, colleague, db_session, complete_draft):
+    stale_form = client.get(section_url(complete_draft, "parties")).form(section_url(complete_draft, "parties"))
+    post_section(colleague, complete_draft, "parties", **{"parties-2-party_type": "region", "owner": "Regionen"})
 
     form_values = {**stale_form, "owner": "Kommunen"}
     response = client.post(section_url(complete_draft, "parties"), data=form_values)
@@ -341,9 +288,7 @@ def test_other_writers_table_survives_conflict_in_text_field(
 
 
 def test_blank_rows_do_not_shift_rows_in_conflict(client, colleague, db_session, complete_draft):
-    stale_form = client.get(section_url(complete_draft, "risks")).form(
-        section_url(complete_draft, "risks")
-    )
+    stale_form = client.get(section_url(complete_draft, "risks")).form(section_url(complete_draft, "risks"))
     stale_form |= {"risks-0-risk": "", "risks-0-measure": "", "risks-1-risk": "Min risk"}
     post_section(colleague, complete_draft, "risks", **{"risks-1-risk": "Deras risk"})
 
@@ -355,40 +300,27 @@ def test_blank_rows_do_not_shift_rows_in_conflict(client, colleague, db_session,
 
 
 def test_rows_removed_by_other_writer_stay_removed(client, colleague, db_session, complete_draft):
-    stale_form = client.get(section_url(complete_draft, "activities")).form(
-        section_url(complete_draft, "activities")
-    )
+    stale_form = client.get(section_url(complete_draft, "activities")).form(section_url(complete_draft, "activities"))
     last = {f"plan-2-{name}": "" for name in ("activity", "starts_on", "ends_on", "responsible")}
     post_section(colleague, complete_draft, "activities", methods="Deras metoder", **last)
 
-    response = client.post(
-        section_url(complete_draft, "activities"), data={**stale_form, "methods": "Mina metoder"}
-    )
+    response = client.post(section_url(complete_draft, "activities"), data={**stale_form, "methods": "Mina metoder"})
     assert response.status_code == 409
     client.post(section_url(complete_draft, "activities"), data=response.form())
     saved_answers = find_saved_answers(db_session, complete_draft, "activities")
     assert (saved_answers["methods"], len(saved_answers["plan"])) == ("Mina metoder", 2)
 
 
-def test_concurrent_budget_edit_conflicts_and_can_be_resubmitted(
-    client, colleague, db_session, complete_draft
-):
-    stale_form = client.get(section_url(complete_draft, "budget")).form(
-        section_url(complete_draft, "budget")
-    )
+def test_concurrent_budget_edit_conflicts_and_can_be_resubmitted(client, colleague, db_session, complete_draft):
+    stale_form = client.get(section_url(complete_draft, "budget")).form(section_url(complete_draft, "budget"))
     post_section(colleague, complete_draft, "budget", **{"applied-0-ore": "160 000"})
 
-    response = client.post(
-        section_url(complete_draft, "budget"), data={**stale_form, "applied-0-ore": "170 000"}
-    )
+    response = client.post(section_url(complete_draft, "budget"), data={**stale_form, "applied-0-ore": "170 000"})
     assert response.status_code == 409
     again = client.post(section_url(complete_draft, "budget"), data=response.form())
     assert again.status_code == 303
     assert find_saved_answers(db_session, complete_draft, "budget")["applied"]["2017"] == 17_000_000
-    assert (
-        find_saved_answers(db_session, complete_draft, "budget")["costs"]
-        == VAGEN_VIDARE["budget"]["costs"]
-    )
+    assert find_saved_answers(db_session, complete_draft, "budget")["costs"] == VAGEN_VIDARE["budget"]["costs"]
 
 
 def test_a_page_without_its_fingerprints_still_saves(client, db_session, draft):
@@ -399,18 +331,14 @@ def test_a_page_without_its_fingerprints_still_saves(client, db_session, draft):
 
 def test_commenter_can_read_but_not_write(client, new_client, sign_in, db_session, complete_draft):
     other = new_client()
-    add_collaborator(
-        db_session, complete_draft, sign_in(other, Role.APPLICANT).person_id, WriterPart.COMMENT
-    )
+    add_collaborator(db_session, complete_draft, sign_in(other, Role.APPLICANT).person_id, WriterPart.COMMENT)
 
     response = other.get(section_url(complete_draft, "goals"))
     assert "Andel deltagare i arbete" in response.words
     assert "Spara och fortsätt" not in response.text
     assert other.post(section_url(complete_draft, "goals"), data={}).status_code == 403
     assert "14 243 734 kr" in other.get(section_url(complete_draft, "budget")).words
-    empty = drafts.create_draft(
-        db_session, actor=sign_in(client, Role.APPLICANT), collaborator_id=None
-    )
+    empty = drafts.create_draft(db_session, actor=sign_in(client, Role.APPLICANT), collaborator_id=None)
     db_session.flush()
     assert other.get(section_url(empty, "goals")).status_code == 404
 
@@ -430,10 +358,7 @@ def test_somebody_elses_draft_does_not_exist(new_client, sign_in, complete_draft
     other = new_client()
     sign_in(other, role)
 
-    for address in (
-        section_url(complete_draft, "need"),
-        f"/ansokningar/{complete_draft.id}/bilagor",
-    ):
+    for address in (section_url(complete_draft, "need"), f"/ansokningar/{complete_draft.id}/bilagor"):
         assert other.get(address).status_code in {403, 404}
 
 

@@ -29,11 +29,7 @@ class TestStart:
         form = {**page.form(), "kind": "pre_study"}
         assert client.post(f"/ansokningar/ny?utlysning={call.id}", data=form).status_code == 303
         (application,) = db_session.scalars(select(Application))
-        assert (application.call_id, application.kind, application.on_paper) == (
-            call.id,
-            "pre_study",
-            False,
-        )
+        assert (application.call_id, application.kind, application.on_paper) == (call.id, "pre_study", False)
         (member,) = db_session.scalars(select(Collaborator))
         assert (member.person_id, member.part) == (fatima.id, WriterPart.SUBMIT)
 
@@ -45,11 +41,7 @@ class TestStart:
         assert "kommer från er förra ansökan" in client.get(draft_url).words
         before = queries.get_answers(db_session, last.id)
         assert queries.get_answers(db_session, int(draft_url.rpartition("/")[2])) == {
-            "organisation": {
-                name: answer
-                for name, answer in before["organisation"].items()
-                if "giro" not in name
-            },
+            "organisation": {name: answer for name, answer in before["organisation"].items() if "giro" not in name},
             "contacts": before["contacts"],
         }
 
@@ -117,9 +109,7 @@ class TestColleagues:
         assert page.status_code == 422
         assert "Arvid Tornberg arbetar redan med ansökan." in page.words
 
-    def test_collaborator_roles_can_change_but_one_must_be_able_to_submit(
-        self, client, fatima, arvid, people
-    ):
+    def test_collaborator_roles_can_change_but_one_must_be_able_to_submit(self, client, fatima, arvid, people):
         own_role_url = f"{people}/{fatima.id}/uppgift"
         page = client.post(own_role_url, data={f"p{fatima.id}-part": "comment"})
         assert page.status_code == 422
@@ -130,9 +120,7 @@ class TestColleagues:
         assert client.post(colleague_role_url, data={f"p{arvid}-part": "submit"}).status_code == 303
         assert client.post(own_role_url, data={f"p{fatima.id}-part": "write"}).status_code == 303
         assert client.get(people).status_code == 200
-        assert (
-            client.post(colleague_role_url, data={f"p{arvid}-part": "comment"}).status_code == 404
-        )
+        assert client.post(colleague_role_url, data={f"p{arvid}-part": "comment"}).status_code == 404
 
     def test_a_part_that_does_not_exist_is_refused(self, client, fatima, application, people):
         page = client.post(f"{people}/{fatima.id}/uppgift", data={f"p{fatima.id}-part": "chef"})
@@ -160,16 +148,12 @@ class TestColleagues:
     def test_only_submitters_can_invite(self, new_client, sign_in, db_session, application, people):
         reader = new_client()
         actor = sign_in(reader, Role.APPLICANT)
-        add_collaborator(
-            db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE
-        )
+        add_collaborator(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
         page = reader.get(people)
         assert "Bjud in en kollega" not in page.words
         assert reader.post(people, data={"email": "x@y.se"}).status_code == 404
 
-    def test_collaborators_are_hidden_from_office_and_strangers(
-        self, new_client, sign_in, office, application, people
-    ):
+    def test_collaborators_are_hidden_from_office_and_strangers(self, new_client, sign_in, office, application, people):
         assert office.get(people).status_code == 404
         stranger = new_client()
         sign_in(stranger, Role.APPLICANT)

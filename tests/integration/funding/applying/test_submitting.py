@@ -52,11 +52,7 @@ def create_application_for(session, fatima=None, **values):
 
 def create_call_closing_on(session, closes_on):
     call = Call(
-        title="Insatser 2017",
-        text="Insatser.",
-        opens_on=date(2017, 1, 1),
-        closes_on=closes_on,
-        open_to_all=True,
+        title="Insatser 2017", text="Insatser.", opens_on=date(2017, 1, 1), closes_on=closes_on, open_to_all=True
     )
     session.add(call)
     session.flush()
@@ -69,9 +65,7 @@ def plan_board_meetings(session, world, *days):
 
 
 class TestSubmit:
-    def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(
-        self, db_session, fatima, applicant, outbox
-    ):
+    def test_it_gets_a_case_a_frozen_copy_a_record_and_a_receipt(self, db_session, fatima, applicant, outbox):
         application = create_application_for(db_session, fatima)
 
         submission = submissions.submit_application(
@@ -94,47 +88,32 @@ class TestSubmit:
         assert "https://x/ansokan" in mail.body
         assert "styrelsen" not in mail.body
 
-    def test_the_receipt_promises_what_the_meeting_plan_says(
-        self, db_session, world, fatima, applicant, outbox
-    ):
-        plan_board_meetings(
-            db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12)
-        )
+    def test_the_receipt_promises_what_the_meeting_plan_says(self, db_session, world, fatima, applicant, outbox):
+        plan_board_meetings(db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12))
         application = create_application_for(db_session, fatima)
 
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
 
         assert "väntas tas upp av styrelsen den 24 mars 2017" in outbox()[0].body
 
-    def test_one_submission_is_kept_as_a_word_document_with_the_fingerprint(
-        self, db_session, fatima, applicant
-    ):
+    def test_one_submission_is_kept_as_a_word_document_with_the_fingerprint(self, db_session, fatima, applicant):
         application = create_application_for(db_session, fatima)
-        submission = submissions.submit_application(
-            db_session, actor=applicant, application_id=application.id
-        )
+        submission = submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         content = files.read_content(submission.file_version)
         assert content.startswith(b"PK")
         assert submission.file_version.data["inskickning"]["sha256"] == submission.sha256
         assert submission.file_version.data["dnr"] == "2017/0001"
         assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
         assert [
-            stored_submission.number
-            for stored_submission in queries.list_submissions(db_session, application.id)
+            stored_submission.number for stored_submission in queries.list_submissions(db_session, application.id)
         ] == [1]
 
-    def test_incomplete_application_is_refused_without_side_effects(
-        self, db_session, fatima, applicant, outbox
-    ):
-        application = create_application_for(
-            db_session, fatima, answers=full_answers(initiative={"summary": ""})
-        )
+    def test_incomplete_application_is_refused_without_side_effects(self, db_session, fatima, applicant, outbox):
+        application = create_application_for(db_session, fatima, answers=full_answers(initiative={"summary": ""}))
         db_session.commit()
 
         with pytest.raises(DomainError) as refused:
-            submissions.submit_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         db_session.rollback()
 
         assert refused.value.details["reasons"] == ["application.incomplete"]
@@ -143,20 +122,14 @@ class TestSubmit:
         assert list(register.list_unvoided_cases(db_session)) == []
         assert outbox() == []
 
-    def test_rule_f5_the_office_may_overrule_that_two_party_types_are_needed(
-        self, db_session, fatima, applicant
-    ):
+    def test_rule_f5_the_office_may_overrule_that_two_party_types_are_needed(self, db_session, fatima, applicant):
         rows = [
             {"party_type": "municipality", "name": name, "contribution": "Handledare."}
             for name in ("Norsjö kommun", "Malå kommun")
         ]
-        application = create_application_for(
-            db_session, fatima, answers=full_answers(parties={"parties": rows})
-        )
+        application = create_application_for(db_session, fatima, answers=full_answers(parties={"parties": rows}))
         with pytest.raises(DomainError):
-            submissions.submit_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         application.parties_override = "Förstudie."
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.SUBMITTED
@@ -167,9 +140,7 @@ class TestSubmit:
         call = create_call_closing_on(db_session, date(2017, 2, 14))
         application = create_application_for(db_session, fatima, call_id=call.id)
         with pytest.raises(DomainError) as refused:
-            submissions.submit_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         assert "Kontakta kansliet" in format_error(refused.value)
 
         submissions.extend_submission_deadline(
@@ -188,9 +159,7 @@ class TestSubmit:
         application = create_application_for(db_session, fatima)
         submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(DomainError) as refused:
-            submissions.submit_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         assert refused.value.code == "transition.not_allowed"
 
     def test_the_database_keeps_one_sending_per_number(self, db_session, fatima, applicant):
@@ -210,9 +179,7 @@ class TestSubmit:
 class TestFreeze:
     def test_each_is_numbered_and_the_earlier_one_stays(self, db_session, fatima, applicant):
         application = create_application_for(db_session, fatima)
-        first = submissions.submit_application(
-            db_session, actor=applicant, application_id=application.id
-        )
+        first = submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         row = queries.find_section_row(db_session, application.id, "initiative")
         row.content = {**row.content, "summary": "Kortare."}
         db_session.flush()
@@ -227,16 +194,8 @@ class TestFreeze:
     def test_the_attachments_are_named_with_their_fingerprints(self, db_session, fatima, applicant):
 
         application = create_application_for(db_session, fatima)
-        add_file(
-            db_session,
-            actor=applicant,
-            application_id=application.id,
-            filename="avsikt.pdf",
-            content=PDF,
-        )
-        submission = submissions.submit_application(
-            db_session, actor=applicant, application_id=application.id
-        )
+        add_file(db_session, actor=applicant, application_id=application.id, filename="avsikt.pdf", content=PDF)
+        submission = submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         (file,) = submission.content["files"]
         assert file["filename"] == "avsikt.pdf"
         assert len(file["sha256"]) == 64
@@ -245,10 +204,7 @@ class TestFreeze:
 
     def test_a_draft_is_printed_with_its_mark_and_the_same_all_day(self, db_session, fatima):
         application = create_application_for(db_session, fatima, answers={})
-        first, second = (
-            render_draft_document(db_session, application),
-            render_draft_document(db_session, application),
-        )
+        first, second = (render_draft_document(db_session, application), render_draft_document(db_session, application))
         assert first.filename == "Ansökan utan namn utkast.docx"
         assert first.rendered.content == second.rendered.content
 
@@ -260,16 +216,10 @@ class TestOnPaper:
     def scan(self):
         return submissions.Scan("ansokan.pdf", PDF)
 
-    def test_it_is_registered_as_of_the_day_it_came_with_the_scan(
-        self, db_session, world, office, outbox
-    ):
+    def test_it_is_registered_as_of_the_day_it_came_with_the_scan(self, db_session, world, office, outbox):
         application = self.create_paper_application(db_session)
         submissions.submit_application(
-            db_session,
-            actor=office,
-            application_id=application.id,
-            received_on=date(2017, 2, 10),
-            scan=self.scan(),
+            db_session, actor=office, application_id=application.id, received_on=date(2017, 2, 10), scan=self.scan()
         )
         (record,) = register.list_records(db_session, application.case_id)
         assert record.dated == date(2017, 2, 10)
@@ -278,18 +228,12 @@ class TestOnPaper:
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
 
     @pytest.mark.parametrize("kind", ["extension", "change"])
-    def test_extension_or_change_without_earlier_application_is_refused(
-        self, db_session, world, office, kind
-    ):
+    def test_extension_or_change_without_earlier_application_is_refused(self, db_session, world, office, kind):
         answers = full_answers(initiative={"kind": kind})
         application = self.create_paper_application(db_session, answers=answers)
         with pytest.raises(DomainError) as refused:
             submissions.submit_application(
-                db_session,
-                actor=office,
-                application_id=application.id,
-                received_on=date(2017, 2, 10),
-                scan=self.scan(),
+                db_session, actor=office, application_id=application.id, received_on=date(2017, 2, 10), scan=self.scan()
             )
         assert refused.value.details["reasons"] == ["application.incomplete"]
 
@@ -297,11 +241,7 @@ class TestOnPaper:
         call = create_call_closing_on(db_session, date(2017, 2, 12))
         application = self.create_paper_application(db_session, call_id=call.id)
         submissions.submit_application(
-            db_session,
-            actor=office,
-            application_id=application.id,
-            received_on=date(2017, 2, 12),
-            scan=self.scan(),
+            db_session, actor=office, application_id=application.id, received_on=date(2017, 2, 12), scan=self.scan()
         )
         assert application.state is ApplicationState.SUBMITTED
 
@@ -310,22 +250,13 @@ class TestOnPaper:
         application = self.create_paper_application(db_session, call_id=call.id)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan()}
         with pytest.raises(DomainError) as refused:
-            submissions.submit_application(
-                db_session, actor=office, application_id=application.id, **values
-            )
+            submissions.submit_application(db_session, actor=office, application_id=application.id, **values)
         assert refused.value.details["reasons"] == ["application.after_last_day"]
         submissions.submit_application(
-            db_session,
-            actor=office,
-            application_id=application.id,
-            late_reason="Posten var sen.",
-            **values,
+            db_session, actor=office, application_id=application.id, late_reason="Posten var sen.", **values
         )
         assert application.state is ApplicationState.SUBMITTED
-        notes = [
-            state_change.note
-            for state_change in audit_log.list_state_changes(db_session, application)
-        ]
+        notes = [state_change.note for state_change in audit_log.list_state_changes(db_session, application)]
         assert notes == ["Posten var sen."]
 
     @pytest.mark.parametrize(
@@ -337,37 +268,24 @@ class TestOnPaper:
             ({"scan": submissions.Scan("ansokan.docm", PDF)}, "documents.macros"),
         ],
     )
-    def test_missing_or_invalid_receipt_date_or_scan_gives_field_error(
-        self, db_session, world, office, change, code
-    ):
+    def test_missing_or_invalid_receipt_date_or_scan_gives_field_error(self, db_session, world, office, change, code):
         application = self.create_paper_application(db_session)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan(), **change}
         with pytest.raises(DomainError) as refused:
-            submissions.submit_application(
-                db_session, actor=office, application_id=application.id, **values
-            )
+            submissions.submit_application(db_session, actor=office, application_id=application.id, **values)
         assert refused.value.code == code
         assert refused.value.field in {"received_on", "scan"}
 
-    def test_late_reason_is_refused_unless_application_is_on_paper(
-        self, db_session, fatima, applicant
-    ):
+    def test_late_reason_is_refused_unless_application_is_on_paper(self, db_session, fatima, applicant):
         application = create_application_for(db_session, fatima)
         with pytest.raises(DomainError, match="only_paper"):
             submissions.submit_application(
-                db_session,
-                actor=applicant,
-                application_id=application.id,
-                late_reason="Vi hann inte.",
+                db_session, actor=applicant, application_id=application.id, late_reason="Vi hann inte."
             )
 
 
-@pytest.mark.parametrize(
-    "state", [ApplicationState.DRAFT, ApplicationState.DECIDED, ApplicationState.WITHDRAWN]
-)
-def test_rule_dec_no_board_date_is_promised_unless_application_is_pending(
-    db_session, fatima, state
-):
+@pytest.mark.parametrize("state", [ApplicationState.DRAFT, ApplicationState.DECIDED, ApplicationState.WITHDRAWN])
+def test_rule_dec_no_board_date_is_promised_unless_application_is_pending(db_session, fatima, state):
     application = create_application_for(db_session, fatima, state=state)
     assert submissions.get_expected_schedule(db_session, application).board_on is None
 

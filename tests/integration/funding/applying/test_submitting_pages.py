@@ -14,32 +14,21 @@ from app.funding.applying.services import submissions
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
-from tests.integration.funding.applying.applicant_acts import (
-    PDF,
-    add_collaborator,
-    ask_for_completion,
-    open_call,
-)
+from tests.integration.funding.applying.applicant_acts import PDF, add_collaborator, ask_for_completion, open_call
 
 
 class TestCheckAndPreview:
     def test_what_is_missing_leads_to_its_question(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, answers=full_answers(initiative={"summary": ""})
-        )
+        application = create_application(db_session, applicant=fatima, answers=full_answers(initiative={"summary": ""}))
         page = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "1 sak saknas" in page.words
         assert f'href="/ansokningar/{application.id}/del/initiative#summary"' in page.text
 
-    @pytest.mark.parametrize(
-        ("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")]
-    )
+    @pytest.mark.parametrize(("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")])
     def test_extension_or_change_without_earlier_application_shows_guidance(
         self, client, db_session, fatima, kind, begins
     ):
-        application = create_application(
-            db_session, applicant=fatima, answers=full_answers(initiative={"kind": kind})
-        )
+        application = create_application(db_session, applicant=fatima, answers=full_answers(initiative={"kind": kind}))
         error = f"{begins} söks från en beviljad insats."
         check = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "1 sak saknas" in check.words
@@ -58,13 +47,9 @@ class TestCheckAndPreview:
         stale_form = client.get(f"{application_url}/skicka-in").form() | {"confirmed": "y"}
         need = client.get(f"{application_url}/del/need").form(f"{application_url}/del/need")
         client.post(f"{application_url}/del/need", data=need | {"need": "Något annat"})
-        reloaded_page = client.post(
-            f"{application_url}/skicka-in", data=stale_form, follow_redirects=True
-        )
+        reloaded_page = client.post(f"{application_url}/skicka-in", data=stale_form, follow_redirects=True)
         assert "Åtgärden utfördes inte" in reloaded_page.words
-        sent = client.post(
-            f"{application_url}/skicka-in", data=reloaded_page.form() | {"confirmed": "y"}
-        )
+        sent = client.post(f"{application_url}/skicka-in", data=reloaded_page.form() | {"confirmed": "y"})
         assert "skicka-in" not in sent.location
 
     def test_the_kind_that_a_draft_was_begun_as_is_not_asked_for(self, client, db_session, fatima):
@@ -76,10 +61,7 @@ class TestCheckAndPreview:
     def test_an_extension_of_what_was_granted_is_complete(self, client, db_session, fatima):
         earlier = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
         application = create_application(
-            db_session,
-            applicant=fatima,
-            answers=full_answers(initiative={"kind": "extension"}),
-            extends_id=earlier.id,
+            db_session, applicant=fatima, answers=full_answers(initiative={"kind": "extension"}), extends_id=earlier.id
         )
         assert "Ansökan är komplett" in client.get(f"/ansokningar/{application.id}/kontroll").words
         assert "kind-error" not in client.get(f"/ansokningar/{application.id}/del/initiative").text
@@ -101,12 +83,8 @@ class TestCheckAndPreview:
         assert "14\xa0243\xa0734" in page.text
         assert client.get(f"{base}.docx").data.startswith(b"PK")
 
-    def test_while_it_is_completed_the_preview_says_that_the_changes_are_not_sent(
-        self, client, db_session, fatima
-    ):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.SUBMITTED
-        )
+    def test_while_it_is_completed_the_preview_says_that_the_changes_are_not_sent(self, client, db_session, fatima):
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         ask_for_completion(db_session, application)
         page = client.get(f"/ansokningar/{application.id}/forhandsgranska")
         assert "Ändringarna är inte inskickade." in page.words
@@ -118,9 +96,7 @@ class TestCheckAndPreview:
             assert client.get(f"/ansokningar/{application.id}{page}").status_code == 200
 
     def test_one_that_is_locked_has_no_draft(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.IN_PREPARATION
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.IN_PREPARATION)
         for page in ("kontroll", "forhandsgranska", "forhandsgranska.docx"):
             assert client.get(f"/ansokningar/{application.id}/{page}").status_code == 404
 
@@ -168,9 +144,7 @@ class TestSubmit:
         assert client.get(f"/ansokningar/{application.id}/inskickad/2").status_code == 404
 
     def test_what_is_missing_is_listed_in_place_of_the_button(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, answers=full_answers(initiative={"summary": ""})
-        )
+        application = create_application(db_session, applicant=fatima, answers=full_answers(initiative={"summary": ""}))
         address = f"/ansokningar/{application.id}/skicka-in"
         page = client.get(address)
         assert "Det här saknas" in page.words
@@ -192,14 +166,10 @@ class TestSubmit:
     def test_before_it_is_sent_there_is_no_receipt(self, client, application):
         assert client.get(f"/ansokningar/{application.id}/kvitto").status_code == 404
 
-    def test_only_submitters_can_submit(
-        self, new_client, sign_in, db_session, application, address, office
-    ):
+    def test_only_submitters_can_submit(self, new_client, sign_in, db_session, application, address, office):
         writer = new_client()
         actor = sign_in(writer, Role.APPLICANT)
-        add_collaborator(
-            db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE
-        )
+        add_collaborator(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
         assert writer.get(address).status_code == 404
         assert writer.post(address, data={"confirmed": "y"}).status_code == 404
         assert office.get(address).status_code == 404
@@ -233,9 +203,7 @@ class TestSubmit:
         assert "Läs den senaste versionen" in page.words
 
     def test_submission_without_stored_document_data_is_readable(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.SUBMITTED
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         page = client.get(f"/ansokningar/{application.id}/inskickad/1")
         assert "Medlefors folkhögskola" in page.words
 
@@ -249,9 +217,7 @@ class TestWithdraw:
         assert "Återtagen" in client.get(f"/ansokningar/{application.id}").words
 
     def test_after_the_decision_it_is_refused(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.DECIDED
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
         page = client.post(f"/ansokningar/{application.id}/aterta", data={"reason": ""})
         assert page.status_code == 422
         assert "Återta ansökan" not in client.get(f"/ansokningar/{application.id}").words
@@ -261,9 +227,7 @@ def test_change_identical_to_granted_application_needs_confirmation(client, db_s
     earlier = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
     answers = full_answers(initiative={"kind": "change"})
     del answers["budget"]
-    application = create_application(
-        db_session, applicant=fatima, answers=answers, extends_id=earlier.id
-    )
+    application = create_application(db_session, applicant=fatima, answers=answers, extends_id=earlier.id)
     url = f"/ansokningar/{application.id}/skicka-in"
 
     response = client.post(url, data={"confirmed": "y"})

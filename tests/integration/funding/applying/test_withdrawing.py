@@ -45,27 +45,20 @@ def create_application_for(session, fatima=None, **values):
 
 class TestReopen:
     @pytest.mark.parametrize(
-        ("values", "field"),
-        [({"until": date(2017, 2, 14)}, "until"), ({"reason": " "}, "reason")],
+        ("values", "field"), [({"until": date(2017, 2, 14)}, "until"), ({"reason": " "}, "reason")]
     )
     def test_a_day_to_come_and_a_reason_are_needed(self, db_session, fatima, office, values, field):
         application = create_application_for(db_session, fatima)
         kwargs = {"until": date(2017, 2, 20), "reason": "Sjukdom.", **values}
         with pytest.raises(DomainError) as refused:
-            submissions.extend_submission_deadline(
-                db_session, actor=office, application_id=application.id, **kwargs
-            )
+            submissions.extend_submission_deadline(db_session, actor=office, application_id=application.id, **kwargs)
         assert refused.value.field == field
 
     def test_submitted_application_cannot_be_reopened(self, db_session, fatima, office):
         application = create_application_for(db_session, fatima, state=ApplicationState.SUBMITTED)
         with pytest.raises(DomainError, match="only_drafts"):
             submissions.extend_submission_deadline(
-                db_session,
-                actor=office,
-                application_id=application.id,
-                until=date(2017, 2, 20),
-                reason="Sjukdom.",
+                db_session, actor=office, application_id=application.id, until=date(2017, 2, 20), reason="Sjukdom."
             )
 
 
@@ -77,39 +70,23 @@ class TestWithdraw:
         assert application.case_id is None
 
     def test_one_that_was_sent_stays_in_its_case(self, db_session, fatima, applicant):
-        application = create_application_for(
-            db_session, fatima, state=ApplicationState.IN_PREPARATION
-        )
+        application = create_application_for(db_session, fatima, state=ApplicationState.IN_PREPARATION)
         submissions.withdraw_application(
-            db_session,
-            actor=applicant,
-            application_id=application.id,
-            reason="Vi hittade annan finansiering.",
+            db_session, actor=applicant, application_id=application.id, reason="Vi hittade annan finansiering."
         )
         assert application.state is ApplicationState.WITHDRAWN
         records = register.list_records(db_session, application.case_id)
-        assert "Återtagande av ansökan: Vi hittade annan finansiering." in {
-            record.content for record in records
-        }
+        assert "Återtagande av ansökan: Vi hittade annan finansiering." in {record.content for record in records}
         assert db_session.scalars(select(Submission)).all()
 
-    def test_writers_and_preparation_group_are_notified(
-        self, db_session, world, office, fatima, applicant, outbox
-    ):
+    def test_writers_and_preparation_group_are_notified(self, db_session, world, office, fatima, applicant, outbox):
         application = create_application_for(db_session, fatima, state=ApplicationState.REGISTERED)
-        rounds.assign_to_group(
-            db_session, actor=office, application_id=application.id, body_id=world.group.id
-        )
+        rounds.assign_to_group(db_session, actor=office, application_id=application.id, body_id=world.group.id)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         sent_emails = {(mail.recipient, mail.heading) for mail in outbox()}
-        assert (
-            "fatima@medlefors.example",
-            f"Ansökan är återtagen: {application.name}",
-        ) in sent_emails
+        assert ("fatima@medlefors.example", f"Ansökan är återtagen: {application.name}") in sent_emails
         group_recipients = {
-            recipient
-            for recipient, subject in sent_emails
-            if subject == f"Inget yttrande behövs: {application.name}"
+            recipient for recipient, subject in sent_emails if subject == f"Inget yttrande behövs: {application.name}"
         }
         assert group_recipients
         assert "fatima@medlefors.example" not in group_recipients
@@ -119,11 +96,7 @@ class TestWithdraw:
     ):
         application = create_application_for(db_session, fatima, state=ApplicationState.REGISTERED)
         round_ = rounds.assign_to_group(
-            db_session,
-            actor=office,
-            application_id=application.id,
-            body_id=world.group.id,
-            meets_on=date(2017, 2, 20),
+            db_session, actor=office, application_id=application.id, body_id=world.group.id, meets_on=date(2017, 2, 20)
         )
         meeting_id = round_.meeting_id
         assert count_matters_by_meeting(db_session) == {meeting_id: 1}
@@ -136,15 +109,11 @@ class TestWithdraw:
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert request.state is CompletionState.WITHDRAWN
 
-    @pytest.mark.parametrize(
-        "state", [ApplicationState.DECIDED, ApplicationState.CLOSED, ApplicationState.WITHDRAWN]
-    )
+    @pytest.mark.parametrize("state", [ApplicationState.DECIDED, ApplicationState.CLOSED, ApplicationState.WITHDRAWN])
     def test_after_the_decision_it_is_refused(self, db_session, fatima, applicant, state):
         application = create_application_for(db_session, fatima, state=state)
         with pytest.raises(DomainError) as refused:
-            submissions.withdraw_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert refused.value.code == "transition.not_allowed"
 
 
@@ -157,23 +126,15 @@ class TestWithdrawFromAnAgenda:
         meeting = board.place_on_agenda(db_session, world, application)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
-        assert not agenda_queries.find_item_about_case(
-            db_session, meeting_id=meeting.id, case_id=application.case_id
-        )
+        assert not agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=application.case_id)
 
-    def test_it_is_too_late_on_the_day_of_the_meeting(
-        self, db_session, world, application, applicant, clock
-    ):
+    def test_it_is_too_late_on_the_day_of_the_meeting(self, db_session, world, application, applicant, clock):
         board.place_on_agenda(db_session, world, application)
         clock.stop("2017-02-24 08:00")
         with pytest.raises(DomainError, match="board_treats_it"):
-            submissions.withdraw_application(
-                db_session, actor=applicant, application_id=application.id
-            )
+            submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
 
-    def test_withdraw_page_explains_that_it_is_too_late(
-        self, client, sign_in, db_session, world, fatima, clock
-    ):
+    def test_withdraw_page_explains_that_it_is_too_late(self, client, sign_in, db_session, world, fatima, clock):
         application = board.create_ready_application(db_session, world, applicant=fatima)
         create_seat(db_session, fatima, Role.APPLICANT)
         board.place_on_agenda(db_session, world, application)
@@ -185,13 +146,9 @@ class TestWithdrawFromAnAgenda:
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
         board.place_on_agenda(db_session, world, application)
-        assert submissions.get_expected_schedule(db_session, application).board_on == date(
-            2017, 2, 24
-        )
+        assert submissions.get_expected_schedule(db_session, application).board_on == date(2017, 2, 24)
 
-    def test_application_on_agenda_without_meeting_can_be_withdrawn(
-        self, db_session, fatima, applicant
-    ):
+    def test_application_on_agenda_without_meeting_can_be_withdrawn(self, db_session, fatima, applicant):
         application = create_application_for(db_session, fatima, state=ApplicationState.ON_AGENDA)
         submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN

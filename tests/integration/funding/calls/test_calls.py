@@ -25,11 +25,7 @@ CALL_FORM = {
     "closes_on": "2017-03-31",
     "open_to_all": "y",
 }
-INVITATION_FORM = {
-    "given_name": "Asta",
-    "family_name": "Forssman",
-    "email": "asta@kommunen.example",
-}
+INVITATION_FORM = {"given_name": "Asta", "family_name": "Forssman", "email": "asta@kommunen.example"}
 
 
 @pytest.fixture
@@ -58,9 +54,7 @@ class TestWriting:
         assert "Ingen utlysning ännu" in office.get(CALLS_URL).words
 
     def test_call_is_created_published_and_unpublished(self, office, db_session):
-        response = office.post(
-            f"{CALLS_URL}/ny", data={**office.get(f"{CALLS_URL}/ny").form(), **CALL_FORM}
-        )
+        response = office.post(f"{CALLS_URL}/ny", data={**office.get(f"{CALLS_URL}/ny").form(), **CALL_FORM})
         call_url = response.headers["Location"]
         assert "Bara kansliet ser utlysningen" in office.get(call_url).words
         call = db_session.scalars(select(Call)).one()
@@ -102,13 +96,8 @@ class TestWriting:
         assert "Ny text." in page.words
         assert "Min text." in page.words
 
-    @pytest.mark.parametrize(
-        ("changes", "field"),
-        [({"title": " "}, "title"), ({"text": " "}, "text")],
-    )
-    def test_the_service_itself_refuses_what_the_form_would(
-        self, db_session, world, changes, field
-    ):
+    @pytest.mark.parametrize(("changes", "field"), [({"title": " "}, "title"), ({"text": " "}, "text")])
+    def test_the_service_itself_refuses_what_the_form_would(self, db_session, world, changes, field):
         from app.kernel.core.errors import DomainError
 
         facts = {
@@ -128,9 +117,7 @@ class TestWriting:
 class TestInviting:
     def test_new_person_gets_draft_login_and_emails(self, office, db_session, call, outbox):
         url = f"{CALLS_URL}/{call.id}/bjud-in"
-        assert (
-            office.post(url, data={**office.get(url).form(), **INVITATION_FORM}).status_code == 303
-        )
+        assert office.post(url, data={**office.get(url).form(), **INVITATION_FORM}).status_code == 303
         (application,) = db_session.scalars(select(Application))
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person.name == "Asta Forssman"
@@ -142,15 +129,11 @@ class TestInviting:
 
     def test_somebody_known_gets_the_draft_only(self, office, db_session, world, call, outbox):
         world.auditor.password_hash = "x"
-        office.post(
-            f"{CALLS_URL}/{call.id}/bjud-in", data={**INVITATION_FORM, "email": world.auditor.email}
-        )
+        office.post(f"{CALLS_URL}/{call.id}/bjud-in", data={**INVITATION_FORM, "email": world.auditor.email})
         assert len(outbox()) == 1
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person_id == world.auditor.person_id
-        assert len(db_session.scalars(select(User)).all()) == len(
-            db_session.scalars(select(Person)).all()
-        )
+        assert len(db_session.scalars(select(User)).all()) == len(db_session.scalars(select(Person)).all())
 
     def test_after_the_last_day_nobody_is_invited(self, office, db_session, call, outbox):
         call.closes_on = date(2017, 2, 14)

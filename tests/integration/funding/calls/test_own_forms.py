@@ -69,9 +69,7 @@ def save_sample_answers(session, application: Application, **overrides) -> None:
             answers = sample["budget"]
         drafts.save_section(
             session,
-            actor=Actor(
-                1, queries.list_collaborators(session, application.id)[0].person_id, "Fatima"
-            ),
+            actor=Actor(1, queries.list_collaborators(session, application.id)[0].person_id, "Fatima"),
             application_id=application.id,
             key=page.key,
             version=0,
@@ -140,11 +138,7 @@ def test_call_can_have_custom_questions_and_terms(client, office, db_session, fa
             "own-1-required": "no",
         },
     )
-    submit_form(
-        office,
-        f"{questions_url}/files",
-        **{"own-0-label": "Avsiktsförklaring", "own-0-required": "yes"},
-    )
+    submit_form(office, f"{questions_url}/files", **{"own-0-label": "Avsiktsförklaring", "own-0-required": "yes"})
     assert "varav 2 egna" in office.get(questions_url).words
 
     application = start_application(client, db_session, call)
@@ -168,17 +162,13 @@ def test_call_can_have_custom_questions_and_terms(client, office, db_session, fa
     assert terms.terms == "Medlen betalas ut i efterskott."
 
 
-def test_idea_can_be_expanded_into_full_application(
-    client, office, db_session, fatima, world, outbox
-):
+def test_idea_can_be_expanded_into_full_application(client, office, db_session, fatima, world, outbox):
     create_meeting(db_session, world, held_on=date(2017, 5, 19))
     call = create_published_call(office, db_session, "idea")
     idea = start_application(client, db_session, call)
     url = f"/ansokningar/{idea.id}"
     save_sample_answers(
-        db_session,
-        idea,
-        budget={"periods": [], "costs": [], "financing": [], "applied": {"2017": 500_000}},
+        db_session, idea, budget={"periods": [], "costs": [], "financing": [], "applied": {"2017": 500_000}}
     )
     form = client.get(f"{url}/skicka-in").form()
     assert client.post(f"{url}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
@@ -236,12 +226,7 @@ def test_application_received_as_file_becomes_the_board_paper(office, db_session
         names = {field.name for field in page.fields}
         content = {name: value for name, value in sample[page.key].items() if name in names}
         drafts.save_section(
-            db_session,
-            actor=actor,
-            application_id=application.id,
-            key=page.key,
-            version=0,
-            content=content,
+            db_session, actor=actor, application_id=application.id, key=page.key, version=0, content=content
         )
     form = office.get(f"{url}/skicka-in").form()
     scan = (BytesIO(PDF), "ansokan.pdf")
@@ -269,8 +254,7 @@ def test_custom_form_survives_json_export_and_import(client, office, db_session,
     imported = import_application(db_session, actor=None, content=content)
     assert imported.form == application.form
     sections_by_key = {
-        section.key: section
-        for section in format_answers(imported.form, queries.get_answers(db_session, imported.id))
+        section.key: section for section in format_answers(imported.form, queries.get_answers(db_session, imported.id))
     }
     assert sections_by_key["more"].answers[0].words == "På webben"
 
@@ -328,10 +312,7 @@ def test_an_application_from_before_opens_as_it_was(client, db_session, fatima):
 
 def test_an_idea_is_asked_for_a_required_attachment(client, office, db_session, fatima):
     idea = start_application(client, db_session, create_published_call(office, db_session, "idea"))
-    url, asks = (
-        f"/ansokningar/{idea.id}",
-        str(create_published_call(office, db_session, "short").id),
-    )
+    url, asks = (f"/ansokningar/{idea.id}", str(create_published_call(office, db_session, "short").id))
     submit_form(office, f"{ALL}/{asks}/fragor/files", **{"own-0-label": "Stadgar"})
     save_sample_answers(db_session, idea)
     submit_form(client, f"{url}/skicka-in", confirmed="y")

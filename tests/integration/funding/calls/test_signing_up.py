@@ -85,9 +85,7 @@ class TestPublicPages:
             ({"closes_on": date(2017, 2, 14)}, "Sista ansökningsdagen har passerat"),
         ],
     )
-    def test_outside_its_days_nobody_can_begin(
-        self, client, db_session, call, change, words, outbox
-    ):
+    def test_outside_its_days_nobody_can_begin(self, client, db_session, call, change, words, outbox):
         for name, value in change.items():
             setattr(call, name, value)
         db_session.flush()
@@ -122,9 +120,7 @@ class TestTheLink:
 
         password_form = client.get(response.headers["Location"]).form()
         password_form |= {"password": PASSWORD, "again": PASSWORD}
-        draft_url = client.post(response.headers["Location"], data=password_form).headers[
-            "Location"
-        ]
+        draft_url = client.post(response.headers["Location"], data=password_form).headers["Location"]
         assert draft_url == f"/ansokningar/{application.id}"
         assert client.get(draft_url).status_code == 200
 
@@ -158,9 +154,7 @@ class TestTheLink:
         assert page.status_code == 410
         assert "tar inte emot ansökningar nu" in page.words
 
-    def test_somebody_who_has_got_a_login_since_logs_in(
-        self, client, db_session, world, call, outbox
-    ):
+    def test_somebody_who_has_got_a_login_since_logs_in(self, client, db_session, world, call, outbox):
         request_sign_up(client, call)
         world.auditor.email = SIGN_UP_FORM["email"].lower()
         db_session.flush()
@@ -179,9 +173,7 @@ class TestTheLink:
 
 
 class TestAccountsAreNotDisclosed:
-    def test_known_address_gets_same_response_but_different_email(
-        self, client, db_session, world, call, outbox
-    ):
+    def test_known_address_gets_same_response_but_different_email(self, client, db_session, world, call, outbox):
         unknown_response = request_sign_up(client, call)
         known_response = request_sign_up(client, call, email=world.director.email)
         assert known_response.headers["Location"] == unknown_response.headers["Location"]
@@ -190,9 +182,7 @@ class TestAccountsAreNotDisclosed:
         assert f"/ansokningar/ny?utlysning={call.id}" in mail.body
         assert db_session.scalars(select(SignUp.token_hash).order_by(SignUp.id)).all()[1] is None
 
-    def test_a_closed_login_is_not_opened_by_anybody_but_the_office(
-        self, client, db_session, world, call, outbox
-    ):
+    def test_a_closed_login_is_not_opened_by_anybody_but_the_office(self, client, db_session, world, call, outbox):
         world.director.closed_at = kernel_clock.now()
         db_session.flush()
         answer = request_sign_up(client, call, email=world.director.email)

@@ -28,21 +28,14 @@ from app.kernel.core.actor import Role
 from app.kernel.core.money import format_kronor
 from tests.factories.applications import full_answers
 from tests.integration.funding.applying.applicant_acts import PDF, open_call
-from tests.integration.funding.calls.test_own_forms import (
-    ALL,
-    create_published_call,
-    start_application,
-    submit_form,
-)
+from tests.integration.funding.calls.test_own_forms import ALL, create_published_call, start_application, submit_form
 
 
 @pytest.fixture
 def answers(db_session, world):
     """The answers of a whole application, in one of this association's kommuner."""
     sample_answers = full_answers()
-    sample_answers["initiative"]["municipalities"] = list_municipality_names(
-        db_session, date(2017, 2, 15)
-    )[:1]
+    sample_answers["initiative"]["municipalities"] = list_municipality_names(db_session, date(2017, 2, 15))[:1]
     return sample_answers
 
 
@@ -63,23 +56,14 @@ def fill_in_word_form(blank: bytes, answers) -> bytes:
             page = pages.get(block.text)
         elif hasattr(block, "rows"):
             section_answers = answers[page.key]
-            _fill_table(
-                block,
-                page,
-                _flatten_budget(section_answers) if page.key == "budget" else section_answers,
-            )
+            _fill_table(block, page, _flatten_budget(section_answers) if page.key == "budget" else section_answers)
     return docx_to_bytes(document)
 
 
 def _flatten_budget(budget):
     return {
         "costs": [
-            {
-                **cost,
-                "financier": format_financier_input(cost["financier"]),
-                "period": period,
-                "ore": ore,
-            }
+            {**cost, "financier": format_financier_input(cost["financier"]), "period": period, "ore": ore}
             for cost in budget["costs"]
             for period, ore in cost["amounts"].items()
         ],
@@ -141,9 +125,7 @@ def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_s
     labels = [field.label for part in list_sections(call.form) for field in part.fields]
     assert "Hämta som PDF" in page
     for text in (page, word, pdf):
-        assert [
-            label for label in (*labels, "Vem tipsade er?", "Stadgar") if label not in text
-        ] == []
+        assert [label for label in (*labels, "Vem tipsade er?", "Stadgar") if label not in text] == []
         assert "Risker" not in text
 
     submit_form(office, own_questions_url, **{"own-0-label": "Varför nu?"})
@@ -155,14 +137,10 @@ def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_s
 
 
 @pytest.mark.libreoffice
-def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
-    office, db_session, tmp_path, answers
-):
+def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(office, db_session, tmp_path, answers):
     call = open_call(db_session)
     file = tmp_path / "ansokan.docx"
-    file.write_bytes(
-        fill_in_word_form(office.get(f"/sok-medel/{call.id}/blankett.docx").data, answers)
-    )
+    file.write_bytes(fill_in_word_form(office.get(f"/sok-medel/{call.id}/blankett.docx").data, answers))
     program = [find_executable(), f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"]
     convert_args = ["--headless", "--convert-to", "docx", "--outdir", tmp_path / "saved"]
     subprocess.run([*program, *convert_args, file], check=True, capture_output=True)
@@ -175,12 +153,9 @@ def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
 
     assert response.location == f"{url}/kontroll", response.words
     saved_answers = queries.get_answers(db_session, application.id)
-    answers["purpose"]["purposes"].sort(
-        key=saved_answers["purpose"]["purposes"].index
-    )  # ticks have no order
+    answers["purpose"]["purposes"].sort(key=saved_answers["purpose"]["purposes"].index)  # ticks have no order
     assert saved_answers == {
-        page.key: parse_answers(page, answers[page.key])[0]
-        for page in list_sections(TailoredForm())
+        page.key: parse_answers(page, answers[page.key])[0] for page in list_sections(TailoredForm())
     }
     scan = (BytesIO(mailed), file.name)
     submit_form(office, f"{url}/skicka-in", received_on="2017-02-14", confirmed="y", scan=scan)
@@ -195,10 +170,7 @@ def test_word_form_upload_reports_answers_that_were_not_imported(
     blank = client.get(f"{url}/blankett.docx").data
     assert "Blanketten är tom" in upload_word_form(client, application, blank).words
     assert "Bara Word-filer" in upload_word_form(client, application, PDF, "blankett.pdf").words
-    assert (
-        "inte blankettens rubriker"
-        in upload_word_form(client, application, docx_to_bytes(docx.Document())).words
-    )
+    assert "inte blankettens rubriker" in upload_word_form(client, application, docx_to_bytes(docx.Document())).words
 
     submit_form(client, f"{url}/del/organisation", name="Förut", bankgiro="670-6600")
     answers["organisation"] |= {"name": "Nytt", "bankgiro": "123"}

@@ -30,14 +30,10 @@ class TestTheDecision:
     @pytest.fixture
     def granted(self, db_session, world, fatima):
         return board.create_decided_application(
-            db_session,
-            world,
-            application=board.create_ready_application(db_session, world, applicant=fatima),
+            db_session, world, application=board.create_ready_application(db_session, world, applicant=fatima)
         )
 
-    def test_rule_dec_the_letter_is_read_when_it_has_been_sent(
-        self, client, db_session, world, granted
-    ):
+    def test_rule_dec_the_letter_is_read_when_it_has_been_sent(self, client, db_session, world, granted):
         page = f"/ansokningar/{granted.id}"
         assert client.get(f"{page}/besked").status_code == 404
         assert "Beslutet skickas till er med e-post." in client.get(page).words
@@ -49,9 +45,7 @@ class TestTheDecision:
         assert letter.heading == "Beslutet om ansökan"
         assert "600 000 kr" in letter.words
 
-    def test_the_agreement_is_read_when_it_has_been_offered(
-        self, client, db_session, world, granted
-    ):
+    def test_the_agreement_is_read_when_it_has_been_offered(self, client, db_session, world, granted):
         url = f"/ansokningar/{granted.id}/overenskommelse/las"
         actor = cycle.office(world)
         agreement = services.begin_agreement(db_session, actor=actor, application_id=granted.id)
@@ -70,10 +64,7 @@ class TestTheDecision:
         assert "Läs beslutet" not in application_page.words
         letters.send_letter(db_session, actor=actor, application_id=granted.id)
         assert "Läs beslutet" in client.get(f"/ansokningar/{granted.id}").words
-        assert (
-            "Se till att överenskommelsen om Vägen vidare undertecknas"
-            in client.get("/oversikt").words
-        )
+        assert "Se till att överenskommelsen om Vägen vidare undertecknas" in client.get("/oversikt").words
 
     def test_rejection_shows_reasons_before_next_steps(
         self, client, db_session, world, applicant, fatima, clock, sign_in, outbox
@@ -94,9 +85,7 @@ class TestTheDecision:
         assert mail.index(url) < mail.index("ryms inte i ramen") < mail.index("Så överklagar man")
         assert mail.count("ryms inte i ramen") == 1
         response = client.get(url)
-        assert response.words.index("Insatsen ryms inte i ramen.") < response.words.index(
-            "Sök igen"
-        )
+        assert response.words.index("Insatsen ryms inte i ramen.") < response.words.index("Sök igen")
         assert 'class="tag tag-rejected"' in response.text
         assert "Ingen utlysning är öppen just nu." in response.words
         assert "Läs hur man överklagar" in response.words

@@ -13,9 +13,7 @@ from tests.factories.people import create_body
 def test_opinions_open_with_the_decision(db_session, world, client, fatima, new_client):
     application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=fatima)
     group = create_body(db_session, "Lokala samverkansgruppen", BodyKind.PREPARATORY)
-    round_ = Preparation(
-        application_id=application.id, number=1, body_id=group.id, assigned_at=clock.now()
-    )
+    round_ = Preparation(application_id=application.id, number=1, body_id=group.id, assigned_at=clock.now())
     db_session.add(round_)
     db_session.flush()
     db_session.add(

@@ -27,9 +27,7 @@ class TestOwnPage:
         return client.get(f"/ansokningar/{application.id}")
 
     def test_a_draft_leads_on_to_the_first_thing_missing(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, answers=full_answers(need={"need": ""})
-        )
+        application = create_application(db_session, applicant=fatima, answers=full_answers(need={"need": ""}))
         page = self.page(client, application)
         assert "Fortsätt skriva: Behov och analys" in page.words
         assert "Utkast" in page.words
@@ -44,9 +42,7 @@ class TestOwnPage:
 
     def test_one_that_waits_says_what_is_planned(self, client, db_session, fatima, world):
         create_meeting(db_session, world, held_on=date(2017, 3, 24))
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.REGISTERED
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.REGISTERED)
         page = self.page(client, application)
         assert "Ni behöver inte göra något nu." in page.words
         assert "Den väntas tas upp av styrelsen den 24 mars 2017." in page.words
@@ -54,9 +50,7 @@ class TestOwnPage:
         assert "Under beredning" in page.words
 
     def test_a_request_for_completion_is_the_next_step(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.SUBMITTED
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         ask_for_completion(db_session, application)
         page = self.page(client, application)
         assert "Se vad som ska kompletteras" in page.words
@@ -81,9 +75,7 @@ class TestOwnPage:
         ],
     )
     def test_decision_is_shown_once_made(self, client, db_session, fatima, outcome, words):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.DECIDED, outcome=outcome
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED, outcome=outcome)
         page = self.page(client, application)
         assert words in page.words
         assert "§ 62" in page.words
@@ -93,11 +85,7 @@ class TestOwnPage:
         ).one()
         (sent,) = queries.list_submissions(db_session, application.id)
         db_session.add(
-            DecisionLetter(
-                decision_id=decision.id,
-                file_version_id=sent.file_version_id,
-                sent_at=kernel_clock.now(),
-            )
+            DecisionLetter(decision_id=decision.id, file_version_id=sent.file_version_id, sent_at=kernel_clock.now())
         )
         db_session.flush()
         assert "Läs beslutet" in self.page(client, application).words
@@ -105,14 +93,8 @@ class TestOwnPage:
         assert client.get(f"/ansokningar/{application.id}/besked").status_code == 404
 
     def test_an_agreement_to_sign_is_the_next_step(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.DECIDED
-        )
-        db_session.add(
-            Agreement(
-                application_id=application.id, number=1, state=AgreementState.OFFERED, budget={}
-            )
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.DECIDED)
+        db_session.add(Agreement(application_id=application.id, number=1, state=AgreementState.OFFERED, budget={}))
         db_session.flush()
         page = self.page(client, application)
         assert "Läs överenskommelsen" in page.words
@@ -120,9 +102,7 @@ class TestOwnPage:
         assert client.get(address).status_code == 404
 
     def test_email_sent_to_several_recipients_is_shown_once(self, client, db_session, fatima):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.SUBMITTED
-        )
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         for name in ("Fatima", "Arvid"):
             queue_mail(
                 db_session,
@@ -136,12 +116,8 @@ class TestOwnPage:
         assert page.words.count("Kvitto: ansökan 2017/0001") == 1
         assert "Vi har tagit emot er ansökan." in page.words
 
-    def test_the_statements_do_not_grow_with_what_has_happened(
-        self, client, db_session, fatima, counting
-    ):
-        application = create_application(
-            db_session, applicant=fatima, state=ApplicationState.SUBMITTED
-        )
+    def test_the_statements_do_not_grow_with_what_has_happened(self, client, db_session, fatima, counting):
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
         address = f"/ansokningar/{application.id}"
         client.get(address)
         db_session.commit()

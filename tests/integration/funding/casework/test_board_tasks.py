@@ -40,19 +40,14 @@ def test_office_gets_one_task_per_step_before_board(app, db_session, world):
     assert texts() == []
     create_application(db_session, answers={}, on_paper=True)
     create_application(db_session, state=ApplicationState.REGISTERED)
-    assert set(texts()) == {
-        "Registrera resten av ansökan utan namn",
-        "Lämna ansökan Vägen vidare till beredning",
-    }
+    assert set(texts()) == {"Registrera resten av ansökan utan namn", "Lämna ansökan Vägen vidare till beredning"}
 
 
 def test_office_gets_tasks_for_each_step_after_board(app, db_session, world):
     actor = cycle.office(world)
     application = board.create_ready_application(db_session, world)
     assert _list_task_texts(app, db_session, actor) == []
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja"])
     (text,) = _list_task_texts(app, db_session, actor)
     assert text.startswith("Ange beslutet i § ")
@@ -64,25 +59,16 @@ def test_office_gets_tasks_for_each_step_after_board(app, db_session, world):
     ]
     letters.send_letter(db_session, actor=actor, application_id=application.id)
     services.begin_agreement(db_session, actor=actor, application_id=application.id)
-    assert _list_task_texts(app, db_session, actor) == [
-        "Skriv överenskommelsen om Vägen vidare"
-    ]  # a draft
+    assert _list_task_texts(app, db_session, actor) == ["Skriv överenskommelsen om Vägen vidare"]  # a draft
     assert _list_task_texts(app, db_session, world.actor(world.chair, Role.CHAIR)) == []
 
 
 def test_what_is_rejected_needs_a_letter_and_no_agreement(app, db_session, world):
-    board.create_decided_application(
-        db_session, world, DecisionKind.REJECT, reasons="Medel saknas."
-    )
-    assert _list_task_texts(app, db_session, cycle.office(world)) == [
-        "Skicka beslutsmeddelandet om Vägen vidare"
-    ]
+    board.create_decided_application(db_session, world, DecisionKind.REJECT, reasons="Medel saknas.")
+    assert _list_task_texts(app, db_session, cycle.office(world)) == ["Skicka beslutsmeddelandet om Vägen vidare"]
 
 
-@pytest.mark.parametrize(
-    ("path", "most"),
-    [("forslag", 16), ("dagordning", 19), ("beslut", 19), ("", 32)],
-)
+@pytest.mark.parametrize(("path", "most"), [("forslag", 16), ("dagordning", 19), ("beslut", 19), ("", 32)])
 def test_query_count_does_not_grow_with_other_applications(
     new_client, sign_in, db_session, world, counting, path, most
 ):

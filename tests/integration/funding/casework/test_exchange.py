@@ -14,13 +14,7 @@ from app.association.organisation.models import Body, MemberOrganisation
 from app.config import ROOT
 from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.applications.domain import (
-    ApplicationOutcome,
-    ApplicationState,
-    CompletionState,
-    OpinionState,
-    Stance,
-)
+from app.funding.applications.domain import ApplicationOutcome, ApplicationState, CompletionState, OpinionState, Stance
 from app.funding.applications.models import (
     ApplicationFile,
     Call,
@@ -146,9 +140,7 @@ def add_closed_preparation(session, application_id: int, file_id: int, now: date
 
 def add_letter_and_signed_agreement(session, application_id: int, file_id: int) -> None:
     """Add a decision letter and a signed agreement for the board's decision."""
-    decision = session.scalar(
-        select(ApplicationDecision).where(ApplicationDecision.record_id.is_not(None))
-    )
+    decision = session.scalar(select(ApplicationDecision).where(ApplicationDecision.record_id.is_not(None)))
     session.add_all(
         [
             DecisionLetter(decision_id=decision.id, file_version_id=file_id, sent_at=time.now()),
@@ -170,9 +162,7 @@ def add_letter_and_signed_agreement(session, application_id: int, file_id: int) 
     )
 
 
-def test_application_survives_export_and_import_byte_for_byte(
-    app, db_session, shared_database, applicant
-):
+def test_application_survives_export_and_import_byte_for_byte(app, db_session, shared_database, applicant):
     application = create_application_with_full_history(db_session, applicant)
     number = application.case.number
     db_session.commit()
@@ -187,11 +177,7 @@ def test_application_survives_export_and_import_byte_for_byte(
     document = json.loads(first)
     Draft202012Validator(json.loads(SCHEMA.read_text())).validate(document)
     assert document["sections"]["budget"]["content"] == VAGEN_VIDARE["budget"]
-    assert [len(document[name]) for name in ("preparations", "decisions", "agreements")] == [
-        1,
-        2,
-        1,
-    ]
+    assert [len(document[name]) for name in ("preparations", "decisions", "agreements")] == [1, 2, 1]
 
 
 def test_draft_without_case_survives_export_and_import(app, db_session, shared_database, applicant):
@@ -210,22 +196,13 @@ def test_draft_without_case_survives_export_and_import(app, db_session, shared_d
     ("change", "problem"),
     [
         (lambda d: d.pop("sections"), "$: väntade sections, som saknas."),
-        (
-            lambda d: d["application"].update(state="approved"),
-            "$.application.state: väntade något av",
-        ),
+        (lambda d: d["application"].update(state="approved"), "$.application.state: väntade något av"),
         (
             lambda d: d["application"].update(starts_on="2017-06-31"),
             "$.application.starts_on: Datumet 2017-06-31 finns inte.",
         ),
-        (
-            lambda d: d["application"].update(applied_ore=1),
-            "$.application.applied_ore: väntade 60000000",
-        ),
-        (
-            lambda d: d["application"].update(form_version=7),
-            "$.application.form_version: väntade 1 eller 2, fann 7.",
-        ),
+        (lambda d: d["application"].update(applied_ore=1), "$.application.applied_ore: väntade 60000000"),
+        (lambda d: d["application"].update(form_version=7), "$.application.form_version: väntade 1 eller 2, fann 7."),
         (
             lambda d: d["sections"]["budget"]["content"]["applied"].update({"2017": -5}),
             "$.sections.budget.content.applied.2017: väntade minst 0, fann -5.",
@@ -240,14 +217,8 @@ def test_draft_without_case_survives_export_and_import(app, db_session, shared_d
             lambda d: d["documents"][0].update(content="inte base64"),
             "$.documents[0].content: väntade filens innehåll som base64.",
         ),
-        (
-            lambda d: d["documents"][0].update(content="aGVq"),
-            "$.documents[0].sha256: kontrollsumman stämmer inte",
-        ),
-        (
-            lambda d: d["application"]["case"].update(number="2016/0099", heading=" "),
-            "$.application.case.heading",
-        ),
+        (lambda d: d["documents"][0].update(content="aGVq"), "$.documents[0].sha256: kontrollsumman stämmer inte"),
+        (lambda d: d["application"]["case"].update(number="2016/0099", heading=" "), "$.application.case.heading"),
         (
             lambda d: d["preparations"][0].update(body="Okända gruppen"),
             "$.preparations[0].body: organet Okända gruppen finns inte här.",
@@ -260,10 +231,7 @@ def test_draft_without_case_survives_export_and_import(app, db_session, shared_d
             lambda d: d["application"].update(extends="1999/0001"),
             "$.application.extends: ansökan 1999/0001 finns inte här.",
         ),
-        (
-            lambda d: d["application"].update(granted_ore=60_000_000),
-            "$: databasen tar inte emot ansökan",
-        ),
+        (lambda d: d["application"].update(granted_ore=60_000_000), "$: databasen tar inte emot ansökan"),
     ],
 )
 def test_a_bad_file_is_refused_with_path_and_reason_and_nothing_is_imported(
@@ -278,9 +246,7 @@ def test_a_bad_file_is_refused_with_path_and_reason_and_nothing_is_imported(
         exchange.import_application(session, actor=None, content=modify_export(content, change))
     session.rollback()
 
-    assert any(
-        str(reported_problem).startswith(problem) for reported_problem in refused.value.problems
-    ), refused.value
+    assert any(str(reported_problem).startswith(problem) for reported_problem in refused.value.problems), refused.value
     with pytest.raises(NotFound):
         exchange.export_application(session, "Vägen vidare")
 

@@ -38,10 +38,7 @@ def answers_named(name: str, **initiative_answers: object) -> dict[str, dict[str
 
 
 def list_visible_names(session, actor, filters=None) -> list[str]:
-    return [
-        application.name
-        for application in lists.list_applications(session, actor, filters or ApplicationFilter())
-    ]
+    return [application.name for application in lists.list_applications(session, actor, filters or ApplicationFilter())]
 
 
 def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in, client):
@@ -49,14 +46,10 @@ def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in
     fatima = create_person(db_session, "Fatima Hadad")
     create_application(db_session, applicant=fatima, answers=answers_named("Utkastet"))
     create_application(db_session, answers=answers_named("På papper"), on_paper=True)
-    mine = create_application(
-        db_session, applicant=fatima, state=S.IN_PREPARATION, answers=answers_named("I gruppen")
-    )
+    mine = create_application(db_session, applicant=fatima, state=S.IN_PREPARATION, answers=answers_named("I gruppen"))
     create_application(db_session, state=S.SUBMITTED, answers=answers_named("Ny"))
     create_application(db_session, state=S.ON_AGENDA, answers=answers_named("På dagordningen"))
-    db_session.add(
-        Preparation(application_id=mine.id, number=1, body_id=group.id, assigned_at=now.now())
-    )
+    db_session.add(Preparation(application_id=mine.id, number=1, body_id=group.id, assigned_at=now.now()))
     db_session.flush()
 
     office, board = world.actor(world.director, Role.DIRECTOR), sign_in(client, Role.CHAIR)
@@ -64,12 +57,7 @@ def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in
     applicant = Actor(90, fatima.id, fatima.name, frozenset({(Role.APPLICANT, None)}))
     member = Actor(91, 91, "Lena Ahlmark", frozenset({(Role.MEMBER, group.id)}))
 
-    assert set(list_visible_names(db_session, office)) == {
-        "På papper",
-        "I gruppen",
-        "Ny",
-        "På dagordningen",
-    }
+    assert set(list_visible_names(db_session, office)) == {"På papper", "I gruppen", "Ny", "På dagordningen"}
     assert set(list_visible_names(db_session, auditor)) == {"I gruppen", "Ny", "På dagordningen"}
     assert list_visible_names(db_session, board) == ["På dagordningen"]
     assert list_visible_names(db_session, member) == ["I gruppen"]
@@ -83,9 +71,7 @@ def test_list_is_filtered_by_text_year_state_kind_direction_and_kommun(db_sessio
         db_session,
         state=S.DECIDED,
         outcome=ApplicationOutcome.REJECTED,
-        answers=answers_named(
-            "Bron", kind="pre_study", direction="structural", municipalities=["Malå"]
-        ),
+        answers=answers_named("Bron", kind="pre_study", direction="structural", municipalities=["Malå"]),
     )
 
     for filters, names in [
@@ -163,17 +149,12 @@ def test_a_view_without_a_name_is_refused_by_the_service_too(db_session, world):
 def test_another_name_is_another_view(db_session, world):
     office = world.actor(world.director, Role.DIRECTOR)
     for name in ("Bron", "Alla nya"):
-        saved_views.save_view(
-            db_session, actor=office, name=name, filters=ApplicationFilter(text=name)
-        )
+        saved_views.save_view(db_session, actor=office, name=name, filters=ApplicationFilter(text=name))
         db_session.flush()
 
     views = lists.list_saved_views(db_session, office.person_id)
 
-    assert [(view.name, view.query) for view in views] == [
-        ("Alla nya", "text=Alla+nya"),
-        ("Bron", "text=Bron"),
-    ]
+    assert [(view.name, view.query) for view in views] == [("Alla nya", "text=Alla+nya"), ("Bron", "text=Bron")]
 
 
 def test_nobody_removes_the_view_of_another(db_session, world, sign_in, client):
@@ -208,30 +189,21 @@ def test_applicants_cannot_export_what_others_have_applied_for(db_session, world
     assert client.get("/ansokningar/export.xlsx").status_code == 403
 
 
-def test_the_statistics_add_up_by_year_kind_direction_and_kommun(
-    db_session, world, sign_in, client
-):
+def test_the_statistics_add_up_by_year_kind_direction_and_kommun(db_session, world, sign_in, client):
     create_application(db_session)  # a draft counts nowhere
     create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
     sign_in(client, Role.DIRECTOR)
 
-    assert lists.sum_applied_since(db_session, 2017) == {
-        str(year): 15_000_000 for year in range(2017, 2021)
-    }
+    assert lists.sum_applied_since(db_session, 2017) == {str(year): 15_000_000 for year in range(2017, 2021)}
     assert sum(lists.sum_granted_since(db_session, 2004).values()) == 30_000_000
     assert lists.sum_by_kind(db_session, 2017) == [("esf", "individual", 60_000_000, 30_000_000)]
-    assert [name for name, *_ in lists.sum_by_municipality(db_session, 2017)] == [
-        "Norsjö",
-        "Skellefteå",
-    ]
+    assert [name for name, *_ in lists.sum_by_municipality(db_session, 2017)] == ["Norsjö", "Skellefteå"]
     page = client.get("/ansokningar/statistik")
     assert "Medfinansiering av ett ESF-projekt" in page.text
     assert 'width="100.0"' in page.text
 
 
-def test_the_charts_show_five_years_and_as_many_as_one_asks_for(
-    db_session, world, sign_in, client, clock
-):
+def test_the_charts_show_five_years_and_as_many_as_one_asks_for(db_session, world, sign_in, client, clock):
     create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED)
     clock.stop("2024-03-01T12:00")
     sign_in(client, Role.DIRECTOR)
@@ -276,26 +248,19 @@ def test_the_pages_of_a_long_list_hold_each_application_once(db_session, world, 
     office = world.actor(world.director, Role.DIRECTOR)
     for number in range(lists.PAGE_SIZE + 5):
         clock.move(hours=1)
-        create_application(
-            db_session, state=S.SUBMITTED, answers={"initiative": {"name": str(number)}}
-        )
+        create_application(db_session, state=S.SUBMITTED, answers={"initiative": {"name": str(number)}})
 
     first = lists.list_applications(db_session, office, ApplicationFilter(), page=1)
     second = lists.list_applications(db_session, office, ApplicationFilter(), page=2)
 
     assert len(first) == lists.PAGE_SIZE + 1
-    assert (
-        len({application.id for application in [*first[: lists.PAGE_SIZE], *second]})
-        == lists.PAGE_SIZE + 5
-    )
+    assert len({application.id for application in [*first[: lists.PAGE_SIZE], *second]}) == lists.PAGE_SIZE + 5
     assert first[0].submitted_at - second[-1].submitted_at > timedelta(hours=50)
 
 
 def test_an_application_from_just_after_new_year_belongs_to_the_new_year(db_session, world):
     application = create_application(db_session, state=S.SUBMITTED)
-    db_session.execute(
-        update(Application).values(submitted_at=datetime(2017, 12, 31, 23, 17, tzinfo=UTC))
-    )
+    db_session.execute(update(Application).values(submitted_at=datetime(2017, 12, 31, 23, 17, tzinfo=UTC)))
     office = world.actor(world.director, Role.DIRECTOR)
 
     (row,) = lists.list_applications(db_session, office, ApplicationFilter(year=2018))

@@ -24,9 +24,7 @@ S = ApplicationState
 def granted(db_session, clock):
     clock.stop("2017-02-24T12:00")
     create_world(db_session)
-    return create_application(
-        db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART
-    )
+    return create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
 
 
 def fetch_grants(client) -> list[dict[str, object]]:
@@ -51,16 +49,9 @@ def test_the_decision_leads_to_its_published_paragraph(client, granted, monkeypa
 
 @pytest.mark.parametrize(
     ("state", "outcome"),
-    [
-        (S.DRAFT, None),
-        (S.SUBMITTED, None),
-        (S.ON_AGENDA, None),
-        (S.DECIDED, ApplicationOutcome.REJECTED),
-    ],
+    [(S.DRAFT, None), (S.SUBMITTED, None), (S.ON_AGENDA, None), (S.DECIDED, ApplicationOutcome.REJECTED)],
 )
-def test_rule_dec_nothing_is_public_before_the_attested_decision_or_when_rejected(
-    db_session, client, state, outcome
-):
+def test_rule_dec_nothing_is_public_before_the_attested_decision_or_when_rejected(db_session, client, state, outcome):
     create_world(db_session)
     create_application(db_session, state=state, outcome=outcome or ApplicationOutcome.GRANTED)
 
@@ -75,9 +66,7 @@ def test_the_json_has_the_names_of_the_standard_and_no_persons(client, granted):
     assert (grant["amountAppliedFor"], grant["amountAwarded"]) == (600_000, 300_000)
     assert (grant["currency"], grant["awardDate"]) == ("SEK", "2017-02-24")
     assert grant["plannedDates"] == [{"startDate": "2017-04-03", "endDate": "2020-03-31"}]
-    assert grant["recipientOrganization"] == [
-        {"id": "SE-8947018480", "name": "Medlefors folkhögskola"}
-    ]
+    assert grant["recipientOrganization"] == [{"id": "SE-8947018480", "name": "Medlefors folkhögskola"}]
     assert grant["fundingOrganization"][0]["id"] == "SE-2220000000"
     assert grant["id"] == f"SE-2220000000-{granted.case.number}"
     text = json.dumps(grant, ensure_ascii=False)
@@ -98,10 +87,7 @@ def test_ore_are_kept_in_the_open_data(db_session, client):
     create_world(db_session)
     budget = full_answers()["budget"] | {"applied": {"2017": 12_345_60}}
     create_application(
-        db_session,
-        state=S.DECIDED,
-        outcome=ApplicationOutcome.GRANTED,
-        answers=full_answers(budget=budget),
+        db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED, answers=full_answers(budget=budget)
     )
 
     assert fetch_grants(client)[0]["amountAwarded"] == 12_345.6
@@ -124,11 +110,7 @@ def test_rule_o2_confidential_case_hides_recipient_and_title(db_session, client,
 
 def test_a_year_at_a_time_and_a_strange_year_shows_the_latest(db_session, client, granted, clock):
     clock.stop("2018-03-01T12:00")
-    create_application(
-        db_session,
-        state=S.DECIDED,
-        answers=full_answers(initiative={"name": "Steget fram"}),
-    )
+    create_application(db_session, state=S.DECIDED, answers=full_answers(initiative={"name": "Steget fram"}))
 
     assert "Steget fram" in client.get("/beviljade-insatser").text
     earlier = client.get("/beviljade-insatser?ar=2017").text

@@ -99,9 +99,7 @@ def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(sess
 
     sums = [[cell.text for cell in word_table.rows[-1].cells] for word_table in file.tables]
     assert [row[0] for row in sums] == ["Summa"] * 3
-    assert [text for row in sums for text in row[1:] if text] == [
-        cell.text for cell in wide.rows[-1].cells
-    ]
+    assert [text for row in sums for text in row[1:] if text] == [cell.text for cell in wide.rows[-1].cells]
     assert max(sum(column.width.twips for column in piece.columns) for piece in file.tables) == 9070
 
 
@@ -118,13 +116,9 @@ def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
 
 
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
-    content = render_word(
-        session, build_one_chapter_document(Chart(build_table("Tomt", rows=1), (0,), "Inget."))
-    )
+    content = render_word(session, build_one_chapter_document(Chart(build_table("Tomt", rows=1), (0,), "Inget.")))
 
-    texts = [
-        paragraph.text for paragraph in docx.Document(BytesIO(content)).paragraphs if paragraph.text
-    ]
+    texts = [paragraph.text for paragraph in docx.Document(BytesIO(content)).paragraphs if paragraph.text]
     assert texts[1:] == ["Årsredovisning 2024", "Tomt"]
     assert "<w:drawing>" not in read_docx_part(content)
 
@@ -134,9 +128,7 @@ def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_th
     file.styles["Diagram"].font.color.rgb = RGBColor(0x7A, 0x1F, 0x3D)
     file.styles["toc 1"].style_id, file.styles["Tabellsumma"].style_id = "Innehll1", "a3"
     upload = "rapport.docx", letterheads.to_docx_bytes(file)
-    file_services.upload_template(
-        session, actor=create_office_actor(session), kind=RAPPORT, file=upload
-    )
+    file_services.upload_template(session, actor=create_office_actor(session), kind=RAPPORT, file=upload)
 
     content = render_word(session, PAPER)
 
@@ -156,22 +148,15 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     content = to_archival_pdf(render_word(session, PAPER))
 
     pages = [page.extract_text() for page in pypdf.PdfReader(BytesIO(content)).pages]
-    listed = {
-        name: int(page_number)
-        for name, page_number in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])
-    }
+    listed = {name: int(page_number) for name, page_number in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])}
     assert list(listed) == ["Berättelse", "Händelser", "Noter", "Underskrifter", "Indikatorer"]
-    assert all(
-        name in pages[page_number - 1] for name, page_number in listed.items() if page_number > 2
-    )
+    assert all(name in pages[page_number - 1] for name, page_number in listed.items() if page_number > 2)
     assert min(listed.values()) == 3
     assert all("År 2010" in text for text in pages if "Insats " in text)
     assert list_conformance_failures(content) == []
     with pikepdf.open(BytesIO(content)) as pdf:
         alt_texts = [
-            str(pdf_object.get("/Alt"))
-            for pdf_object in pdf.objects
-            if isinstance(pdf_object, pikepdf.Dictionary)
+            str(pdf_object.get("/Alt")) for pdf_object in pdf.objects if isinstance(pdf_object, pikepdf.Dictionary)
         ]
     assert "Staten gav mest. Antal. Staten: 8; Regionen: 4." in alt_texts
 

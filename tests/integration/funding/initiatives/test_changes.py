@@ -12,12 +12,7 @@ from sqlalchemy import select
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import (
-    ApplicationEvent,
-    ApplicationKind,
-    DecisionKind,
-    WriterPart,
-)
+from app.funding.applications.domain import ApplicationEvent, ApplicationKind, DecisionKind, WriterPart
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
@@ -44,9 +39,7 @@ ORIGINAL_KRONOR_BY_YEAR = dict.fromkeys(range(2017, 2021), 150_000)
 
 def word_text(response) -> str:
     body = Document(io.BytesIO(response.data)).element.body
-    return collapse_whitespace(
-        " ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t"))
-    )
+    return collapse_whitespace(" ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t")))
 
 
 @pytest.fixture
@@ -76,11 +69,7 @@ KINDS = {
         ["2020-05-30"],
     ),
     "years": (
-        {
-            "starts_on": "2018-01-08",
-            "ends_on": "2021-03-31",
-            "amounts": {"ore_2017_1": "", "ore_2021_1": "150000"},
-        },
+        {"starts_on": "2018-01-08", "ends_on": "2021-03-31", "amounts": {"ore_2017_1": "", "ore_2021_1": "150000"}},
         "Medfinansiering, 2021 0 kr 150 000 kr",
         "flytta starten för insatsen Vägen vidare från den 3 april 2017 till den 8 januari 2018",
         dict.fromkeys(range(2018, 2022), 150_000),
@@ -140,14 +129,9 @@ def test_rule_change_each_kind_is_shown_everywhere_and_counted_once(story, topic
     story.holds(kronor)
     initiative = story.initiative
     assert [
-        str(report.due_on)
-        for report in queries.list_initiative_report_days(story.session, initiative)
-        if report.final
+        str(report.due_on) for report in queries.list_initiative_report_days(story.session, initiative) if report.final
     ] == final
-    assert all(
-        initiative.starts_on <= payment.due_on <= initiative.ends_on
-        for payment in agreement.payments
-    )
+    assert all(initiative.starts_on <= payment.due_on <= initiative.ends_on for payment in agreement.payments)
     cancelled = topic == "cancel"
     assert (initiative.state == "cancelled") is cancelled
     assert any("är inställd" in email.heading for email in outbox()) is cancelled
@@ -184,13 +168,8 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
 
     initiative = story.initiative
     story.holds(ORIGINAL_KRONOR_BY_YEAR)
-    assert (initiative.owner, queries.get_current_owner_application(initiative)) == (
-        "Älvby kommun",
-        change,
-    )
-    assert [person.name for person in queries.list_owner_people(story.session, initiative)] == [
-        "Tove Lind"
-    ]
+    assert (initiative.owner, queries.get_current_owner_application(initiative)) == ("Älvby kommun", change)
+    assert [person.name for person in queries.list_owner_people(story.session, initiative)] == ["Tove Lind"]
     assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
         story.office.get(f"/ansokningar/{change.id}/overenskommelse/word")
     )
@@ -217,9 +196,7 @@ def test_new_owner_takes_over_and_former_owner_loses_access(story, outbox):
     public = collapse_whitespace(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny insatsägare Älvby kommun" in public
     assert public.count("med Älvby kommun som insatsägare") == 2
-    application_services.add_collaborator(
-        story.session, story.actor, change, story.user.person, WriterPart.WRITE
-    )
+    application_services.add_collaborator(story.session, story.actor, change, story.user.person, WriterPart.WRITE)
     assert story.owner.get(f"/insatser/{initiative.id}").status_code == 200
 
 
@@ -249,9 +226,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     )
     assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
     assert applying_queries.is_empty_change(story.session, whole)
-    assert agreement_queries.find_last_earlier_report_day(story.session, whole) == date(
-        2020, 11, 29
-    )
+    assert agreement_queries.find_last_earlier_report_day(story.session, whole) == date(2020, 11, 29)
     assert "Inget saknas" in story.check(whole)
 
     longer = story.send(story.write("time", ends_on="2020-12-31"))
@@ -271,10 +246,7 @@ def test_the_board_gives_less_time_than_was_asked(story):
     change = story.send(story.write("time", ends_on="2020-12-31"))
     url = f"/ansokningar/{change.id}"
     form_values = {"kind": "grant", "ends_on": "2020-09-30", "do": "preview"}
-    assert (
-        "slutar den 30 september 2020"
-        in story.office.post(f"{url}/forslag", data=form_values).words
-    )
+    assert "slutar den 30 september 2020" in story.office.post(f"{url}/forslag", data=form_values).words
 
     assert story.decide(change, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
     assert "delvis bevilja" in story.office.get(f"{url}/beslutsmeddelande").words
@@ -314,21 +286,14 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
     assert "Kontakta kansliet" in story.owner.post(f"{url}/avsta", data={"reason": "Nej"}).words
     story.offer(change)
     meanwhile = enter(2020, 1, "Resor")
-    assert "är 1 kr redan utbetalt, flyttat eller återfört" in collapse_whitespace(
-        story.sign(change).words
-    )
+    assert "är 1 kr redan utbetalt, flyttat eller återfört" in collapse_whitespace(story.sign(change).words)
     meanwhile.struck_on = time.today()
     assert story.sign(change).status_code == 303
 
     assert story.frame == {2017: 150_000, 2018: 150_000, 2019: 149_993}
-    lines = {
-        line.key: line.granted // KR for line in payments.get_account(session, initiative).lines
-    }
+    lines = {line.key: line.granted // KR for line in payments.get_account(session, initiative).lines}
     assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
-    assert [
-        line_change.target
-        for line_change in payments.map_voidable_entries(session, initiative).values()
-    ] == [None]
+    assert [line_change.target for line_change in payments.map_voidable_entries(session, initiative).values()] == [None]
     public = collapse_whitespace(story.owner.get("/beviljade-insatser").words)
     assert "beviljades 600 000 kr till 1 insats" in public
     assert "återfördes 150 000 kr" in public
@@ -369,9 +334,7 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     cancel = story.send(story.write("cancel"))
     story.on("2017-04-03")
     with pytest.raises(DomainError):
-        services.start_initiative(
-            story.session, actor=story.actor, initiative_id=story.initiative.id
-        )
+        services.start_initiative(story.session, actor=story.actor, initiative_id=story.initiative.id)
     (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
     letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
@@ -388,9 +351,7 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
 
     initiative = story.initiative
     line = payments.get_account(story.session, initiative).list_year_lines(2017)[0]
-    entry = Adjustment(
-        story.actor, initiative, payments.get_account_version(story.session, initiative), ""
-    )
+    entry = Adjustment(story.actor, initiative, payments.get_account_version(story.session, initiative), "")
     release_to_frame(story.session, entry, amounts={line.key: 10_000 * KR})
     assert story.frame == ORIGINAL_KRONOR_BY_YEAR | {2017: 140_000}
     rows = list_table_rows(story.office.get("/ansokningar/ram"))
@@ -400,18 +361,13 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
 def test_rule_frame_referral_is_shown_and_declined_grant_frees_frame(undecided_story, outbox):
     """Rule FRAME."""
     story, application = undecided_story, undecided_story.first
-    url, kwargs = (
-        f"/ansokningar/{application.id}",
-        {"actor": story.actor, "application_id": application.id},
-    )
+    url, kwargs = (f"/ansokningar/{application.id}", {"actor": story.actor, "application_id": application.id})
     story.decide(application, DecisionKind.REFER_BACK, refer_to="för att beskriva målgruppen")
     assert "Återremitterad" in story.owner.get("/ansokningar").words
     assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(url).words
     assert story.owner.post(f"{url}/avsta", data={"reason": "Nej."}).status_code == 422
     letters.send_letter(story.session, **kwargs)
-    advance_application(
-        story.session, story.actor, application, ApplicationEvent.MAKE_READY, "gick vidare"
-    )
+    advance_application(story.session, story.actor, application, ApplicationEvent.MAKE_READY, "gick vidare")
     story.decide(application)
     assert "Läs beslutet" not in story.owner.get(url).words  # only the referral has been sent
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
@@ -419,9 +375,7 @@ def test_rule_frame_referral_is_shown_and_declined_grant_frees_frame(undecided_s
     agreement = story.offer(application)
     assert story.frame == ORIGINAL_KRONOR_BY_YEAR
 
-    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in list_table_rows(
-        story.owner.get(f"{url}/avsta")
-    )
+    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in list_table_rows(story.owner.get(f"{url}/avsta"))
     story.owner.post(f"{url}/avsta", data={"reason": "ESF sade nej."})
 
     assert (story.frame, agreement.state) == ({}, "given_up")
@@ -450,30 +404,20 @@ def test_declined_grant_is_reported_to_board_once(undecided_story):
     assert "Meddelande om avstående, Vägen vidare" in agenda.words
     url = f"/sammantraden/{meeting.held_on}/dagordning/vantar"
 
-    responses = [
-        story.office.post(url, data={"do": f"case:{application.case_id}"}) for _ in range(2)
-    ]
+    responses = [story.office.post(url, data={"do": f"case:{application.case_id}"}) for _ in range(2)]
 
     assert [response.status_code for response in responses] == [303, 404]
     board.summon_and_open(session, story.world, meeting)
     board.close_and_attest(session, story.world, meeting)
-    assert board.get_case_clauses(session, meeting, application.case_id) == (
-        "lägga meddelandet till handlingarna",
-    )
-    assert (list_unnoted_declined_grants(session), story.frame, application.outcome) == (
-        [],
-        {},
-        "granted",
-    )
+    assert board.get_case_clauses(session, meeting, application.case_id) == ("lägga meddelandet till handlingarna",)
+    assert (list_unnoted_declined_grants(session), story.frame, application.outcome) == ([], {}, "granted")
     assert "Sökanden har avstått" in story.office.get(f"/ansokningar/{application.id}").words
 
 
 def test_change_without_new_money_is_public_unless_confidential(story):
     story.decide(story.send(story.write("time", ends_on="2020-12-31")))
     headline = "Vägen vidare får ja till förlängning utan nya medel"
-    (link,) = (
-        anchor for anchor in story.owner.get("/beslut").tree.iter("a") if anchor.text == headline
-    )
+    (link,) = (anchor for anchor in story.owner.get("/beslut").tree.iter("a") if anchor.text == headline)
     assert "Nya medel 0 kr" in collapse_whitespace(story.owner.get(link.get("href")).words)
 
     case = story.first.case
@@ -485,15 +429,11 @@ def test_change_without_new_money_is_public_unless_confidential(story):
 def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):
     change = story.send(story.write("lines", **KINDS["lines"][0]))
     story.decide(change)
-    agreement = agreement_services.begin_agreement(
-        story.session, actor=story.actor, application_id=change.id
-    )
+    agreement = agreement_services.begin_agreement(story.session, actor=story.actor, application_id=change.id)
     agreement.budget = agreement_queries.find_agreement(story.session, story.first.id).budget
     page = story.office.get(f"/ansokningar/{change.id}/overenskommelse")
     assert "Tolk 2018 ska vara 40 000 kr" in collapse_whitespace(page.words)
 
-    change.extends_id = board.create_ready_application(
-        story.session, story.world
-    ).id  # as after an import
+    change.extends_id = board.create_ready_application(story.session, story.world).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
         agreement_services.build_default_terms(story.session, change)

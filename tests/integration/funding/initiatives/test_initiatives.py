@@ -81,9 +81,7 @@ def create_decided_application(session, world) -> Application:
 
 @pytest.fixture
 def initiative(db_session, world, clock) -> Initiative:
-    sign_three_days_after_decision(
-        db_session, world, clock, create_decided_application(db_session, world)
-    )
+    sign_three_days_after_decision(db_session, world, clock, create_decided_application(db_session, world))
     return db_session.scalars(select(Initiative)).one()
 
 
@@ -91,9 +89,7 @@ def _create_extension(session, world, initiative, **changes: Any) -> Application
     head = {"kind": "extension", "starts_on": "2020-04-01", "ends_on": "2021-03-31", **changes}
     budget = {"applied": {"2020": 5_000_000, "2021": 5_000_000}}
     answers = full_answers(initiative=head, budget=budget)
-    return board.create_ready_application(
-        session, world, answers=answers, extends_id=initiative.application_id
-    )
+    return board.create_ready_application(session, world, answers=answers, extends_id=initiative.application_id)
 
 
 def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiative):
@@ -109,9 +105,7 @@ def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiativ
 def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     """Rule AGR: around the service, by SQL, with an agreement that is only offered."""
     application = board.create_decided_application(db_session, world)
-    row = agreement_services.begin_agreement(
-        db_session, actor=cycle.office(world), application_id=application.id
-    )
+    row = agreement_services.begin_agreement(db_session, actor=cycle.office(world), application_id=application.id)
     db_session.add(
         Initiative(
             application_id=application.id,
@@ -142,9 +136,7 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     ],
 )
 @pytest.mark.both_databases
-def test_rule_agr_and_type_signed_agreement_and_direction_are_immutable(
-    db_session, initiative, statement
-):
+def test_rule_agr_and_type_signed_agreement_and_direction_are_immutable(db_session, initiative, statement):
     """Rules AGR, TYPE: the database itself refuses."""
     assert initiative.id
     with pytest.raises(DBAPIError):
@@ -153,16 +145,12 @@ def test_rule_agr_and_type_signed_agreement_and_direction_are_immutable(
 
 @pytest.mark.both_databases
 def test_the_same_signature_twice_begins_one_initiative(db_session, world, initiative):
-    signed = SignedAgreement(
-        initiative.agreement_id, initiative.application_id, initiative.agreement_signed_on
-    )
+    signed = SignedAgreement(initiative.agreement_id, initiative.application_id, initiative.agreement_signed_on)
     services.on_agreement_signed(db_session, cycle.office(world), signed)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
 
 
-def test_rule_agr_initiative_cannot_start_early_and_can_be_ended(
-    db_session, world, initiative, clock
-):
+def test_rule_agr_initiative_cannot_start_early_and_can_be_ended(db_session, world, initiative, clock):
     """Rule AGR."""
     actor = cycle.office(world)
     with pytest.raises(DomainError) as refusal:
@@ -189,10 +177,7 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
     board.close_and_attest(db_session, world, meeting)
     sign_three_days_after_decision(db_session, world, clock, application)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
-    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
-        date(2021, 3, 31),
-        70_000_000,
-    )
+    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (date(2021, 3, 31), 70_000_000)
     assert read_initiative(db_session, initiative).by_year(Measure.GRANTED) == {
         2017: 15_000_000,
         2018: 15_000_000,
@@ -201,10 +186,7 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
         2021: 5_000_000,
     }
     assert queries.find_initiative_for_application(db_session, application.id) is initiative
-    assert [row.granted_ore for row in queries.list_grants(db_session, initiative)] == [
-        60_000_000,
-        10_000_000,
-    ]
+    assert [row.granted_ore for row in queries.list_grants(db_session, initiative)] == [60_000_000, 10_000_000]
 
 
 @pytest.mark.parametrize(
@@ -214,17 +196,13 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
         ("extension", "förlänga insatsen Vägen vidare till och med den 31 mars 2021"),
     ],
 )
-def test_extension_without_money_updates_end_date_and_reports(
-    db_session, world, initiative, clock, kind, first_clause
-):
+def test_extension_without_money_updates_end_date_and_reports(db_session, world, initiative, clock, kind, first_clause):
     answers = full_answers(initiative={"kind": kind, "ends_on": "2021-03-31"})
     del answers["budget"]
     application = board.create_ready_application(
         db_session, world, answers=answers, extends_id=initiative.application_id
     )
-    before = [
-        report.due_on for report in queries.list_grants(db_session, initiative)[0].agreement.reports
-    ]
+    before = [report.due_on for report in queries.list_grants(db_session, initiative)[0].agreement.reports]
     clock.stop("2019-10-01T12:00")
     _extend_board_terms(db_session, world)
     meeting = create_meeting(db_session, world, held_on=date(2019, 10, 25))
@@ -235,31 +213,20 @@ def test_extension_without_money_updates_end_date_and_reports(
     board.close_and_attest(db_session, world, meeting)
     agreement = sign_three_days_after_decision(db_session, world, clock, application)
 
-    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
-        date(2021, 3, 31),
-        60_000_000,
-    )
+    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (date(2021, 3, 31), 60_000_000)
     added = [report.due_on for report in agreement.reports]
     assert added == [date(2020, 8, 15), date(2021, 1, 15), date(2021, 5, 30)]
     assert not set(added) & set(before)
 
     in_effect = queries.list_initiative_report_days(db_session, initiative)
-    assert [report.due_on for report in in_effect] == [
-        *before[:-1],
-        *added,
-    ]  # one final report only
+    assert [report.due_on for report in in_effect] == [*before[:-1], *added]  # one final report only
     assert [report.due_on for report in in_effect if report.final] == [date(2021, 5, 30)]
-    assert (
-        sum(payment.ore for payment in queries.list_planned_payments(db_session, initiative))
-        == 60_000_000
-    )
+    assert sum(payment.ore for payment in queries.list_planned_payments(db_session, initiative)) == 60_000_000
     lines = queries.list_granted_lines(db_session, initiative)
     assert sum(line.ore for line in lines) == 60_000_000
 
 
-def test_an_extension_shows_what_was_granted_before(
-    new_client, sign_in, db_session, world, initiative
-):
+def test_an_extension_shows_what_was_granted_before(new_client, sign_in, db_session, world, initiative):
     application = _create_extension(db_session, world, initiative)
     office = new_client()
     sign_in(office, world.director)
@@ -302,15 +269,9 @@ def test_rule_type_an_extension_keeps_the_direction(db_session, world, initiativ
 def test_an_extension_of_nothing_is_refused(db_session, world):
     first = board.create_ready_application(db_session, world)
     second = board.create_ready_application(
-        db_session,
-        world,
-        answers=full_answers(initiative={"kind": "extension"}),
-        extends_id=first.id,
+        db_session, world, answers=full_answers(initiative={"kind": "extension"}), extends_id=first.id
     )
-    assert [
-        application.id
-        for application in application_queries.list_application_chain(db_session, second)
-    ] == [
+    assert [application.id for application in application_queries.list_application_chain(db_session, second)] == [
         second.id,
         first.id,
     ]
@@ -325,16 +286,12 @@ def test_an_application_without_period_begins_nothing(db_session, world):
     application.starts_on = application.ends_on = None
     with pytest.raises(DomainError, match=r"initiative\.incomplete"):
         services.on_agreement_signed(
-            db_session,
-            cycle.office(world),
-            _insert_signed_agreement(db_session, world, application),
+            db_session, cycle.office(world), _insert_signed_agreement(db_session, world, application)
         )
     assert application.kind is ApplicationKind.ESF
 
 
-def test_office_views_starts_and_ends_initiative(
-    new_client, sign_in, db_session, world, initiative, clock
-):
+def test_office_views_starts_and_ends_initiative(new_client, sign_in, db_session, world, initiative, clock):
     office = new_client()
     sign_in(office, world.director)
     page = office.get("/insatser").text
@@ -409,9 +366,7 @@ def test_an_auditor_follows_a_krona_to_its_paragraph_its_case_and_back(
     assert _find_link_url(auditor.get(initiative_url), initiative.case.number) == case
 
 
-def test_owners_initiative_page_has_no_forbidden_links(
-    new_client, sign_in, db_session, world, initiative
-):
+def test_owners_initiative_page_has_no_forbidden_links(new_client, sign_in, db_session, world, initiative):
     owner = create_login(db_session, _owner(db_session, initiative))
     create_seat(db_session, owner.person, Role.APPLICANT)
     client = new_client()
@@ -421,9 +376,7 @@ def test_owners_initiative_page_has_no_forbidden_links(
 
     assert initiative.case.number in page.words
     hrefs = {a.get("href").partition("#")[0] for a in page.tree.find(".//main").iter("a")}
-    assert not [
-        href for href in hrefs if client.get(href, follow_redirects=True).status_code >= 400
-    ]
+    assert not [href for href in hrefs if client.get(href, follow_redirects=True).status_code >= 400]
     # What was granted is public once it is announced, so the § leads there.
     label = initiative.application.paragraph_label
     assert _find_link_url(page, label).startswith("/beslut/")
@@ -431,21 +384,15 @@ def test_owners_initiative_page_has_no_forbidden_links(
 
 def _find_link_url(page, text: str, prefix: str = "/") -> str:
     """Return the URL, without fragment, of the first link with this text and prefix."""
-    hrefs = [
-        a.get("href") for a in page.tree.find(".//main").iter("a") if "".join(a.itertext()) == text
-    ]
+    hrefs = [a.get("href") for a in page.tree.find(".//main").iter("a") if "".join(a.itertext()) == text]
     return next(href for href in hrefs if href.startswith(prefix)).partition("#")[0]
 
 
-def test_rule_gdpr_amount_masked_in_minutes_is_hidden_on_public_pages(
-    client, db_session, world, initiative
-):
+def test_rule_gdpr_amount_masked_in_minutes_is_hidden_on_public_pages(client, db_session, world, initiative):
     day = initiative.application.decided_on
     meeting_id = db_session.scalars(select(Meeting.id).where(Meeting.held_on == day)).one()
     kwargs = {"actor": cycle.office(world), "meeting_id": meeting_id}
-    public_minutes.mask_by_hand(
-        db_session, **kwargs, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA
-    )
+    public_minutes.mask_by_hand(db_session, **kwargs, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA)
     for finding in public_minutes.load_masking_review(db_session, meeting_id).left:
         public_minutes.decide_finding(db_session, **kwargs, key=finding.key, verdict=Verdict.MASK)
     sha256 = public_minutes.load_masking_review(db_session, meeting_id).sha256

@@ -6,9 +6,7 @@ from app.devtools.bench import figures
 from app.funding.initiatives import routes
 
 
-def test_every_initiative_is_on_one_page_the_latest_first(
-    db_session, director, office, monkeypatch
-):
+def test_every_initiative_is_on_one_page_the_latest_first(db_session, director, office, monkeypatch):
     figures.seed_years(db_session, director, range(2014, 2017), initiatives=1)
     monkeypatch.setattr(routes, "_PAGE_SIZE", 2)
 

@@ -77,16 +77,9 @@ class Desk:
         """Prepare a request that is sent and checked; tests of these steps use the pages."""
         session, owner = self.session, self.actors[self.owner]
         giro = queries.load_payee(session, self.found).giros[0].split()
-        request_values = RequestContent(
-            {STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund"
-        )
+        request_values = RequestContent({STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund")
         row = requesting.save_request(
-            session,
-            actor=owner,
-            initiative=self.found,
-            version=0,
-            content_entered=request_values,
-            uploads=uploads,
+            session, actor=owner, initiative=self.found, version=0, content_entered=request_values, uploads=uploads
         )
         self.does(requesting.submit_request, self.owner, row)
         self.does(requesting.mark_request_checked, self.clerk, row)

@@ -37,16 +37,10 @@ def create_checked_request(story, kronor):
         RequestContent({LINE: kronor * KR}, "Lön", "Bankgiro", "670-6600", "Bo"),
     )
     request = requesting.save_request(
-        story.session,
-        actor=owner,
-        initiative=story.initiative,
-        version=0,
-        content_entered=request_values,
+        story.session, actor=owner, initiative=story.initiative, version=0, content_entered=request_values
     )
     requesting.submit_request(story.session, actor=owner, row=request, version=request.version_id)
-    requesting.mark_request_checked(
-        story.session, actor=story.actor, row=request, version=request.version_id
-    )
+    requesting.mark_request_checked(story.session, actor=story.actor, row=request, version=request.version_id)
     return request
 
 
@@ -59,10 +53,7 @@ def approve(story, row):
 def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(story):
     amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": "40 000"}
     change = story.send(story.write("lines", amounts))
-    first, second = (
-        approve(story, create_checked_request(story, 100_000)),
-        create_checked_request(story, 20_000),
-    )
+    first, second = (approve(story, create_checked_request(story, 100_000)), create_checked_request(story, 20_000))
     story.sign_in(story.owner, story.world.chair)
     assert "sänker beloppen för 2017" in story.owner.get(second.place).words
     story.decide(change)
@@ -78,10 +69,7 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
     story.agree(change)
     account = queries.get_account(story.session, story.initiative)
     assert queries.list_year_accounts(story.session, story.initiative, account)[0].unsigned == 0
-    assert (
-        queries.get_account(story.session, story.initiative).compute_requestable(2017)
-        == 50_000 * KR
-    )
+    assert queries.get_account(story.session, story.initiative).compute_requestable(2017) == 50_000 * KR
 
 
 def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
@@ -91,9 +79,7 @@ def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     assert not requesting.can_be_listed(story.session, row)
     with pytest.raises(DomainError, match="paid"):
         story.offer(change)
-    requesting.stop_payment(
-        story.session, actor=story.actor, row=row, version=row.version_id, note="Nej"
-    )
+    requesting.stop_payment(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
     services.offer_agreement(story.session, actor=story.actor, application_id=change.id)
     assert story.sign(change).status_code == 303
     assert "0 kr finns kvar" in story.owner.get(f"/insatser/{row.initiative_id}/pengar").words
@@ -106,10 +92,7 @@ def test_rule_agr_more_money_is_paid_once_it_is_signed_and_from_its_own_paragrap
         create_checked_request(story, 160_000)
     story.agree(change)
     parts = approve(story, create_checked_request(story, 160_000)).payment.parts
-    assert [(part.application, part.ore // KR) for part in parts] == [
-        (story.first, 150_000),
-        (change, 10_000),
-    ]
+    assert [(part.application, part.ore // KR) for part in parts] == [(story.first, 150_000), (change, 10_000)]
 
 
 def test_paragraph_that_moves_money_between_years_is_credited_with_moved_amount(story):
@@ -122,17 +105,10 @@ def test_paragraph_that_moves_money_between_years_is_credited_with_moved_amount(
 
 
 def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(story, outbox):
-    request, change, answers = (
-        create_checked_request(story, 1_000),
-        story.write("owner"),
-        full_answers(),
-    )
+    request, change, answers = (create_checked_request(story, 1_000), story.write("owner"), full_answers())
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933", "bankgiro": "902-0900"}
     kwargs = {"actor": story.actor, "application_id": change.id, "version": 0}
-    people = [
-        {"role": r, "name": "Tove Lind", "email": "t@alvby.example"}
-        for r in ("contact", "signatory")
-    ]
+    people = [{"role": r, "name": "Tove Lind", "email": "t@alvby.example"} for r in ("contact", "signatory")]
     for key, values in (("organisation", new), ("contacts", {"people": people})):
         drafts.save_section(story.session, key=key, content=answers[key] | values, **kwargs)
     story.decide(story.send(change))
@@ -147,18 +123,12 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     assert story.owner.get(f"{request.place}/rekvisition.docx").status_code == 200
     assert story.owner.post(request.place, data={"do": "withdraw"}).status_code == 404
     day = request.payment.made_on
-    requesting.mark_paid(
-        story.session, actor=story.actor, row=request, version=request.version_id, day=day
-    )
-    assert story.user.email in {
-        email.recipient for email in outbox() if "utbetald" in email.heading
-    }
+    requesting.mark_paid(story.session, actor=story.actor, row=request, version=request.version_id, day=day)
+    assert story.user.email in {email.recipient for email in outbox() if "utbetald" in email.heading}
     story.sign_in(story.office, story.world.director)
     money = f"/insatser/{request.initiative_id}/pengar"
     assert "till Medlefors folkhögskola" in story.office.get(money).words
-    expected_text = (
-        "betalats till Medlefors folkhögskola. Ett återkrav härifrån går till Älvby kommun"
-    )
+    expected_text = "betalats till Medlefors folkhögskola. Ett återkrav härifrån går till Älvby kommun"
     assert expected_text in story.office.get(f"{money}/aterkrav").words
 
 

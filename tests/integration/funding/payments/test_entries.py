@@ -28,11 +28,7 @@ def void_entry(desk, kind, index=-1) -> str:
     ]
     page = f"stryk/{kind}/{ids[index]}"
     page_text = desk.enter(page)
-    return (
-        desk.fill(desk.chair, f"{desk.home}/pengar/{page}").words
-        if kind == "betalning"
-        else page_text
-    )
+    return desk.fill(desk.chair, f"{desk.home}/pengar/{page}").words if kind == "betalning" else page_text
 
 
 def accept_final_report(desk, staff, rent):
@@ -118,17 +114,13 @@ def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
     moved = desk.enter("omfordela", amount="6 000", source=RENT.field, target=STAFF.field)
     assert "Återkravet är på 8 000 kr, men enligt slutrapporten ska 2 000 kr" in moved
     assert [line.paid // KR for line in desk.money.lines] == [86_000, 14_000]
-    assert queries.map_moved_by_line(desk.session, desk.found) == {
-        STAFF: 6_000 * KR,
-        RENT: -6_000 * KR,
-    }
+    assert queries.map_moved_by_line(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
     void_entry(desk, "andring")
     assert [line.paid // KR for line in desk.money.lines] == [80_000, 20_000]
 
 
 @pytest.mark.parametrize(
-    ("rent", "net", "claimed"),
-    [(14_000, "6 000 kr ska betalas tillbaka", 6_000), (20_000, "inget mer ska betalas", 0)],
+    ("rent", "net", "claimed"), [(14_000, "6 000 kr ska betalas tillbaka", 6_000), (20_000, "inget mer ska betalas", 0)]
 )
 def test_rule_back_a_settlement_ends_in_one_sum(desk, outbox, rent, net, claimed):
     desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
@@ -200,8 +192,7 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
 
 
 @pytest.mark.parametrize(
-    ("password", "help_given"),
-    [("chosen", "en länk till ett nytt lösenord skickades"), (None, "kontot lämnades ut")],
+    ("password", "help_given"), [("chosen", "en länk till ett nytt lösenord skickades"), (None, "kontot lämnades ut")]
 )
 def test_rule_pay_approval_shows_who_helped_with_login(desk, password, help_given):
     desk.session.get_one(User, desk.actors[desk.director].user_id).password_hash = password

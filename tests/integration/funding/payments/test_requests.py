@@ -44,9 +44,7 @@ def read_word_text(response) -> str:
     return " ".join(Document(io.BytesIO(response.data)).element.xpath("//w:t/text()"))
 
 
-def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
-    desk, outbox, client, sign_in
-):
+def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(desk, outbox, client, sign_in):
     assert "Rekvirera upp till 50 000 kr" in desk.owner.get(desk.home).words
     draft = desk.write(file=[invoice(), invoice()], reference="=1+1")
     assert desk.row.amounts == {STAFF: 40_000 * KR, RENT: 10_000 * KR}
@@ -57,10 +55,7 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
     assert "Kryssa i att" in desk.step(desk.owner, "send", assured="").words
     desk.step(desk.owner, "send")
     assert desk.row.giro.lower() in outbox()[-1].body
-    assert (
-        "redan inskickad"
-        in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent | {"file": ""}).words
-    )
+    assert "redan inskickad" in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent | {"file": ""}).words
     assert desk.step(desk.owner, "check").status_code == 403
     assert "Granska rekvisition 1" in desk.clerk.get(desk.home).words
     desk.step(desk.clerk, "check")
@@ -93,8 +88,7 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
     case = next(anchor for anchor in page.tree.iter("a") if anchor.text == desk.found.case.number)
     assert f"50 000 kr enligt {label}" in client.get(case.get("href"), follow_redirects=True).words
     assert all(
-        expected_text in read_word_text(client.get(f"{place}/rekvisition.docx"))
-        for expected_text in (*both, label)
+        expected_text in read_word_text(client.get(f"{place}/rekvisition.docx")) for expected_text in (*both, label)
     )
     for address in ("/utbetalningar", f"{desk.home}/pengar"):
         rows = read_sheet_rows(client.get(f"{address}/betalningar.xlsx"))
@@ -176,9 +170,7 @@ def test_an_office_that_runs_the_initiative_itself_leaves_it_to_the_chairs(desk,
 
 def test_request_is_validated_and_can_be_returned_refused_or_withdrawn(desk, outbox):
     both = desk.write(staff="80 000,01", rent="-5", file=invoice()).words
-    assert all(
-        error in both for error in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen")
-    )
+    assert all(error in both for error in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen"))
     assert "Bankgironumret stämmer inte" in desk.write(giro="670-6601").words
     assert "som ett personnummer" in desk.write(purpose="Lön 19121212-1212").words
     desk.write(file=invoice())
@@ -198,9 +190,7 @@ def test_request_is_validated_and_can_be_returned_refused_or_withdrawn(desk, out
     desk.step(desk.director, "return")
     assert "Fel period" in outbox()[-1].body
     assert "Ändra och skicka in rekvisition 2" in desk.owner.get(desk.home).words
-    desk.write(
-        staff="12 tkr", giro_kind="Plusgiro", giro="pg 9020900", removed=desk.row.files[0].id
-    )
+    desk.write(staff="12 tkr", giro_kind="Plusgiro", giro="pg 9020900", removed=desk.row.files[0].id)
     desk.step(desk.owner, "send")
     assert (desk.row.ore, desk.row.files, desk.row.checked_by) == (22_000 * KR, [], None)
     assert "Stäm av kontot" in desk.step(desk.clerk, "check").words
@@ -238,18 +228,13 @@ def test_rule_pay_concurrent_clicks_pay_once(app, desk):
         requesting.approve_request(session, actor=actor, row=row, version=version)
 
     def release(session):
-        entry = adjusting.Adjustment(
-            actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart"
-        )
+        entry = adjusting.Adjustment(actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart")
         adjusting.release_to_frame(session, entry, amounts={RENT: 10_000 * KR})
 
     for act, code in (
         (approve, "payment.changed"),
         (release, "payment.changed"),
-        (
-            lambda session: requesting.create_payment_list(session, actor=actor),
-            "payment.none_to_list",
-        ),
+        (lambda session: requesting.create_payment_list(session, actor=actor), "payment.none_to_list"),
     ):
         assert list(map(str, run_concurrently(app, act))) == [code, code]
     assert [line.free for line in desk.money.lines] == [0, 0]
@@ -312,8 +297,7 @@ def test_rule_o3_confidential_reports_and_requests_are_searchable_only_by_reader
     def open_search_hits(client):
         search_queries = ("q=tolk&visa=rekvisitioner", f"q={word}&visa=rapporter")
         hits = (
-            client.get(f"/sok?{query}").tree.findall(".//ol[@class='search-hits']/li/a")
-            for query in search_queries
+            client.get(f"/sok?{query}").tree.findall(".//ol[@class='search-hits']/li/a") for query in search_queries
         )
         return [client.get(link.get("href")).words for links in hits for link in links]
 
@@ -336,9 +320,7 @@ def test_rule_o3_confidential_request_shows_amounts_but_not_text(desk):
     register.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
     assert "Löner och hyra" not in desk.chair.get(place).words
     for file in ("rekvisition.docx", f"underlag/{desk.row.files[0].id}"):
-        statuses = [
-            browser.get(f"{place}/{file}").status_code for browser in (desk.chair, desk.owner)
-        ]
+        statuses = [browser.get(f"{place}/{file}").status_code for browser in (desk.chair, desk.owner)]
         assert statuses == [403, 200]
     assert "100 000 kr" in desk.chair.get("/utbetalningar/insatser").words
     (year,) = read_sheet_rows(desk.chair.get("/utbetalningar/insatser.xlsx"))

@@ -46,9 +46,7 @@ def give_login(desk, new_client, sign_in):
 
 def confirm(desk, confirmer, candidate, **typed):
     person_id = desk.users[candidate].person_id
-    approver = next(
-        row for row in queries.list_approvers(desk.session) if row.person_id == person_id
-    )
+    approver = next(row for row in queries.list_approvers(desk.session) if row.person_id == person_id)
     data = build_signing_credentials(desk.session, desk.users[confirmer], PASSWORD)
     data |= {"checked": "y", "version": approver.last_entry_id, **typed}
     desk.session.commit()
@@ -56,17 +54,10 @@ def confirm(desk, confirmer, candidate, **typed):
 
 
 def send_request_with_new_account(desk, typist):
-    request_values = RequestContent(
-        {STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund"
-    )
+    request_values = RequestContent({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
     actor, uploads = desk.actors[typist], [("Faktura.csv", b"a;b")]
     row = requesting.save_request(
-        desk.session,
-        actor=actor,
-        initiative=desk.found,
-        version=0,
-        content_entered=request_values,
-        uploads=uploads,
+        desk.session, actor=actor, initiative=desk.found, version=0, content_entered=request_values, uploads=uploads
     )
     desk.does(requesting.submit_request, typist, row)
 
@@ -109,9 +100,7 @@ def test_a_kept_password_link_ends_with_the_confirmation(desk, give_login):
     link = accounts.invite(desk.session, actor=clerk, person_id=user.person_id, email=user.email)
     assert confirm(desk, desk.chair, colleague) == 303
     with pytest.raises(DomainError):
-        accounts.use_invitation(
-            desk.session, token=link.rpartition("/")[2], password=PASSWORD, user_agent=""
-        )
+        accounts.use_invitation(desk.session, token=link.rpartition("/")[2], password=PASSWORD, user_agent="")
 
 
 def test_inviter_of_owner_cannot_confirm_new_account(desk):
@@ -146,9 +135,7 @@ def test_login_reset_by_colleague_needs_new_confirmation(desk, give_login):
     person_id = desk.users[colleague].person_id
     enrol(desk.session, desk.users[colleague])
     factors.reset_second_factor(desk.session, actor=desk.actors[desk.clerk], person_id=person_id)
-    assert queries.find_unconfirmed(desk.session) == {
-        person_id: {desk.world.administrator.person_id}
-    }
+    assert queries.find_unconfirmed(desk.session) == {person_id: {desk.world.administrator.person_id}}
 
 
 def test_the_first_approver_confirms_one_whom_she_invited_and_never_again(desk, give_login, app):
@@ -156,9 +143,7 @@ def test_the_first_approver_confirms_one_whom_she_invited_and_never_again(desk, 
         user.password_hash = None
     first, second = give_login(desk.director), give_login(desk.director, "tva@annat.example")
     assert confirm(desk, desk.director, first) == 303
-    accounts.close_user(
-        desk.session, actor=desk.actors[desk.director], person_id=desk.users[first].person_id
-    )
+    accounts.close_user(desk.session, actor=desk.actors[desk.director], person_id=desk.users[first].person_id)
     assert confirm(desk, desk.director, second) == 403
 
     result = app.test_cli_runner().invoke(args=["approvers", "confirm", "tva@annat.example"])
@@ -247,9 +232,7 @@ def test_an_approver_is_confirmed_and_approves_with_eid(desk, give_login, provid
     bind(desk.session, user, "colleague")
     user.password_hash = None
     path = f"/attestanter/{user.person_id}"
-    provider.visit(
-        desk.chair, path, press_eid(desk.chair.get(path)) | {"checked": "y"}, sub="chair"
-    )
+    provider.visit(desk.chair, path, press_eid(desk.chair.get(path)) | {"checked": "y"}, sub="chair")
 
     provider.visit(colleague, desk.row.place, colleague.get(desk.row.place).form(), sub="colleague")
 

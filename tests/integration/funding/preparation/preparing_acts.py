@@ -31,11 +31,7 @@ def create_application_in_preparation(session: Session, world: World, **values: 
     """Create an application and assign it to the preparation group."""
     application = create_application(session, state=ApplicationState.REGISTERED)
     rounds.assign_to_group(
-        session,
-        actor=director_actor(world),
-        application_id=application.id,
-        body_id=world.group.id,
-        **values,
+        session, actor=director_actor(world), application_id=application.id, body_id=world.group.id, **values
     )
     session.flush()
     return application
@@ -78,7 +74,5 @@ def send_opinion_for_member(
         text=text,
     )
     session.flush()
-    opinions.send_opinion(
-        session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id
-    )
+    opinions.send_opinion(session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id)
     session.flush()

@@ -8,9 +8,7 @@ from app.association.register.domain import MeetingAhead
 from app.funding.preparation.forms import AgendaForm
 
 
-@pytest.mark.parametrize(
-    ("summoned", "suggested"), [((False, False), 1), ((True, False), 2), ((True, True), 1)]
-)
+@pytest.mark.parametrize(("summoned", "suggested"), [((False, False), 1), ((True, False), 2), ((True, True), 1)])
 def test_the_next_meeting_without_a_sent_summons_is_suggested(app, summoned, suggested):
     meetings = [
         MeetingAhead(number, date(2017, 2 + number, 1), 1, "Styrelsen", summoned=is_summoned)

@@ -33,22 +33,16 @@ def application(db_session, world):
 
 
 def _take_off(session, world, application, _meeting):
-    agenda_services.take_off_agenda(
-        session, actor=cycle.office(world), application_id=application.id
-    )
+    agenda_services.take_off_agenda(session, actor=cycle.office(world), application_id=application.id)
 
 
 def _remove_item(session, world, application, meeting):
-    item = agenda_queries.find_item_about_case(
-        session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.find_item_about_case(session, meeting_id=meeting.id, case_id=application.case_id)
     agenda.remove_item(session, actor=cycle.office(world), meeting=meeting, item_id=item.id)
 
 
 def _detach_item_from_case(session, world, application, meeting):
-    item = agenda_queries.find_item_about_case(
-        session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.find_item_about_case(session, meeting_id=meeting.id, case_id=application.case_id)
     agenda.edit_item(
         session,
         actor=cycle.office(world),
@@ -68,43 +62,22 @@ def _cancel(session, world, _application, meeting):
 def _remove_paragraph(session, world, application, meeting):
     board.summon_and_open(session, world, meeting)
     facts = cycle.load_minutes_facts(session, meeting)
-    row = next(
-        paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id
-    )
-    writing.remove_paragraph(
-        session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id
-    )
+    row = next(paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id)
+    writing.remove_paragraph(session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id)
 
 
 def _attest_without_decision(session, world, application, meeting):
     board.summon_and_open(session, world, meeting)
     facts = cycle.load_minutes_facts(session, meeting)
-    row = next(
-        paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id
-    )
+    row = next(paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id)
     outcomes.set_outcome(
-        session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        paragraph_id=row.id,
-        outcome=Outcome.NOTED,
+        session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id, outcome=Outcome.NOTED
     )
     board.close_and_attest(session, world, meeting)
 
 
-@pytest.mark.parametrize(
-    "leave",
-    [
-        _take_off,
-        _remove_item,
-        _cancel,
-        _remove_paragraph,
-        _attest_without_decision,
-    ],
-)
-def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
-    db_session, world, application, leave
-):
+@pytest.mark.parametrize("leave", [_take_off, _remove_item, _cancel, _remove_paragraph, _attest_without_decision])
+def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(db_session, world, application, leave):
     meeting = board.place_on_agenda(db_session, world, application)
     leave(db_session, world, application, meeting)
     assert application.state is ApplicationState.READY_FOR_BOARD
@@ -126,9 +99,7 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     db_session.flush()
     (entry,) = list_removal_entries(db_session, meeting.id)
 
-    restoring.restore_removed(
-        db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id
-    )
+    restoring.restore_removed(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
 
     assert application.state is ApplicationState.ON_AGENDA
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
@@ -157,9 +128,7 @@ def test_a_case_that_another_agenda_still_has_stays_on_the_agenda(db_session, wo
     assert application.state is ApplicationState.READY_FOR_BOARD
 
 
-def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(
-    db_session, world, application
-):
+def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(db_session, world, application):
     meeting = board.place_on_agenda(db_session, world, application)
     _cancel(db_session, world, application, meeting)
 

@@ -46,22 +46,16 @@ def read_docx_text(version):
 def test_brief_contains_opinions_and_is_regenerated_only_after_changes(db_session, world):
     application = create_application_in_preparation(db_session, world)
     send_opinion_for_member(db_session, world, application, 0, text="Behovet är känt.")
-    first_version = briefs.make_brief(
-        db_session, actor=director_actor(world), application_id=application.id
-    )
+    first_version = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     db_session.flush()
-    again = briefs.make_brief(
-        db_session, actor=director_actor(world), application_id=application.id
-    )
+    again = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     assert again is first_version
     text = read_docx_text(first_version).replace("\u00a0", " ")
     for words in ("150 000 kr", "Behovet är känt.", "1 av 5 har svarat", "Inte lämnat"):
         assert words in text
 
     send_opinion_for_member(db_session, world, application, 1, stance=Stance.REJECT)
-    later = briefs.make_brief(
-        db_session, actor=director_actor(world), application_id=application.id
-    )
+    later = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     db_session.flush()
     assert (later.document_id, later.number) == (first_version.document_id, 2)
     assert queries.find_stored_brief(db_session, application.case_id) is later
@@ -80,9 +74,7 @@ def test_brief_is_frozen_after_decision(db_session, world):
 
 def test_the_brief_of_what_was_never_prepared_says_so(db_session, world):
     application = create_application(db_session, state=ApplicationState.READY_FOR_BOARD)
-    version = briefs.make_brief(
-        db_session, actor=director_actor(world), application_id=application.id
-    )
+    version = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
     assert "inte beretts i någon grupp" in read_docx_text(version)
 
     draft = create_application(db_session)
@@ -112,9 +104,7 @@ def test_rule_frame_the_brief_shows_the_room_and_the_proposal(db_session, world)
         )
     )
     db_session.flush()
-    text = read_docx_text(
-        briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
-    )
+    text = read_docx_text(briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id))
     assert "avslå" in text
     assert "Förslaget skrivs när" not in text
 
@@ -145,12 +135,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
         (None, None, "", "LSG har inte tagit ställning."),
         (Stance.GRANT, None, "bevilja ansökan", "LSG tillstyrker ansökan."),
         (Stance.REJECT, None, "avslå ansökan", "LSG avstyrker ansökan."),
-        (
-            Stance.REFER_BACK,
-            None,
-            "återremittera ansökan",
-            "LSG föreslår att ansökan återremitteras.",
-        ),
+        (Stance.REFER_BACK, None, "återremittera ansökan", "LSG föreslår att ansökan återremitteras."),
         (Stance.GRANT_IN_PART, 5_00, "med högst 5 kr", "LSG tillstyrker ansökan delvis"),
     ],
 )

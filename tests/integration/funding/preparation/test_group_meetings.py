@@ -46,11 +46,7 @@ def world(db_session):
 @pytest.fixture
 def meeting(db_session, world):
     group_meeting = opinions.create_meeting(
-        db_session,
-        actor=director_actor(world),
-        body_id=world.group.id,
-        held_on=DAY,
-        place="Hörnellgatan",
+        db_session, actor=director_actor(world), body_id=world.group.id, held_on=DAY, place="Hörnellgatan"
     )
     db_session.flush()
     return group_meeting
@@ -99,18 +95,14 @@ def read_docx_text(version):
 def test_a_group_meets_once_a_day(db_session, world, meeting):
     for values in ({"held_on": DAY}, {"held_on": DAY, "place": "Annanstans"}):
         with pytest.raises(DomainError, match=r"group\.day_taken"):
-            opinions.create_meeting(
-                db_session, actor=director_actor(world), body_id=world.group.id, **values
-            )
+            opinions.create_meeting(db_session, actor=director_actor(world), body_id=world.group.id, **values)
     other = opinions.create_meeting(
         db_session, actor=director_actor(world), body_id=world.group.id, held_on=date(2017, 2, 11)
     )
     with pytest.raises(DomainError, match=r"group\.day_taken"):
         save_meeting(db_session, world, other, held_on=DAY)
     with pytest.raises(DomainError, match=r"preparation\.not_preparatory"):
-        opinions.create_meeting(
-            db_session, actor=director_actor(world), body_id=world.board.id, held_on=DAY
-        )
+        opinions.create_meeting(db_session, actor=director_actor(world), body_id=world.board.id, held_on=DAY)
 
 
 def test_two_who_write_the_notes_see_both_texts(db_session, world, meeting):
@@ -140,9 +132,7 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
         opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
 
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
-    elsewhere = opinions.create_meeting(
-        db_session, actor=director_actor(world), body_id=other.id, held_on=DAY
-    )
+    elsewhere = opinions.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
         opinions.add_matter(db_session, meeting_id=elsewhere.id, **values)
 
@@ -151,11 +141,7 @@ def test_report_lists_attendees_and_group_position(db_session, world, meeting):
     application = add_application_to_meeting(db_session, world, meeting)
     recused = snapshot_opinion(db_session, application, 4)
     opinions.recuse(
-        db_session,
-        actor=member(world, 4),
-        opinion_id=recused.id,
-        version=recused.version_id,
-        ground=Ground.OTHER,
+        db_session, actor=member(world, 4), opinion_id=recused.id, version=recused.version_id, ground=Ground.OTHER
     )
     rounds.set_position(
         db_session,
@@ -168,11 +154,7 @@ def test_report_lists_attendees_and_group_position(db_session, world, meeting):
         notes="- Behovet är stort",
     )
     save_meeting(
-        db_session,
-        world,
-        meeting,
-        absent="Gun Gruppmanb, Försäkringskassan",
-        other_points="Nästa möte är i april.",
+        db_session, world, meeting, absent="Gun Gruppmanb, Försäkringskassan", other_points="Nästa möte är i april."
     )
     report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
@@ -204,9 +186,7 @@ def test_a_later_report_is_a_new_version_of_the_same_document(db_session, world,
     assert (second.document_id, second.number) == (first.document_id, 2)
 
 
-def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
-    db_session, world, meeting
-):
+def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(db_session, world, meeting):
     application = add_application_to_meeting(db_session, world, meeting)
     save_meeting(db_session, world, meeting)
     board_meeting = create_meeting(db_session, world)
@@ -226,9 +206,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
     assert queries.list_latest_reports(db_session, until=date(2017, 2, 9)) == []
 
 
-def test_members_without_a_login_are_locked_out_only_of_a_confidential_application(
-    db_session, world
-):
+def test_members_without_a_login_are_locked_out_only_of_a_confidential_application(db_session, world):
     application = create_application_in_preparation(db_session, world)
 
     ordinary = check_request(db_session, application, [world.group.id])
@@ -279,9 +257,7 @@ def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_ses
     values = page.form(action="")
     assert len(values["seated"]) == 5
     values["seated"] = values["seated"][:3]
-    saved = client.post(
-        meeting_url(meeting), data=values | {"others": "Ann Ek, Norrsele kommun", "place": "Älvby"}
-    )
+    saved = client.post(meeting_url(meeting), data=values | {"others": "Ann Ek, Norrsele kommun", "place": "Älvby"})
     assert saved.status_code == 303
     db_session.expire_all()
     assert meeting.present.splitlines()[-1] == "Ann Ek, Norrsele kommun"
@@ -294,16 +270,11 @@ def test_the_office_notes_a_meeting_and_makes_the_report(client, sign_in, db_ses
     assert "och registrerad" in client.get(meeting_url(meeting, "/rapport")).words
     assert client.get(meeting_url(meeting, "/rapport.docx")).status_code == 200
     assert "Rapport gjord" in client.get("/ansokningar/grupper").words
-    client.post(
-        meeting_url(meeting),
-        data=client.get(meeting_url(meeting)).form(action="") | {"place": "Norrsele"},
-    )
+    client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action="") | {"place": "Norrsele"})
     assert "Något har ändrats" in client.get(meeting_url(meeting, "/rapport")).words
 
 
-def test_somebody_who_has_changed_her_name_is_still_present_once(
-    client, sign_in, db_session, world, meeting
-):
+def test_somebody_who_has_changed_her_name_is_still_present_once(client, sign_in, db_session, world, meeting):
     sign_in(client, world.director)
     client.post(meeting_url(meeting), data=client.get(meeting_url(meeting)).form(action=""))
     world.group_users[0].person.family_name = "Nyhlén"
@@ -352,8 +323,7 @@ def test_concurrent_meeting_edits_conflict_and_can_be_resubmitted(
     second_form = other.get(meeting_url(meeting)).form(action="")
     client.post(meeting_url(meeting), data=first_form | {"other_points": "Det ena"})
     conflict = other.post(
-        meeting_url(meeting),
-        data=second_form | {"other_points": "Det andra", "seated": second_form["seated"][:1]},
+        meeting_url(meeting), data=second_form | {"other_points": "Det andra", "seated": second_form["seated"][:1]}
     )
     assert conflict.status_code == 409
     assert other.post(meeting_url(meeting), data=conflict.form()).status_code == 303
@@ -362,9 +332,7 @@ def test_concurrent_meeting_edits_conflict_and_can_be_resubmitted(
     assert meeting.present == "Gun Gruppmana, Arbetsförmedlingen"
 
 
-def test_an_older_page_keeps_as_present_one_who_has_got_another_name(
-    client, sign_in, db_session, world, meeting
-):
+def test_an_older_page_keeps_as_present_one_who_has_got_another_name(client, sign_in, db_session, world, meeting):
     sign_in(client, world.director)
     older = client.get(meeting_url(meeting)).form(action="")
     world.group_users[0].person.family_name = "Nygift"
@@ -375,9 +343,7 @@ def test_an_older_page_keeps_as_present_one_who_has_got_another_name(
 
 def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session, world, meeting):
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
-    elsewhere = opinions.create_meeting(
-        db_session, actor=director_actor(world), body_id=other.id, held_on=DAY
-    )
+    elsewhere = opinions.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
     db_session.flush()
     application = add_application_to_meeting(db_session, world, meeting)
     sign_in(client, world.group_users[0])
@@ -397,9 +363,7 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
 
 
 @pytest.mark.parametrize("answer", ["none", "opinion", "recusal", "on the agenda"])
-def test_every_link_that_a_member_of_the_group_is_offered_opens(
-    client, sign_in, db_session, world, meeting, answer
-):
+def test_every_link_that_a_member_of_the_group_is_offered_opens(client, sign_in, db_session, world, meeting, answer):
     application = add_application_to_meeting(db_session, world, meeting)
     if answer == "opinion":
         send_opinion_for_member(db_session, world, application, 0)
@@ -409,11 +373,7 @@ def test_every_link_that_a_member_of_the_group_is_offered_opens(
     elif answer == "recusal":
         own = snapshot_opinion(db_session, application, 0)
         opinions.recuse(
-            db_session,
-            actor=member(world, 0),
-            opinion_id=own.id,
-            version=own.version_id,
-            ground=Ground.OTHER,
+            db_session, actor=member(world, 0), opinion_id=own.id, version=own.version_id, ground=Ground.OTHER
         )
     sign_in(client, world.group_users[0])
     statuses, links = {}, {meeting_url(meeting)}

@@ -30,10 +30,7 @@ def world(db_session):
 @pytest.fixture
 def applications(client, sign_in, db_session, world):
     sign_in(client, world.director)
-    return [
-        create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15))
-        for _ in range(2)
-    ]
+    return [create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15)) for _ in range(2)]
 
 
 URL = "/ansokningar/grupper/1"
@@ -64,15 +61,9 @@ def test_positions_and_report_come_from_one_press(client, db_session, world, app
 
 @pytest.mark.parametrize(
     ("typed", "closed", "status"),
-    [
-        ({}, False, 303),
-        ({"round1-stance": "Avstyrker", "round1-text": "Nej."}, False, 422),
-        ({}, True, 422),
-    ],
+    [({}, False, 303), ({"round1-stance": "Avstyrker", "round1-text": "Nej."}, False, 422), ({}, True, 422)],
 )
-def test_an_old_page_never_overwrites_a_newer_position(
-    client, db_session, world, applications, typed, closed, status
-):
+def test_an_old_page_never_overwrites_a_newer_position(client, db_session, world, applications, typed, closed, status):
     values = client.get(URL).form(URL)
     about = {"actor": director_actor(world), "application_id": applications[0].id}
     version = get_latest_round(db_session, applications[0]).version_id

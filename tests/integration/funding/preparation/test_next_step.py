@@ -36,16 +36,12 @@ def take_position(session, world, application, stance=Stance.GRANT, **values):
 
 
 def propose(session, world, application):
-    ruling = Ruling(
-        DecisionKind.GRANT, get_full_amounts(rulings.list_applied_lines(session, application.id))
-    )
+    ruling = Ruling(DecisionKind.GRANT, get_full_amounts(rulings.list_applied_lines(session, application.id)))
     about = {"actor": director_actor(world), "application_id": application.id}
     proposals.save_proposal(session, **about, version=0, proposed_ruling=ruling)
 
 
-def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(
-    client, sign_in, db_session, world, application
-):
+def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(client, sign_in, db_session, world, application):
     create_meeting(db_session, world, held_on=date(2017, 3, 24))
     sign_in(client, world.director)
     base = f"/ansokningar/{application.id}"
@@ -67,9 +63,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(
     assert application.state is ApplicationState.ON_AGENDA
 
 
-def test_without_a_position_the_agenda_page_leads_to_it(
-    client, sign_in, db_session, world, application
-):
+def test_without_a_position_the_agenda_page_leads_to_it(client, sign_in, db_session, world, application):
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
     propose(db_session, world, application)
     sign_in(client, world.director)
@@ -80,10 +74,7 @@ def test_without_a_position_the_agenda_page_leads_to_it(
     assert not agenda.list_waiting_matters(db_session)
     with pytest.raises(DomainError, match=r"transition\.blocked"):
         agenda.put_on_agenda(
-            db_session,
-            actor=director_actor(world),
-            application_id=application.id,
-            meeting_id=meeting.id,
+            db_session, actor=director_actor(world), application_id=application.id, meeting_id=meeting.id
         )
 
 
@@ -99,9 +90,7 @@ def test_the_meetings_own_page_can_take_it_up(db_session, world, application):
     assert application.state is ApplicationState.ON_AGENDA
 
 
-def test_proposal_is_prefilled_with_groups_rejection(
-    client, sign_in, db_session, world, application
-):
+def test_proposal_is_prefilled_with_groups_rejection(client, sign_in, db_session, world, application):
     take_position(db_session, world, application, Stance.REJECT, text="Överlappar annan insats.")
     sign_in(client, world.director)
     url = f"/ansokningar/{application.id}/forslag"
@@ -134,18 +123,14 @@ def test_a_total_is_left_to_be_divided_and_another_total_is_pointed_out(
     assert (save(ore_2018_0="100 000"), count_warnings()) == (303, 0)
 
 
-def test_nobody_is_waited_for_once_the_preparation_is_closed(
-    client, sign_in, db_session, world, application
-):
+def test_nobody_is_waited_for_once_the_preparation_is_closed(client, sign_in, db_session, world, application):
     send_opinion_for_member(db_session, world, application, 0)
     take_position(db_session, world, application)
     sign_in(client, world.director)
     meeting_url = f"/ansokningar/grupper/{get_latest_round(db_session, application).meeting_id}"
 
     def count_words():
-        pages = (
-            client.get(url) for url in (meeting_url, f"/ansokningar/{application.id}/beredning")
-        )
+        pages = (client.get(url) for url in (meeting_url, f"/ansokningar/{application.id}/beredning"))
         return [(page.words.count("Väntar"), page.words.count("Inte lämnat")) for page in pages]
 
     assert count_words() == [(4, 0), (4, 0)]

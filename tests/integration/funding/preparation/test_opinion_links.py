@@ -43,9 +43,7 @@ def world(db_session):
 
 @pytest.fixture
 def application(db_session, world):
-    return create_application_in_preparation(
-        db_session, world, due_on=date(2017, 2, 20), notify=True
-    )
+    return create_application_in_preparation(db_session, world, due_on=date(2017, 2, 20), notify=True)
 
 
 def list_links(session, recipient="gun@af.example"):
@@ -54,9 +52,7 @@ def list_links(session, recipient="gun@af.example"):
 
 
 def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application):
-    send_opinion_for_member(
-        db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT
-    )
+    send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT)
     (url,) = list_links(db_session)
     page = client.get(url)
     assert page.headers["Referrer-Policy"] == "strict-origin"
@@ -76,9 +72,7 @@ def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application
 
 
 def test_a_recusal_by_link_shows_nothing_of_the_others(client, db_session, world, application):
-    send_opinion_for_member(
-        db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT
-    )
+    send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=OTHERS_TEXT)
     (url,) = list_links(db_session)
     page = client.post(url, data={"stance": "Jäv", "ground": "party"}, follow_redirects=True)
 
@@ -86,9 +80,7 @@ def test_a_recusal_by_link_shows_nothing_of_the_others(client, db_session, world
     assert OTHERS_TEXT not in page.text
 
 
-def test_a_reminder_has_its_own_link_and_no_secret_is_stored(
-    client, db_session, world, application
-):
+def test_a_reminder_has_its_own_link_and_no_secret_is_stored(client, db_session, world, application):
     key = reminders.Key("preparation", get_latest_round(db_session, application).id)
     reminders.send_reminders(db_session, actor=director_actor(world), keys=[key])
     urls = list_links(db_session)
@@ -152,9 +144,7 @@ def test_link_is_invalidated_by_change(client, db_session, world, application, c
 
 def test_a_marked_application_gets_no_new_link(db_session, world, application):
     mark_case(db_session, world, application)
-    assert rounds.resend_opinion_request(
-        db_session, actor=director_actor(world), application_id=application.id
-    )
+    assert rounds.resend_opinion_request(db_session, actor=director_actor(world), application_id=application.id)
     assert len(list_links(db_session)) == 1
 
 

@@ -33,9 +33,7 @@ def preparation_url(application, suffix=""):
     return f"/ansokningar/{application.id}/beredning{suffix}"
 
 
-def test_a_member_finds_the_application_in_the_list_and_under_att_gora(
-    client, sign_in, world, application
-):
+def test_a_member_finds_the_application_in_the_list_and_under_att_gora(client, sign_in, world, application):
     sign_in(client, world.group_users[0])
 
     assert "Yttra er om Vägen vidare" in client.get("/oversikt").words
@@ -90,23 +88,17 @@ def test_rule_prep_the_others_opinions_are_not_in_the_page_before_ones_own(
         assert "2 av 5 har svarat, delade meningar" in page.words
 
 
-def test_member_is_informed_when_another_group_takes_over(
-    client, sign_in, db_session, world, application
-):
+def test_member_is_informed_when_another_group_takes_over(client, sign_in, db_session, world, application):
     other = create_body(db_session, "Utvecklingsgruppen", kind=world.group.kind)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[0])
-    rounds.assign_to_group(
-        db_session, actor=director_actor(world), application_id=application.id, body_id=other.id
-    )
+    rounds.assign_to_group(db_session, actor=director_actor(world), application_id=application.id, body_id=other.id)
     sign_in(client, world.group_users[0])
     page = client.get(preparation_url(application, "/yttrande"), follow_redirects=True)
     assert "har lämnats till Utvecklingsgruppen" in page.words
 
 
-def test_an_opinion_that_is_late_or_too_late_says_so(
-    client, sign_in, db_session, world, application, clock
-):
+def test_an_opinion_that_is_late_or_too_late_says_so(client, sign_in, db_session, world, application, clock):
     clock.move(days=10)
     sign_in(client, world.group_users[0])
     url = preparation_url(application, "/yttrande")
@@ -125,9 +117,7 @@ def test_an_opinion_that_is_late_or_too_late_says_so(
     assert "Inget yttrande" in client.get("/ansokningar/yttranden").words
 
 
-def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(
-    client, sign_in, db_session, world, application
-):
+def test_the_attachments_can_be_opened_from_the_page_of_the_opinion(client, sign_in, db_session, world, application):
     stored = files.store(
         db_session,
         actor=director_actor(world),
@@ -180,13 +170,7 @@ def test_a_member_writes_reads_through_and_sends(client, sign_in, db_session, wo
 def test_a_draft_is_saved_by_itself_and_a_colleague_goes_on(
     client, new_client, sign_in, db_session, world, application
 ):
-    create_seat(
-        db_session,
-        world.board_users[5].person,
-        Role.MEMBER,
-        body=world.group,
-        member=world.members[0],
-    )
+    create_seat(db_session, world.board_users[5].person, Role.MEMBER, body=world.group, member=world.members[0])
     url = preparation_url(application, "/yttrande")
     sign_in(client, world.group_users[0])
     values = client.get(url).form() | {"text": "Början"}
@@ -196,25 +180,13 @@ def test_a_draft_is_saved_by_itself_and_a_colleague_goes_on(
     other = new_client()
     sign_in(other, world.board_users[5])
     assert other.get(url).value("text") == "Början"
-    refused = client.post(
-        url,
-        data=values | {"text": "850709-9805"},
-        headers={"Accept": "application/json"},
-    )
+    refused = client.post(url, data=values | {"text": "850709-9805"}, headers={"Accept": "application/json"})
     assert [error["name"] for error in refused.json["wrong"]] == ["text"]
     assert other.get(url).value("text") == "Början"
 
 
-def test_concurrent_opinion_edits_show_both_texts(
-    client, new_client, sign_in, db_session, world, application
-):
-    create_seat(
-        db_session,
-        world.board_users[5].person,
-        Role.MEMBER,
-        body=world.group,
-        member=world.members[0],
-    )
+def test_concurrent_opinion_edits_show_both_texts(client, new_client, sign_in, db_session, world, application):
+    create_seat(db_session, world.board_users[5].person, Role.MEMBER, body=world.group, member=world.members[0])
     url = preparation_url(application, "/yttrande")
     sign_in(client, world.group_users[0])
     other = new_client()
@@ -253,9 +225,7 @@ def test_concurrent_opinion_edits_show_both_texts(
         ({"ore": "mycket"}, "Skriv beloppet i kronor"),
     ],
 )
-def test_invalid_opinion_shows_field_error_and_keeps_text(
-    client, sign_in, world, application, values, error
-):
+def test_invalid_opinion_shows_field_error_and_keeps_text(client, sign_in, world, application, values, error):
     sign_in(client, world.group_users[0])
     url = preparation_url(application, "/yttrande")
     response = client.post(url, data=client.get(url).form() | {"text": "Kvar"} | values)
@@ -266,8 +236,7 @@ def test_invalid_opinion_shows_field_error_and_keeps_text(
 
 
 @pytest.mark.parametrize(
-    ("left_out", "error"),
-    [({"stance": "Avstyrker"}, "Skriv skälen"), ({"text": "Behövs."}, "Välj")],
+    ("left_out", "error"), [({"stance": "Avstyrker"}, "Skriv skälen"), ({"text": "Behövs."}, "Välj")]
 )
 def test_incomplete_opinion_cannot_be_sent(client, sign_in, world, application, left_out, error):
     sign_in(client, world.group_users[0])
@@ -282,16 +251,11 @@ def test_incomplete_opinion_cannot_be_sent(client, sign_in, world, application, 
 
 def test_rule_k12_recusal_is_suggested_and_declared(client, sign_in, db_session, world):
     application = create_application(
-        db_session,
-        state=ApplicationState.REGISTERED,
-        answers=full_answers(parties={"owner": "Älvby kommun"}),
+        db_session, state=ApplicationState.REGISTERED, answers=full_answers(parties={"owner": "Älvby kommun"})
     )
     world.group_users[3].person.organisation = "Medlefors folkhögskola"
     rounds.assign_to_group(
-        db_session,
-        actor=director_actor(world),
-        application_id=application.id,
-        body_id=world.group.id,
+        db_session, actor=director_actor(world), application_id=application.id, body_id=world.group.id
     )
     sign_in(client, world.group_users[3])
     url = preparation_url(application, "/yttrande")
@@ -314,16 +278,8 @@ def test_rule_k12_recusal_is_suggested_and_declared(client, sign_in, db_session,
     assert get_latest_round(db_session, application).tally.recused == 1
 
 
-def test_representative_of_two_members_chooses_which(
-    client, sign_in, db_session, world, application
-):
-    create_seat(
-        db_session,
-        world.group_users[0].person,
-        Role.MEMBER,
-        body=world.group,
-        member=world.members[4],
-    )
+def test_representative_of_two_members_chooses_which(client, sign_in, db_session, world, application):
+    create_seat(db_session, world.group_users[0].person, Role.MEMBER, body=world.group, member=world.members[4])
     sign_in(client, world.group_users[0])
     address = preparation_url(application, "/yttrande")
     page = client.get(f"{address}?medlem={world.members[4].id}")
@@ -360,10 +316,7 @@ def test_opinion_page_needs_few_queries(client, sign_in, db_session, world, appl
     with counting() as statements:
         client.get(preparation_url(application, "/yttrande"))
 
-    assert (
-        len([statement for statement in statements if statement.lstrip().startswith("SELECT")])
-        <= 18
-    )
+    assert len([statement for statement in statements if statement.lstrip().startswith("SELECT")]) <= 18
 
 
 def test_a_member_reads_what_the_call_weighs(client, sign_in, db_session, world, application):

@@ -44,12 +44,7 @@ def test_rule_prep_a_sent_opinion_is_locked(db_session, world, application):
 
     for act in (opinions.save_opinion, opinions.send_opinion):
         assert_refused(
-            "opinion.locked",
-            act,
-            db_session,
-            actor=member(world, 0),
-            opinion_id=locked.id,
-            version=locked.version_id,
+            "opinion.locked", act, db_session, actor=member(world, 0), opinion_id=locked.id, version=locked.version_id
         )
     assert (locked.given_by, locked.state) == ("Gun Gruppmana", OpinionState.SENT)
 
@@ -102,16 +97,13 @@ def test_a_group_member_writes_for_the_own_organisation_only(db_session, world, 
     values = {"opinion_id": opinion.id, "version": opinion.version_id, "stance": Stance.GRANT}
 
     for somebody in (member(world, 1), director_actor(world)):
-        assert_refused(
-            "opinion.not_yours", opinions.save_opinion, db_session, actor=somebody, **values
-        )
+        assert_refused("opinion.not_yours", opinions.save_opinion, db_session, actor=somebody, **values)
 
 
 def test_a_member_who_has_left_the_group_writes_no_more(db_session, world, application, clock):
     opinion = snapshot_opinion(db_session, application, 0)
     db_session.execute(
-        text("UPDATE seat SET valid_to = '2017-02-15' WHERE person_id = :id"),
-        {"id": world.group_users[0].person_id},
+        text("UPDATE seat SET valid_to = '2017-02-15' WHERE person_id = :id"), {"id": world.group_users[0].person_id}
     )
     clock.move(days=1)
     assert_refused(
@@ -127,26 +119,13 @@ def test_a_member_who_has_left_the_group_writes_no_more(db_session, world, appli
 def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, application):
     opinion = snapshot_opinion(db_session, application, 0)
     colleague = actor_for(world.board_users[5], (Role.MEMBER, world.group.id))
-    create_seat(
-        db_session,
-        world.board_users[5].person,
-        Role.MEMBER,
-        body=world.group,
-        member=world.members[0],
-    )
+    create_seat(db_session, world.board_users[5].person, Role.MEMBER, body=world.group, member=world.members[0])
     first = {"opinion_id": opinion.id, "version": opinion.version_id}
-    opinions.save_opinion(
-        db_session, actor=colleague, text="Det första", stance=Stance.GRANT, **first
-    )
+    opinions.save_opinion(db_session, actor=colleague, text="Det första", stance=Stance.GRANT, **first)
     db_session.flush()
     with pytest.raises(EditConflict) as conflict:
         opinions.save_opinion(
-            db_session,
-            actor=member(world, 0),
-            text="Det andra",
-            stance=Stance.GRANT_IN_PART,
-            ore=100_00,
-            **first,
+            db_session, actor=member(world, 0), text="Det andra", stance=Stance.GRANT_IN_PART, ore=100_00, **first
         )
 
     assert conflict.value.other_person == "Britt Westin"
@@ -180,9 +159,7 @@ def test_opinion_changed_since_reading_cannot_be_sent(db_session, world, applica
     db_session.flush()
 
     with pytest.raises(DomainError, match=r"opinion\.changed"):
-        opinions.send_opinion(
-            db_session, actor=member(world, 0), opinion_id=opinion.id, version=opinion.version_id
-        )
+        opinions.send_opinion(db_session, actor=member(world, 0), opinion_id=opinion.id, version=opinion.version_id)
 
 
 @pytest.mark.parametrize(
@@ -193,9 +170,7 @@ def test_opinion_changed_since_reading_cannot_be_sent(db_session, world, applica
         ({"stance": Stance.GRANT_IN_PART, "ore": 0}, "opinion.amount_not_part"),
     ],
 )
-def test_rule_f4_what_could_never_be_sent_is_refused_at_once(
-    db_session, world, application, values, code
-):
+def test_rule_f4_what_could_never_be_sent_is_refused_at_once(db_session, world, application, values, code):
     opinion = snapshot_opinion(db_session, application, 0)
     assert_refused(
         code,
@@ -232,9 +207,7 @@ def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, applicatio
     assert error.field == "ore"
 
 
-def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(
-    db_session, world, application
-):
+def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(db_session, world, application):
     opinion = snapshot_opinion(db_session, application, 0)
     values = {"actor": member(world, 0), "opinion_id": opinion.id, "version": opinion.version_id}
     assert_refused("opinion.ground_missing", opinions.recuse, db_session, ground=None, **values)
@@ -242,17 +215,11 @@ def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(
 
     recused = snapshot_opinion(db_session, application, 0)
     assert (recused.state, recused.stance, recused.ground) == (OpinionState.RECUSED, None, "party")
-    assert get_latest_round(db_session, application).tally.summary == (
-        "0 av 4 har svarat, 1 med jäv"
-    )
+    assert get_latest_round(db_session, application).tally.summary == ("0 av 4 har svarat, 1 med jäv")
 
 
-def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(
-    db_session, world, application
-):
-    send_opinion_for_member(
-        db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt."
-    )
+def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(db_session, world, application):
+    send_opinion_for_member(db_session, world, application, 0, stance=Stance.REJECT, text="För dyrt.")
 
     messages = [entry.sentence for entry in audit_log.list_entries(db_session, application)]
     assert messages[0] == "lämnade yttrandet från Arbetsförmedlingen"
@@ -276,9 +243,7 @@ def test_rule_prep_who_sees_what_the_others_said(db_session, world, application)
     assert not sees(actor_for(guest, (Role.MEMBER, world.group.id)))
 
 
-def test_the_board_reads_the_opinions_when_the_application_has_come_to_it(
-    db_session, world, application
-):
+def test_the_board_reads_the_opinions_when_the_application_has_come_to_it(db_session, world, application):
     application.state = ApplicationState.ON_AGENDA
     db_session.flush()
     access = all_queries.load_access(db_session, application)

@@ -36,9 +36,7 @@ def world(db_session):
     return world
 
 
-def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
-    client, sign_in, db_session, world, application
-):
+def test_an_opinion_by_telephone_is_marked_in_brief_and_report(client, sign_in, db_session, world, application):
     opinion_id = snapshot_opinion(db_session, application, 0).id
     url = f"/ansokningar/{application.id}/beredning/yttrande/{opinion_id}/registrera"
     values = {"stance": "Avstyrker", "text": "För dyr.", "given_by": "Gun Berg"}
@@ -55,9 +53,7 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     round_ = get_latest_round(db_session, application)
     row = briefs.build_brief(db_session, application)["yttranden"][0]
     assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
-    assert documents.build_group_report_context(db_session, round_.meeting)["arenden"][0][
-        "anteckningar"
-    ] == [
+    assert documents.build_group_report_context(db_session, round_.meeting)["arenden"][0]["anteckningar"] == [
         {"stycke": f"Arbetsförmedlingen och {round_.opinions[1].organisation} har yttrat sig."},
         {"stycke": f"Yttrandet från Arbetsförmedlingen: {RECEIPT}"},
     ]
@@ -69,9 +65,7 @@ def test_the_office_undoes_only_its_own_entry(db_session, world, application):
     send_opinion_for_member(db_session, world, application, 0)
     sent, entered = (snapshot_opinion(db_session, application, index).id for index in (0, 1))
     receipt, actor = recording.Receipt(Channel.EMAIL, TODAY), director_actor(world)
-    recording.record_opinion(
-        db_session, actor=actor, opinion_id=entered, receipt=receipt, ground=Ground.PARTY
-    )
+    recording.record_opinion(db_session, actor=actor, opinion_id=entered, receipt=receipt, ground=Ground.PARTY)
     assert snapshot_opinion(db_session, application, 1).state is OpinionState.RECUSED
 
     recording.undo_record(db_session, actor=actor, opinion_id=entered)
@@ -83,9 +77,7 @@ def test_the_office_undoes_only_its_own_entry(db_session, world, application):
 @pytest.mark.parametrize("meeting_only", [True, False])
 def test_position_can_be_taken_without_written_opinions(db_session, world, meeting_only):
     day = date(2017, 2, 10)
-    application = create_application_in_preparation(
-        db_session, world, meets_on=day, meeting_only=meeting_only
-    )
+    application = create_application_in_preparation(db_session, world, meets_on=day, meeting_only=meeting_only)
     rounds.set_position(
         db_session,
         actor=director_actor(world),
@@ -101,9 +93,7 @@ def test_position_can_be_taken_without_written_opinions(db_session, world, meeti
 
 
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
-    application = create_application_in_preparation(
-        db_session, world, meets_on=TODAY, meeting_only=True, notify=True
-    )
+    application = create_application_in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, notify=True)
     round_ = get_latest_round(db_session, application)
     rounds.notify_group_of_withdrawal(db_session, application=application, preparation=round_)
 

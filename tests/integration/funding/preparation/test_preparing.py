@@ -45,21 +45,11 @@ def assert_refused(code, act, *args, **values):
     return refusal.value
 
 
-def test_rule_prep_every_member_with_a_seat_in_the_group_is_asked_once(
-    db_session, world, application
-):
-    create_seat(
-        db_session,
-        world.board_users[0].person,
-        Role.MEMBER,
-        body=world.group,
-        member=world.members[0],
-    )
+def test_rule_prep_every_member_with_a_seat_in_the_group_is_asked_once(db_session, world, application):
+    create_seat(db_session, world.board_users[0].person, Role.MEMBER, body=world.group, member=world.members[0])
     preparation = get_latest_round(db_session, application)
 
-    assert [opinion.organisation for opinion in preparation.opinions] == [
-        m.name for m in world.members
-    ]
+    assert [opinion.organisation for opinion in preparation.opinions] == [m.name for m in world.members]
     assert {opinion.state for opinion in preparation.opinions} == {OpinionState.OPEN}
     assert (preparation.group, preparation.due_on, preparation.meets_on) == (
         "LSG",
@@ -74,10 +64,7 @@ def test_board_or_empty_group_cannot_be_assigned_preparation(db_session, world):
     empty = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     values = {"actor": director_actor(world), "application_id": application.id}
 
-    for body, code in (
-        (world.board, "preparation.not_preparatory"),
-        (empty, "preparation.nobody_seated"),
-    ):
+    for body, code in ((world.board, "preparation.not_preparatory"), (empty, "preparation.nobody_seated")):
         error = assert_refused(code, rounds.assign_to_group, db_session, body_id=body.id, **values)
         assert error.field == "body_id"
 
@@ -112,9 +99,7 @@ def test_another_group_takes_over_in_a_round_of_its_own(db_session, world, appli
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[1])
-    rounds.assign_to_group(
-        db_session, actor=director_actor(world), application_id=application.id, body_id=other.id
-    )
+    rounds.assign_to_group(db_session, actor=director_actor(world), application_id=application.id, body_id=other.id)
     db_session.flush()
 
     latest, earlier = queries.list_rounds(db_session, application.id)
@@ -133,9 +118,7 @@ def set_position(db_session, world, application, **values):
     db_session.flush()
 
 
-def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(
-    db_session, world, application, clock
-):
+def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(db_session, world, application, clock):
     set_position(db_session, world, application)
     first_position_at = get_latest_round(db_session, application).position_at
     clock.move(days=1)
@@ -147,22 +130,14 @@ def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(
 
 def test_the_application_goes_to_the_board_with_the_groups_position(db_session, world, application):
     assert_refused(
-        "transition.blocked",
-        rounds.close_round,
-        db_session,
-        actor=director_actor(world),
-        application_id=application.id,
+        "transition.blocked", rounds.close_round, db_session, actor=director_actor(world), application_id=application.id
     )
     set_position(db_session, world, application, notes="Gruppen var enig.")
     rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
     preparation = get_latest_round(db_session, application)
 
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert (preparation.open, preparation.position, preparation.notes) == (
-        False,
-        Stance.GRANT,
-        "Gruppen var enig.",
-    )
+    assert (preparation.open, preparation.position, preparation.notes) == (False, Stance.GRANT, "Gruppen var enig.")
     opinion = snapshot_opinion(db_session, application, 0)
     assert_refused(
         "preparation.none_open",
@@ -190,15 +165,7 @@ def test_two_who_write_the_position_see_both_texts(db_session, world, applicatio
     old = get_latest_round(db_session, application).version_id
     set_position(db_session, world, application, text="Först")
     with pytest.raises(EditConflict) as conflict:
-        set_position(
-            db_session,
-            world,
-            application,
-            version=old,
-            stance=Stance.GRANT_IN_PART,
-            ore=5_00,
-            text="Sedan",
-        )
+        set_position(db_session, world, application, version=old, stance=Stance.GRANT_IN_PART, ore=5_00, text="Sedan")
 
     assert conflict.value.fields[:3] == (
         ("stance", "Ställningstagande", "Tillstyrker delvis", "Tillstyrker"),
@@ -209,15 +176,11 @@ def test_two_who_write_the_position_see_both_texts(db_session, world, applicatio
 
 def test_rescheduling_moves_application_to_new_meeting(db_session, world, application):
     values = {"actor": director_actor(world), "application_id": application.id}
-    rounds.reschedule_round(
-        db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values
-    )
+    rounds.reschedule_round(db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values)
     assert get_latest_round(db_session, application).meets_on == date(2017, 3, 10)
     rounds.reschedule_round(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
     assert get_latest_round(db_session, application).meets_on == date(2017, 3, 17)
-    assert not queries.find_group_meeting_on(
-        db_session, body_id=world.group.id, held_on=date(2017, 3, 10)
-    )
+    assert not queries.find_group_meeting_on(db_session, body_id=world.group.id, held_on=date(2017, 3, 10))
     rounds.reschedule_round(db_session, meets_on=None, due_on=None, **values)
     assert get_latest_round(db_session, application).by_when is None
 
@@ -235,14 +198,10 @@ def test_closed_preparation_can_be_reopened(db_session, world, application):
 def test_skipping_preparation_requires_reason(db_session, world):
     application = create_application(db_session, state=ApplicationState.REGISTERED)
     values = {"actor": director_actor(world), "application_id": application.id}
-    assert_refused(
-        "preparation.reason_missing", rounds.skip_preparation, db_session, reason=" ", **values
-    )
+    assert_refused("preparation.reason_missing", rounds.skip_preparation, db_session, reason=" ", **values)
     rounds.skip_preparation(db_session, reason="Rör en mindre ändring.", **values)
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert_refused(
-        "transition.not_allowed", rounds.skip_preparation, db_session, reason="Igen", **values
-    )
+    assert_refused("transition.not_allowed", rounds.skip_preparation, db_session, reason="Igen", **values)
 
     rounds.reopen_preparation(db_session, **values)
     rounds.assign_to_group(db_session, body_id=world.group.id, **values)
@@ -255,10 +214,7 @@ def test_after_a_referral_back_a_new_round_begins(db_session, world, application
     application.state = ApplicationState.REGISTERED  # as the board's attested § does it
     db_session.flush()
     rounds.assign_to_group(
-        db_session,
-        actor=director_actor(world),
-        application_id=application.id,
-        body_id=world.group.id,
+        db_session, actor=director_actor(world), application_id=application.id, body_id=world.group.id
     )
 
     latest, earlier = queries.list_rounds(db_session, application.id)
@@ -280,16 +236,12 @@ def test_an_application_that_is_withdrawn_is_not_written_about(db_session, world
 
 def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     answers = full_answers(parties={"owner": "Älvby kommun"})
-    application = create_application(
-        db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers
-    )
+    application = create_application(db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers)
     world.chair.person.organisation = "Medlefors folkhögskola"
     db_session.flush()
 
     (hints,) = [
-        subscriber_hints
-        for subscriber_hints in recusal_hints(db_session, application.case_id)
-        if subscriber_hints
+        subscriber_hints for subscriber_hints in recusal_hints(db_session, application.case_id) if subscriber_hints
     ]
     reasons = {hint.name: hint.reason for hint in hints}
     assert "arbetar hos Medlefors folkhögskola, som är sökande" in reasons["Bo Almqvist"]
@@ -298,17 +250,13 @@ def test_rule_k12_the_board_gets_hints_of_who_may_be_recused(db_session, world):
     assert recusal_hints(db_session, 999_999) == [()]
 
 
-def test_facts_are_read_in_two_statements_however_many_have_answered(
-    db_session, world, application, counting
-):
+def test_facts_are_read_in_two_statements_however_many_have_answered(db_session, world, application, counting):
     send_opinion_for_member(db_session, world, application, 0)
     db_session.commit()
     with counting() as statements:
         queries.list_rounds(db_session, application.id)
 
-    assert (
-        len([statement for statement in statements if statement.lstrip().startswith("SELECT")]) == 2
-    )
+    assert len([statement for statement in statements if statement.lstrip().startswith("SELECT")]) == 2
 
 
 @pytest.mark.parametrize(
@@ -324,20 +272,14 @@ def test_facts_are_read_in_two_statements_however_many_have_answered(
 )
 def test_database_refuses_incomplete_position(db_session, world, application, change):
     with pytest.raises(IntegrityError), db_session.begin_nested():
-        db_session.execute(
-            text(f"UPDATE preparation SET {change} WHERE application_id = :id"),
-            {"id": application.id},
-        )
+        db_session.execute(text(f"UPDATE preparation SET {change} WHERE application_id = :id"), {"id": application.id})
 
 
 def test_the_database_holds_one_open_round_of_an_application(db_session, world, application):
     with pytest.raises(IntegrityError), db_session.begin_nested():
         db_session.add(
             Preparation(
-                application_id=application.id,
-                number=2,
-                body_id=world.group.id,
-                assigned_at=application.created_at,
+                application_id=application.id, number=2, body_id=world.group.id, assigned_at=application.created_at
             )
         )
         db_session.flush()
@@ -348,14 +290,10 @@ def test_rule_k12_author_of_application_gets_recusal_hint(db_session, world):
     application = create_application(db_session, applicant=chair, state=ApplicationState.ON_AGENDA)
 
     (hints,) = [
-        subscriber_hints
-        for subscriber_hints in recusal_hints(db_session, application.case_id)
-        if subscriber_hints
+        subscriber_hints for subscriber_hints in recusal_hints(db_session, application.case_id) if subscriber_hints
     ]
     access = applications.load_access(db_session, application)
-    personal_hints = list_own_recusal_hints(
-        db_session, access=access, person_id=chair.id, member="Ingen"
-    )
+    personal_hints = list_own_recusal_hints(db_session, access=access, person_id=chair.id, member="Ingen")
 
     (pointed,) = [hint.reason for hint in hints if hint.person_id == chair.id]
     assert "skriver på ansökan" in pointed.split("; ")
@@ -371,11 +309,7 @@ def test_email_about_time_extension_gives_old_and_new_end_date(db_session, world
         db_session, state=ApplicationState.REGISTERED, answers=answers, extends_id=earlier.id
     )
     rounds.assign_to_group(
-        db_session,
-        actor=director_actor(world),
-        application_id=extension.id,
-        body_id=world.group.id,
-        notify=True,
+        db_session, actor=director_actor(world), application_id=extension.id, body_id=world.group.id, notify=True
     )
     db_session.flush()
 

@@ -62,9 +62,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
         ({"body_id": ""}, "Välj vilken grupp"),
     ],
 )
-def test_invalid_assignment_shows_field_error_and_assigns_nothing(
-    client, sign_in, db_session, world, values, error
-):
+def test_invalid_assignment_shows_field_error_and_assigns_nothing(client, sign_in, db_session, world, values, error):
     application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
     page = client.get(preparation_url(application, "/ny"))
@@ -75,9 +73,7 @@ def test_invalid_assignment_shows_field_error_and_assigns_nothing(
     assert queries.find_latest_round(db_session, application.id) is None
 
 
-def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(
-    app, db_session, world, application
-):
+def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(app, db_session, world, application):
     send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
     access = all_queries.load_access(db_session, application)
 
@@ -92,14 +88,10 @@ def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(
     stranger = actor_for(world.group_users[0], (Role.APPLICANT, None))
     assert render_panel(stranger) is None
     new = create_application(db_session, state=ApplicationState.REGISTERED)
-    assert (
-        render_panel(director_actor(world), new, all_queries.load_access(db_session, new)) is None
-    )
+    assert render_panel(director_actor(world), new, all_queries.load_access(db_session, new)) is None
 
 
-def test_the_office_writes_the_position_and_ends_the_preparation(
-    client, sign_in, db_session, world, application
-):
+def test_the_office_writes_the_position_and_ends_the_preparation(client, sign_in, db_session, world, application):
     send_opinion_for_member(db_session, world, application, 0)
     send_opinion_for_member(db_session, world, application, 1)
     sign_in(client, world.director)
@@ -126,9 +118,7 @@ def test_a_refused_step_says_why_on_the_same_page(client, sign_in, world, applic
     assert client.post(preparation_url(application, "/ta-tillbaka")).status_code == 422
 
 
-def test_a_position_that_cannot_be_is_refused_beside_the_amount(
-    client, sign_in, world, application
-):
+def test_a_position_that_cannot_be_is_refused_beside_the_amount(client, sign_in, world, application):
     sign_in(client, world.director)
     address = preparation_url(application, "/stallningstagande")
     values = client.get(address).form() | {"stance": "Tillstyrker delvis", "text": "Skäl"}
@@ -188,9 +178,7 @@ def test_the_brief_is_read_made_and_registered(client, sign_in, db_session, worl
     assert "Något har ändrats" in client.get(url).words
 
 
-def test_the_brief_can_be_read_and_not_made_by_a_member(
-    client, sign_in, db_session, world, application
-):
+def test_the_brief_can_be_read_and_not_made_by_a_member(client, sign_in, db_session, world, application):
     send_opinion_for_member(db_session, world, application, 0)
     sign_in(client, world.group_users[0])
     address = preparation_url(application, "/underlag")
@@ -199,9 +187,7 @@ def test_the_brief_can_be_read_and_not_made_by_a_member(
     assert queries.find_stored_brief(db_session, application.case_id) is None
 
 
-def test_office_gets_tasks_for_position_and_proposal(
-    client, sign_in, db_session, world, application, clock
-):
+def test_office_gets_tasks_for_position_and_proposal(client, sign_in, db_session, world, application, clock):
     sign_in(client, world.director)
     assert "ställningstagande om Vägen vidare" not in client.get("/oversikt").words
     for index in range(5):
@@ -230,9 +216,7 @@ def test_preparation_page_query_count_does_not_grow_with_opinions(
         client.get(preparation_url(application))
         with counting() as queries_run:
             client.get(preparation_url(application))
-        return len(
-            [statement for statement in queries_run if statement.lstrip().startswith("SELECT")]
-        )
+        return len([statement for statement in queries_run if statement.lstrip().startswith("SELECT")])
 
     first = count_selects()
     assert member(world, 0).roles == {Role.MEMBER}

@@ -81,9 +81,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
         for name, value in invented(sheet).items()
         if name in sheet.questions
     }
-    assert (
-        "Skicka in lägesrapport 1 om Vägen vidare" in owner.get(f"/insatser/{initiative.id}").words
-    )
+    assert "Skicka in lägesrapport 1 om Vägen vidare" in owner.get(f"/insatser/{initiative.id}").words
     assert "Skicka in lägesrapport 1" in owner.get("/", follow_redirects=True).words
     assert owner.get(first_report_url).location == write
     submit_form(owner, write)
@@ -98,15 +96,10 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 
     assert "Granska lägesrapporten om Vägen vidare" in clerk.get("/", follow_redirects=True).words
     read_before = clerk.get(first_report_url).form(first_report_url)
-    assert (
-        "Ange skälet"
-        in submit_form(clerk, first_report_url, {"do": "return"}, first_report_url).words
-    )
+    assert "Ange skälet" in submit_form(clerk, first_report_url, {"do": "return"}, first_report_url).words
     assert (
         "Återsänd"
-        in submit_form(
-            clerk, first_report_url, {"do": "return", "reason": "En man saknas."}, first_report_url
-        ).words
+        in submit_form(clerk, first_report_url, {"do": "return", "reason": "En man saknas."}, first_report_url).words
     )
     assert (outbox()[-1].recipient, "En man saknas." in outbox()[-1].body) == (OWNER_EMAIL, True)
     assert "En man saknas." in submit_form(owner, write, {"new-men": "14 st", "from-af": "9"}).words
@@ -151,9 +144,7 @@ def test_autosave_keeps_valid_fields_and_returns_sums(first_report_url, owner, b
     assert autosave_json["told"]["ongoing"] == "7"
     assert "Arbetsförmedlingen: Skriv antalet" in autosave_json["told"]["referrers-wrong"]
     assert "121212" not in owner.get(write).text
-    assert (
-        "Arbetsförmedlingen: Skriv antalet personer" in submit_form(owner, write, form_values).words
-    )
+    assert "Arbetsförmedlingen: Skriv antalet personer" in submit_form(owner, write, form_values).words
     conflict = submit_form(browser_for(Role.DIRECTOR), write, {"new-women": "8", "version": "0"})
     assert (conflict.status_code, "Fatima Hadad skrev" in conflict.words) == (409, True)
 
@@ -163,41 +154,23 @@ def test_report_visibility_depends_on_role_and_confidentiality(
 ):
     report = send_report(db_session, office, initiative, accept=True)
     assert initiative.state == "running"
-    stranger, board, clerk = (
-        browser_for(Role.APPLICANT),
-        browser_for(Role.REGULAR),
-        browser_for(Role.DIRECTOR),
-    )
+    stranger, board, clerk = (browser_for(Role.APPLICANT), browser_for(Role.REGULAR), browser_for(Role.DIRECTOR))
     public = f"/beviljade-insatser/{initiative.id}"
     assert {
-        stranger.get(first_report_url + page).status_code
-        for page in ("", "/skriv", "/skicka", "/version-1.docx")
+        stranger.get(first_report_url + page).status_code for page in ("", "/skriv", "/skicka", "/version-1.docx")
     } == {404}
     assert owner.get(f"{first_report_url}9").status_code == 404
     assert "15 av 20" in board.get(first_report_url).words
     assert "dolt" in board.get("/rapporter/laget").words
     assert "dolt" not in board.get(f"/insatser/{initiative.id}").words
     public_text = client.get(public).words
-    assert [words in public_text for words in ("12 av 23", "15 av 20", "Sjukdom")] == [
-        True,
-        False,
-        False,
-    ]
-    assert (
-        "dolt"
-        not in clerk.get("/rapporter/laget").words + owner.get(f"/insatser/{initiative.id}").words
-    )
+    assert [words in public_text for words in ("12 av 23", "15 av 20", "Sjukdom")] == [True, False, False]
+    assert "dolt" not in clerk.get("/rapporter/laget").words + owner.get(f"/insatser/{initiative.id}").words
     assert ">dolt<" in read_zip_part(clerk.get("/rapporter/laget.docx"))
-    for name, word in {
-        "laget": "2 av 2 uppnådda",
-        "diagram": "dolt",
-        "siffror": office.name,
-    }.items():
+    for name, word in {"laget": "2 av 2 uppnådda", "diagram": "dolt", "siffror": office.name}.items():
         assert word in read_zip_part(clerk.get(f"/rapporter/{name}.xlsx"), "xl/sharedStrings.xml")
 
-    record = db_session.scalars(
-        select(Record).where(Record.content.endswith(report.period.span))
-    ).one()
+    record = db_session.scalars(select(Record).where(Record.content.endswith(report.period.span))).one()
     record.confidentiality_provision, record.confidentiality_authority = "OSL 21:1", "Förbundet"
     record.confidentiality_marked_on = date(2017, 8, 16)
     db_session.scalars(select(Collaborator)).one().part = WriterPart.COMMENT
@@ -217,9 +190,7 @@ def test_final_report_covers_whole_period(db_session, office, initiative, clock,
     send_report(db_session, office, initiative, used)
     assert queries.map_used_by_final_report(db_session, initiative) is None
     assert queries.list_overdue_reports(db_session, initiative, date(2018, 9, 3)) == []
-    send_report(
-        db_session, office, create_initiative(db_session, office, "Kunskap", direction="structural")
-    )
+    send_report(db_session, office, create_initiative(db_session, office, "Kunskap", direction="structural"))
     clerk, final = browser_for(Role.DIRECTOR), f"/insatser/{initiative.id}/rapporter/3"
     for words in ("Deltagare under hela tiden", "36 av 69 avslutade", "30 000 kr av det beviljade"):
         assert words in clerk.get(final).words
@@ -238,19 +209,14 @@ def test_office_can_waive_report_and_undo_it(first_report_url, browser_for):
     reminder = clerk.get("/rapporter").form()
     assert "Behövs inte" in submit_form(clerk, first_report_url, waive).words
     assert "rapport är sen" not in clerk.get("/", follow_redirects=True).words
-    assert (
-        "Ingen påminnelse"
-        in clerk.post("/rapporter/paminn", data=reminder, follow_redirects=True).words
-    )
+    assert "Ingen påminnelse" in clerk.post("/rapporter/paminn", data=reminder, follow_redirects=True).words
     assert "2017-01-01 – 2017-12-31" in clerk.get(f"{second}/skriv").words
     submit_form(clerk, second, waive)
     assert "ingår redan i nästa rapport" in submit_form(clerk, first_report_url).words
     assert "väntas igen" in submit_form(clerk, second).words
 
 
-def test_rule_late_reminders_go_before_on_and_after_the_day(
-    db_session, office, initiative, clock, outbox
-):
+def test_rule_late_reminders_go_before_on_and_after_the_day(db_session, office, initiative, clock, outbox):
     def days_with_emails(month, days):
         for day in days:
             clock.stop(f"{month}-{day:02}T10:00")
@@ -301,9 +267,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
     clerk, address = browser_for(Role.DIRECTOR), f"{first_report_url}/mer-tid"
     typed = {"extension-day": "2017-09-29", "extension-reason": "Samordnaren är sjuk."}
     assert owner.post(address, data=typed).status_code == 403
-    refused = submit_form(
-        clerk, first_report_url, typed | {"extension-day": "2017-08-01"}, action=address
-    )
+    refused = submit_form(clerk, first_report_url, typed | {"extension-day": "2017-08-01"}, action=address)
     assert (refused.status_code, is_late()) == (422, True)
 
     submit_form(clerk, first_report_url, typed, action=address)
@@ -312,19 +276,13 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
     assert "29 september 2017" in outbox()[-1].body
     after = queries.get_schedule(db_session, initiative).periods
     assert [period.ends_on for period in after] == [period.ends_on for period in before]
-    assert [is_reminded(day) for day in ("2017-08-22", "2017-09-15", "2017-09-29")] == [
-        False,
-        True,
-        True,
-    ]
+    assert [is_reminded(day) for day in ("2017-08-22", "2017-09-15", "2017-09-29")] == [False, True, True]
     assert not is_late()
     clock.stop("2017-09-30T10:00")
     assert is_late()
 
 
-def test_the_association_has_breakdowns_of_its_own(
-    db_session, office, initiative, first_report_url, browser_for
-):
+def test_the_association_has_breakdowns_of_its_own(db_session, office, initiative, first_report_url, browser_for):
     send_report(db_session, office, initiative)
     clerk = browser_for(Role.DIRECTOR)
     for key, form_values, message in (
@@ -338,11 +296,7 @@ def test_the_association_has_breakdowns_of_its_own(
     ):
         assert message in submit_form(clerk, f"/indelningar/{key}", form_values).words
     page_text = clerk.get(f"{first_report_url[:-1]}2/skriv").words
-    assert [word in page_text for word in ("Lönebidrag", "Kriminalvården", "Sjukdom")] == [
-        True,
-        False,
-        False,
-    ]
+    assert [word in page_text for word in ("Lönebidrag", "Kriminalvården", "Sjukdom")] == [True, False, False]
     assert "Sjukdom" in clerk.get("/rapporter/laget").words
 
 
@@ -357,10 +311,7 @@ def test_concurrent_edits_merge_unless_same_field(first_report_url, owner):
     assert (page.value("obstacles"), page.value("ahead")) == ("Lokalen.", "Två grupper.")
     conflict = owner.post(write, data=stale_form | {"obstacles": "Bussen."})
     assert conflict.status_code == 409
-    assert (
-        owner.post(write, data=conflict.form(), follow_redirects=True).value("obstacles")
-        == "Bussen."
-    )
+    assert owner.post(write, data=conflict.form(), follow_redirects=True).value("obstacles") == "Bussen."
 
 
 def test_a_correction_reaches_later_goals_and_the_public_sees_no_small_group(
@@ -369,18 +320,11 @@ def test_a_correction_reaches_later_goals_and_the_public_sees_no_small_group(
     for _ in range(2):
         send_report(db_session, office, initiative, accept=True)
     submit_form(owner, first_report_url, action=f"{first_report_url}/ratta")
-    moved = {
-        "why-work-women": "0",
-        "why-work-men": "",
-        "why-other-women": "4",
-        "why-other-men": "3",
-    }
+    moved = {"why-work-women": "0", "why-work-men": "", "why-other-women": "4", "why-other-men": "3"}
     more = {"new-not_stated": "1", "from-own_wish": "1", "ended-not_stated": "0", "volume": "40"}
     submit_form(owner, f"{first_report_url}/skriv", moved | more | {"reason": "Fel rad."})
     assert "når inte målvärdet 40 procent" in submit_form(owner, f"{first_report_url}/skicka").words
-    comments = [
-        name for name in owner.get(f"{first_report_url}/skriv").form() if name.endswith("-comment")
-    ]
+    comments = [name for name in owner.get(f"{first_report_url}/skriv").form() if name.endswith("-comment")]
     submit_form(owner, f"{first_report_url}/skriv", {comments[0]: "Fler är på väg."})
     assert "Avslutade, annat" not in submit_form(owner, f"{first_report_url}/skicka").words
     owner_text = owner.get(f"/insatser/{initiative.id}").words

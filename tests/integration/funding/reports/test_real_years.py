@@ -54,9 +54,7 @@ def invented_genders(women, reasons):
 def build_participant_answers(total, women, men, others=0, referred=None, **reasons):
     answers = {"own_total": total, "new-women": women, "new-men": men, "new-not_stated": others}
     keys = ("municipality", "region", "fk", "af", "own_wish") if referred else ("unknown_referrer",)
-    answers |= {
-        f"from-{key}": n for key, n in zip(keys, referred or [women + men + others], strict=False)
-    }
+    answers |= {f"from-{key}": n for key, n in zip(keys, referred or [women + men + others], strict=False)}
     return answers | invented_genders(women, reasons)
 
 
@@ -74,14 +72,8 @@ FAULTS = {
         "ger 394 deltagare under perioden, men er lista har 395",
     ),
     # Printed in per cent, entered as of a hundred people.
-    "2021-030: referrers are 95 %": (
-        build_participant_answers(100, 0, 0, 100, (65, 0, 6, 9, 15)),
-        "Det saknas 5.",
-    ),
-    "2021-031: referrers are 87 %": (
-        build_participant_answers(100, 0, 0, 100, (50, 0, 0, 0, 37)),
-        "Det saknas 13.",
-    ),
+    "2021-030: referrers are 95 %": (build_participant_answers(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det saknas 5."),
+    "2021-031: referrers are 87 %": (build_participant_answers(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det saknas 13."),
     "2024-023: 67 referred of 69": (
         build_participant_answers(69, 37, 32, 0, (12, 33, 10, 12)),
         "är 69, men summan av de remitterade är 67",
@@ -102,13 +94,8 @@ def send_yearly_report(db_session, office, clock):
         initiative.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
         sheet = build_sheet(db_session, queries.get_schedule(db_session, initiative), 1)
         rest = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
-        rest |= {
-            f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))
-        }
-        rest |= {
-            f"{key}-verdict": "reached" if at < goals[0] else "missed"
-            for at, key in enumerate(sheet.goals)
-        }
+        rest |= {f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))}
+        rest |= {f"{key}-verdict": "reached" if at < goals[0] else "missed" for at, key in enumerate(sheet.goals)}
         report_ref = {"actor": office, "initiative": initiative, "number": 1}
         saved = services.save_report(db_session, version=0, answers=rest | answers, **report_ref)
         services.send_report(db_session, version=saved.version_id, **report_ref)
@@ -123,33 +110,20 @@ def waive_final_report(session, office, initiative):
 
 
 def compute_situation(session, year, least=0):
-    return load_situation(
-        session,
-        queries.list_all_schedules(session),
-        year=year,
-        today=date(2025, 1, 10),
-        least=least,
-    )
+    return load_situation(session, queries.list_all_schedules(session), year=year, today=date(2025, 1, 10), least=least)
 
 
 def extract_printed_columns(line):
     return line["participants"], line["women"], line["men"], line["ended"] or None
 
 
-def test_2024_gives_the_printed_totals_and_none_of_the_misprints(
-    db_session, office, send_yearly_report
-):
+def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, office, send_yearly_report):
     waive_final_report(
-        db_session,
-        office,
-        send_yearly_report("Året innan", 2023, build_participant_answers(288, 0, 0, 288)),
+        db_session, office, send_yearly_report("Året innan", 2023, build_participant_answers(288, 0, 0, 288))
     )
     for name, (people, ended, goals) in Y2024.items():
         send_yearly_report(
-            name,
-            2024,
-            build_participant_answers(*people[:3], **dict(zip(REASONS, ended, strict=True))),
-            goals,
+            name, 2024, build_participant_answers(*people[:3], **dict(zip(REASONS, ended, strict=True))), goals
         )
 
     year_situation = compute_situation(db_session, 2024)
@@ -158,19 +132,10 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(
         expected[0] for expected in Y2024.values()
     ]
     assert extract_printed_columns(year_situation.results.whole) == (222, 130, 92, 92)
-    assert [reason.value for reason in year_situation.results.reasons][2:] == [
-        28,
-        36,
-    ]  # 36 was also printed as 35
+    assert [reason.value for reason in year_situation.results.reasons][2:] == [28, 36]  # 36 was also printed as 35
     assert [
-        describe_goals_reached(initiative_year.goals)[:6]
-        for initiative_year in year_situation.initiative_years[:4]
-    ] == [
-        "3 av 5",
-        "7 av 8",
-        "1 av 3",
-        "4 av 5",
-    ]
+        describe_goals_reached(initiative_year.goals)[:6] for initiative_year in year_situation.initiative_years[:4]
+    ] == ["3 av 5", "7 av 8", "1 av 3", "4 av 5"]
     assert " ".join(year_situation.summary.split()) == (  # printed as −29 %, 58,5 % and 31 %
         "Rapporterna omfattar 222 deltagare, mot 288 året innan (−23 %). "
         "130 av 222 deltagare (59 %) är kvinnor. "
@@ -181,9 +146,7 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(
     assert not {n for line in outside.lines.values() for n in line.values()} & {1, 2, 3, 4}
 
 
-def test_a_year_is_compared_only_when_everybody_has_reported(
-    db_session, office, send_yearly_report
-):
+def test_a_year_is_compared_only_when_everybody_has_reported(db_session, office, send_yearly_report):
     earlier = send_yearly_report("Året innan", 2023, build_participant_answers(30, 0, 0, 30))
     send_yearly_report("Först", 2024, build_participant_answers(10, 0, 0, 10))
     assert "året innan" not in compute_situation(db_session, 2024).summary
@@ -196,15 +159,11 @@ def test_a_year_is_compared_only_when_everybody_has_reported(
 def test_2021_gives_the_printed_rows_and_their_own_sum(db_session, send_yearly_report):
     """The print's total of 395 is no sum of its rows, and is refused by itself (2021-028)."""
     for name, (*people, ended) in Y2021.items():
-        send_yearly_report(
-            name, 2021, build_participant_answers(*people, unknown_reason=ended or 0)
-        )
+        send_yearly_report(name, 2021, build_participant_answers(*people, unknown_reason=ended or 0))
     lines = compute_situation(db_session, 2021).results.lines.values()
     assert [extract_printed_columns(line) for line in lines] == list(Y2021.values())
     send_yearly_report("I, utan den som är för mycket", 2021, build_participant_answers(22, 11, 11))
-    send_yearly_report(
-        "J, utan de pågående", 2021, build_participant_answers(34, 15, 19, unknown_reason=15)
-    )
+    send_yearly_report("J, utan de pågående", 2021, build_participant_answers(34, 15, 19, unknown_reason=15))
     assert compute_situation(db_session, 2021).results.whole["participants"] == 437
 
 
@@ -218,10 +177,6 @@ def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(send_yearly
 
 def test_a_share_is_printed_with_its_part_and_its_whole(db_session, send_yearly_report):
     """2021 gave 41 % for 6 of 29, and three percentages for one group; none can be typed."""
-    send_yearly_report(
-        "F", 2021, build_participant_answers(29, 11, 18, work=6, studies=6, unknown_reason=17)
-    )
+    send_yearly_report("F", 2021, build_participant_answers(29, 11, 18, work=6, studies=6, unknown_reason=17))
 
-    assert "12 av 29 avslutade (41 %)" in " ".join(
-        compute_situation(db_session, 2021).summary.split()
-    )
+    assert "12 av 29 avslutade (41 %)" in " ".join(compute_situation(db_session, 2021).summary.split())

@@ -47,20 +47,14 @@ def application(db_session, world):
     return board.create_ready_application(db_session, world)
 
 
-def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
-    db_session, world, application
-):
+def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(db_session, world, application):
     meeting = board.place_on_agenda(db_session, world, application)
-    item = agenda_queries.find_item_about_case(
-        db_session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=application.case_id)
     assert application.state is ApplicationState.ON_AGENDA
     assert [clause.text for clause in item.clauses] == [GRANTED]
     assert item.heading == "Ansökan om medfinansiering, Vägen vidare"
     papers = agenda.list_annexes(db_session, meeting.id)
-    assert [paper.title for paper in papers if paper.item_id == item.id] == [
-        "Ansökan, Vägen vidare"
-    ]
+    assert [paper.title for paper in papers if paper.item_id == item.id] == ["Ansökan, Vägen vidare"]
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
     (placement,) = proposals.list_meetings_with_case(db_session, application)
     assert placement.meeting_id == meeting.id
@@ -99,10 +93,7 @@ def test_without_a_proposal_nothing_comes_on_the_agenda(db_session, world, appli
     meeting = create_meeting(db_session, world)
     with pytest.raises(DomainError) as refusal:
         agenda_services.put_on_agenda(
-            db_session,
-            actor=cycle.office(world),
-            application_id=application.id,
-            meeting_id=meeting.id,
+            db_session, actor=cycle.office(world), application_id=application.id, meeting_id=meeting.id
         )
     assert refusal.value.details["reasons"] == ["application.no_proposal"]
     assert application.state is ApplicationState.READY_FOR_BOARD
@@ -118,24 +109,17 @@ def test_a_meeting_that_has_begun_takes_no_more_cases(db_session, world, applica
 
 def test_what_is_not_on_an_agenda_cannot_be_taken_off(db_session, world, application):
     with pytest.raises(DomainError, match=r"board\.not_on_agenda"):
-        agenda_services.take_off_agenda(
-            db_session, actor=cycle.office(world), application_id=application.id
-        )
+        agenda_services.take_off_agenda(db_session, actor=cycle.office(world), application_id=application.id)
 
 
-def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(
-    db_session, world, application
-):
+def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(db_session, world, application):
     board.propose(db_session, world, application)
     queries.find_proposal(db_session, application.id).lines[0].ore += 100  # as before a completion
     meeting = create_meeting(db_session, world, held_on=date(2017, 2, 24))
 
     with pytest.raises(DomainError, match=r"board\.proposal_outdated"):
         agenda_services.put_on_agenda(
-            db_session,
-            actor=cycle.office(world),
-            application_id=application.id,
-            meeting_id=meeting.id,
+            db_session, actor=cycle.office(world), application_id=application.id, meeting_id=meeting.id
         )
 
 
@@ -146,12 +130,8 @@ def test_a_draft_gets_no_proposal(db_session, world):
 
 
 def test_the_stated_decision_is_worded_in_the_open_paragraph(db_session, world, application):
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
-    board.enter_ruling(
-        db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    board.enter_ruling(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     (clause,) = board.get_case_clauses(db_session, meeting, application.case_id)
     assert "till en del, med högst 300\xa0000\xa0kr" in clause
     assert application.state is ApplicationState.ON_AGENDA
@@ -159,9 +139,7 @@ def test_the_stated_decision_is_worded_in_the_open_paragraph(db_session, world, 
 
 def test_rule_dec_only_the_last_signature_decides(db_session, world, application):
     """Rule DEC: stated, read, closed, frozen and half signed is not decided."""
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     board.enter_ruling(db_session, world, application)
     assert application.state is ApplicationState.ON_AGENDA
     board.close_and_attest(db_session, world, meeting)
@@ -174,18 +152,12 @@ def test_rule_dec_only_the_last_signature_decides(db_session, world, application
     assert row.record_id == application.decision_record_id
 
 
-def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(
-    db_session, world, application
-):
+def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(db_session, world, application):
     """Rule DEC."""
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     board.enter_ruling(db_session, world, application)
     cycle.read_every_decision(db_session, world, meeting)
-    session.close_meeting(
-        db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14)
-    )
+    session.close_meeting(db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14))
     version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world)[:-1]:
         cycle.sign(db_session, meeting, version, user)
@@ -194,9 +166,7 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(
     assert application.state is ApplicationState.DECIDED
 
 
-def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(
-    db_session, world, application
-):
+def test_rule_dec_the_database_refuses_an_outcome_without_an_attested_paragraph(db_session, world, application):
     """Rule DEC: around the service, by SQL, with a record of the case that is no decision."""
     record = register.register_record(
         db_session,
@@ -225,29 +195,21 @@ def test_rule_dec_recorded_decision_is_immutable(db_session, world, application)
 
 
 def test_a_paragraph_that_nobody_changed_grants_what_was_proposed(db_session, world, application):
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     board.close_and_attest(db_session, world, meeting)
     assert application.granted_ore == 60_000_000
     assert queries.find_decision_with_paragraph(db_session, application.id)[1].clauses == [GRANTED]
 
 
-def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
-    db_session, world, application
-):
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(db_session, world, application):
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     clauses = ["avslå ansökan med motiveringen att medel saknas"]
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     assert application.state is ApplicationState.ON_AGENDA
     waiting = queries.find_paragraph_awaiting_ruling(db_session, application)
     assert waiting.clauses == clauses
 
-    rejection = board.build_ruling(
-        db_session, application, DecisionKind.REJECT, reasons="Medel saknas."
-    )
+    rejection = board.build_ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
     decisions.state_and_confirm(db_session, world, application.case_id, rejection)
 
     assert application.outcome is ApplicationOutcome.REJECTED
@@ -260,9 +222,7 @@ def test_the_same_paragraph_twice_changes_nothing(db_session, world, application
     row = db_session.scalars(select(RecordedDecision)).one()
     version = application.version_id
     (signed,) = matter_queries.list_signed(db_session, application.case_id)
-    rejection = board.build_ruling(
-        db_session, application, DecisionKind.REJECT, reasons="Medel saknas."
-    )
+    rejection = board.build_ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
     register.decision_recorded(db_session, None, replace(signed, ruling=rejection))
     db_session.flush()
     assert db_session.scalars(select(RecordedDecision)).one() is row
@@ -277,9 +237,7 @@ def test_a_paragraph_about_a_case_without_application_is_left_alone(db_session, 
     assert db_session.scalars(select(RecordedDecision)).all() == []
 
 
-def test_a_paragraph_that_only_informs_about_a_prepared_case_decides_nothing(
-    db_session, world, application
-):
+def test_a_paragraph_that_only_informs_about_a_prepared_case_decides_nothing(db_session, world, application):
     """Rule DEC: the § of an earlier meeting is kept but belongs to no round."""
     clauses = ["anteckna informationen"]
     decisions.record_paragraph(db_session, application.case_id, clauses, text_only=False)
@@ -318,9 +276,7 @@ def test_rule_a5_the_database_refuses_a_rejection_without_reasons(db_session, wo
 def test_rule_f4_a_personnummer_in_the_reasons_is_stopped(db_session, world, application):
     """Rule F4."""
     with pytest.raises(DomainError) as refusal:
-        board.propose(
-            db_session, world, application, DecisionKind.REJECT, reasons="Se 19811218-9876."
-        )
+        board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Se 19811218-9876.")
     assert (refusal.value.code, refusal.value.field) == ("grant.personal_number", "reasons")
 
 
@@ -333,9 +289,7 @@ def test_rule_f3_nothing_is_granted_without_a_purpose(db_session, world):
     board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Saknar ändamål.")
 
 
-def test_referred_back_it_is_registered_and_the_next_round_begins_empty(
-    db_session, world, application
-):
+def test_referred_back_it_is_registered_and_the_next_round_begins_empty(db_session, world, application):
     board.create_decided_application(
         db_session,
         world,
@@ -349,15 +303,9 @@ def test_referred_back_it_is_registered_and_the_next_round_begins_empty(
     assert queries.find_proposal(db_session, application.id) is None
 
 
-def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
-    db_session, world, application, clock
-):
+def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(db_session, world, application, clock):
     board.create_decided_application(
-        db_session,
-        world,
-        DecisionKind.TABLE,
-        application=application,
-        table_to=date(2017, 4, 28),
+        db_session, world, DecisionKind.TABLE, application=application, table_to=date(2017, 4, 28)
     )
     assert application.state is ApplicationState.READY_FOR_BOARD
     again = queries.find_proposal(db_session, application.id)
@@ -365,9 +313,7 @@ def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
     assert queries.read_ruling(again).total == 60_000_000
     clock.stop("2017-04-01T12:00")
     meeting = create_meeting(db_session, world, held_on=date(2017, 4, 28))
-    board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application, meeting)
-    )
+    board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application, meeting))
     board.enter_ruling(db_session, world, application)
     board.close_and_attest(db_session, world, meeting)
     assert application.outcome is ApplicationOutcome.GRANTED

@@ -51,21 +51,15 @@ def test_a_draft_has_neither_case_nor_papers(db_session, world):
 
 def test_agenda_item_cannot_be_rewritten_without_proposal(db_session, world, actor):
     meeting = create_meeting(db_session, world)
-    application = board.create_ready_application(
-        db_session, world, state=ApplicationState.ON_AGENDA
-    )
+    application = board.create_ready_application(db_session, world, state=ApplicationState.ON_AGENDA)
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
-        agenda_services.put_on_agenda(
-            db_session, actor=actor, application_id=application.id, meeting_id=meeting.id
-        )
+        agenda_services.put_on_agenda(db_session, actor=actor, application_id=application.id, meeting_id=meeting.id)
     register.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.READY_FOR_BOARD
 
 
 def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, actor):
-    application = board.create_ready_application(
-        db_session, world, state=ApplicationState.ON_AGENDA
-    )
+    application = board.create_ready_application(db_session, world, state=ApplicationState.ON_AGENDA)
     decisions.record_paragraph(db_session, application.case_id, ["bordlägga ärendet"])
     register.treatment_changed(db_session, actor, application.case_id)
     assert application.state is ApplicationState.ON_AGENDA  # its § waits to be stated
@@ -120,13 +114,9 @@ def test_rule_frame_reserved_decided_and_proposed_are_each_counted_once(db_sessi
 
 
 @pytest.mark.parametrize("on_agenda", [False, True])
-def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(
-    db_session, world, actor, on_agenda
-):
+def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(db_session, world, actor, on_agenda):
     frame.set_frame(db_session, actor=actor, year=2017, ore=100_000_000)
-    meeting = board.place_on_agenda(
-        db_session, world, board.create_ready_application(db_session, world, reserved=True)
-    )
+    meeting = board.place_on_agenda(db_session, world, board.create_ready_application(db_session, world, reserved=True))
     board.create_ready_application(db_session, world, reserved=True)
     application = board.create_ready_application(db_session, world, reserved=True)
     if on_agenda:
@@ -185,9 +175,7 @@ def test_invalid_agreement_operations_are_refused(db_session, world, actor, agre
         services.offer_agreement(db_session, actor=actor, application_id=undecided.id)
     terms, version = read_terms(agreement), agreement.version_id
     assert services.save_agreement(db_session, version=0, terms=terms, **kwargs) is agreement
-    twice = replace(
-        terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1)))
-    )
+    twice = replace(terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1))))
     secret = replace(terms, terms="Gäller 19811218-9876.")
     for wrong, code in ((twice, "agreement.report_twice"), (secret, "grant.personal_number")):
         with pytest.raises(DomainError) as refusal:
@@ -258,16 +246,11 @@ def test_a_grant_once_proposed_as_one_sum_stays_one(db_session, world):
         {"category": "premises", "text": "Lokal", "amounts": {"2017": 20_000_000}},
     ]
     application = board.create_ready_application(
-        db_session,
-        world,
-        answers=full_answers(budget={"costs": costs, "applied": {"2017": 12_000_000}}),
+        db_session, world, answers=full_answers(budget={"costs": costs, "applied": {"2017": 12_000_000}})
     )
     board.propose(db_session, world, application)
     proposal = queries.find_proposal(db_session, application.id)
-    assert [(line.text, line.ore) for line in proposal.lines] == [
-        ("Personal", 10_000_000),
-        ("Lokal", 2_000_000),
-    ]
+    assert [(line.text, line.ore) for line in proposal.lines] == [("Personal", 10_000_000), ("Lokal", 2_000_000)]
     proposal.lines[:] = [GrantLine(year=2017, position=0, text="Medfinansiering", ore=12_000_000)]
     db_session.flush()
     (whole,) = queries.list_applied_lines(db_session, application.id)

@@ -74,18 +74,14 @@ def test_no_frame_is_shown_to_an_association_without_a_budget(office, db_session
     assert ["Ramen" in office.get(page).words for page in pages] == [False] * 3
 
 
-def test_agenda_page_warns_when_proposal_changes_after_summons(
-    office, db_session, world, application
-):
+def test_agenda_page_warns_when_proposal_changes_after_summons(office, db_session, world, application):
     meeting = board.place_on_agenda(db_session, world, application)
     send_summons(db_session, world, meeting)
     db_session.commit()
     earlier = "Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
     others = "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
 
-    proposal, agenda = (
-        f"/ansokningar/{application.id}/{page}" for page in ("forslag", "dagordning")
-    )
+    proposal, agenda = (f"/ansokningar/{application.id}/{page}" for page in ("forslag", "dagordning"))
     version = office.get(proposal).form()["version"]
     rejected = _proposal_form(version=version, kind="reject", reasons="Insatsen ryms inte i ramen.")
     office.post(proposal, data=rejected)
@@ -139,9 +135,7 @@ def test_a_proposal_that_lacks_something_says_what(office, application, values, 
 
 def test_concurrent_proposal_edits_show_both_texts(office, db_session, world, application):
     board.propose(db_session, world, application)
-    page = office.post(
-        f"/ansokningar/{application.id}/forslag", data=_proposal_form(kind="reject", reasons="Nej.")
-    )
+    page = office.post(f"/ansokningar/{application.id}/forslag", data=_proposal_form(kind="reject", reasons="Nej."))
     assert page.status_code == 409
     assert "att avslå ansökan" in page.text
     assert "att bevilja Medlefors" in page.text
@@ -156,22 +150,14 @@ def test_the_official_letter_is_a_word_document(office, db_session, world, appli
     assert "tjansteskrivelse" in answer.headers["Content-Disposition"].lower()
 
 
-def test_one_click_puts_it_on_the_agenda_with_brief_and_application(
-    office, db_session, world, application
-):
+def test_one_click_puts_it_on_the_agenda_with_brief_and_application(office, db_session, world, application):
     meeting = create_meeting(db_session, world)
     board.propose(db_session, world, application)
     address = f"/ansokningar/{application.id}/dagordning"
     page = office.get(address, follow_redirects=True).text
     assert "Medlefors folkhögskola ansöker om 600\xa0000\xa0kr" in page
     office.post(
-        address,
-        data={
-            "meeting_id": meeting.id,
-            "background": "Bakgrund",
-            "with_brief": "y",
-            "with_application": "y",
-        },
+        address, data={"meeting_id": meeting.id, "background": "Bakgrund", "with_brief": "y", "with_application": "y"}
     )
     db_session.refresh(application)
     assert application.state is ApplicationState.ON_AGENDA
@@ -195,19 +181,12 @@ def test_the_agenda_page_says_what_is_missing(office, db_session, world, applica
     assert "Inget sammanträde är planerat" in office.get(address, follow_redirects=True).text
     application.state = ApplicationState.IN_PREPARATION
     db_session.flush()
-    assert (
-        address.replace("/dagordning", "/beredning/ny")
-        in office.get(address, follow_redirects=True).text
-    )
+    assert address.replace("/dagordning", "/beredning/ny") in office.get(address, follow_redirects=True).text
 
 
-def test_item_and_minutes_show_the_application_and_who_may_be_recused(
-    office, db_session, world, application
-):
+def test_item_and_minutes_show_the_application_and_who_may_be_recused(office, db_session, world, application):
     meeting = board.place_on_agenda(db_session, world, application)
-    item = agenda_queries.find_item_about_case(
-        db_session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=application.case_id)
     page = office.get(f"/sammantraden/{meeting.held_on}/dagordning?oppen={item.id}").text
     assert "Ansökan om medfinansiering" in page
     assert "Vägen vidare, Medlefors folkhögskola" in page
@@ -225,13 +204,9 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
     assert (form["ruling_verdict"], parse_ore(form["ruling_ore_2017_0"])) == ("adopt", 150_000_00)
 
 
-def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
-    office, db_session, world, application
-):
+def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(office, db_session, world, application):
     meeting = board.place_on_agenda(db_session, world, application)
-    item = agenda_queries.find_item_about_case(
-        db_session, meeting_id=meeting.id, case_id=application.case_id
-    )
+    item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=application.case_id)
     item.ruling = None  # as releases 1 and 2 placed it
     item.clauses[0].text = "bevilja ansökan"
     board.summon_and_open(db_session, world, meeting)
@@ -256,11 +231,7 @@ def test_before_the_board_there_is_nothing_to_decide(office, application):
     ("kind", "values", "expected_text"),
     [
         (DecisionKind.GRANT, {}, "att bevilja er ansökan."),
-        (
-            DecisionKind.GRANT_IN_PART,
-            {"amounts": board.HALF},
-            "att delvis bevilja er ansökan.",
-        ),
+        (DecisionKind.GRANT_IN_PART, {"amounts": board.HALF}, "att delvis bevilja er ansökan."),
         (DecisionKind.REJECT, {"reasons": "Insatsen ryms inte i ramen."}, "att avslå er ansökan."),
         (DecisionKind.REFER_BACK, {"refer_to": "till LSG för komplettering"}, "återremitterat"),
     ],
@@ -293,9 +264,7 @@ def test_rule_a5_decision_letter_states_outcome_and_is_registered_and_emailed(
     assert (application.state is ApplicationState.CLOSED) == rejected
 
 
-def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(
-    office, db_session, world, application, outbox
-):
+def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(office, db_session, world, application, outbox):
     """Rule A5, rule K20."""
     board.create_decided_application(
         db_session, world, DecisionKind.REJECT, application=application, reasons="Ryms inte."
@@ -342,9 +311,7 @@ def test_nothing_decided_has_no_letter(office, application):
 
 def test_rule_frame_the_room_is_shown_and_warned_about(office, db_session, application):
     """Rule FRAME."""
-    office.post(
-        "/ansokningar/ram", data={"year": "2017", "ore": "100 000", "source": "Budget 2017"}
-    )
+    office.post("/ansokningar/ram", data={"year": "2017", "ore": "100 000", "source": "Budget 2017"})
     page = office.get("/ansokningar/ram").text
     assert "100\xa0000\xa0kr" in page
     proposal = office.get(f"/ansokningar/{application.id}/forslag").text
@@ -361,13 +328,9 @@ def test_the_board_reads_the_frame_but_does_not_write_it(new_client, sign_in, wo
     assert browser.post("/ansokningar/ram", data={"year": "2017", "ore": "1"}).status_code == 403
 
 
-def test_the_workspace_shows_proposal_decision_and_agreement(
-    office, db_session, world, application
-):
+def test_the_workspace_shows_proposal_decision_and_agreement(office, db_session, world, application):
     address = f"/ansokningar/{application.id}"
-    assert (
-        "Inget förslag till beslut är skrivet." in office.get(address, follow_redirects=True).text
-    )
+    assert "Inget förslag till beslut är skrivet." in office.get(address, follow_redirects=True).text
     board.create_decided_application(db_session, world, application=application)
     page = office.get(address, follow_redirects=True).text
     assert "Beslutsmeddelandet" in page
@@ -381,12 +344,8 @@ def test_auditor_cannot_open_office_pages(new_client, sign_in, world, applicatio
         assert browser.get(f"/ansokningar/{application.id}/{part}").status_code in {403, 404}
 
 
-@pytest.mark.parametrize(
-    ("choice", "saved"), [(0, [150_000_00, 10_000_00]), (1, [100_000_00, 50_000_00])]
-)
-def test_two_who_lower_different_amounts_never_get_both_cuts(
-    office, clock, application, choice, saved
-):
+@pytest.mark.parametrize(("choice", "saved"), [(0, [150_000_00, 10_000_00]), (1, [100_000_00, 50_000_00])])
+def test_two_who_lower_different_amounts_never_get_both_cuts(office, clock, application, choice, saved):
     url = f"/ansokningar/{application.id}/forslag"
     amounts = {"kind": "grant_in_part", "ore_2017_0": "150 000", "ore_2018_0": "50 000"}
     office.post(url, data=office.get(url, follow_redirects=True).form() | amounts | {"do": "save"})
@@ -398,8 +357,7 @@ def test_two_who_lower_different_amounts_never_get_both_cuts(
 
     assert conflict.status_code == 409
     own_text, other_text = (
-        side.text.replace("\xa0", " ")
-        for side in conflict.tree.findall(".//div[@class='side-text']")[:2]
+        side.text.replace("\xa0", " ") for side in conflict.tree.findall(".//div[@class='side-text']")[:2]
     )
     assert ("2017: 150 000" in own_text, "2018: 10 000" in own_text) == (True, True)
     assert ("2017: 100 000" in other_text, "2018: 50 000" in other_text) == (True, True)

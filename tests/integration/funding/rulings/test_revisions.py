@@ -14,12 +14,7 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
-from app.funding.applications.domain import (
-    ApplicationKind,
-    ApplicationOutcome,
-    ApplicationState,
-    DecisionKind,
-)
+from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applying.services import declines
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
@@ -84,17 +79,13 @@ def revise(session, application, ruling, paragraph=None, *, violations=()):
 def assert_refused(session, application, ruling, code):
     with pytest.raises(DomainError) as raised:
         check_revision(
-            session,
-            application,
-            normalise_ruling(ruling, queries.list_applied_lines(session, application.id)),
+            session, application, normalise_ruling(ruling, queries.list_applied_lines(session, application.id))
         )
     assert raised.value.code == code
 
 
 def record_later_paragraph(session, application):
-    record = register.register_record(
-        session, actor=None, case_id=application.case_id, content="Protokollsutdrag"
-    )
+    record = register.register_record(session, actor=None, case_id=application.case_id, content="Protokollsutdrag")
     session.flush()
     paragraph = RecordedDecision(
         case_id=application.case_id,
@@ -134,16 +125,12 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
     old_letter = send_letter(db_session, world, application)
     old_agreement = offer_agreement(db_session, world, application)
 
-    decision = revise(
-        db_session, application, grant_in_part({(2017, 0): 90_000}, conditions=("Rapport i maj",))
-    )
+    decision = revise(db_session, application, grant_in_part({(2017, 0): 90_000}, conditions=("Rapport i maj",)))
 
     assert application.outcome is ApplicationOutcome.GRANTED_IN_PART
     assert application.granted_ore == 90_000 * KR
     assert get_frame(db_session) == {2017: 90_000}
-    assert [(row.granted_ore, row.cause) for row in open_data.list_public_grants(db_session)] == [
-        (90_000 * KR, CAUSE)
-    ]
+    assert [(row.granted_ore, row.cause) for row in open_data.list_public_grants(db_session)] == [(90_000 * KR, CAUSE)]
     assert old_letter.decision.stage is Stage.SUPERSEDED
     assert old_agreement.state is AgreementState.GIVEN_UP
     assert list_letters_due(db_session) == [application.id]
@@ -153,10 +140,7 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
         "beslutet i ärendet och beslutsmeddelandet den 15 februari 2017. "
         f"Grund för ändringen: {CAUSE}."
     )
-    assert (letter["beslut"], collapse_whitespace(letter["summa"])) == (
-        decision.clauses,
-        "90 000 kr",
-    )
+    assert (letter["beslut"], collapse_whitespace(letter["summa"])) == (decision.clauses, "90 000 kr")
     agreement = offer_agreement(db_session, world, application)
     assert collapse_whitespace(agreement.file_version.data["beviljat"]) == "90 000 kr"
     assert agreement.file_version.data["beslutet"].endswith(f" ({CAUSE})")
@@ -186,17 +170,13 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert collapse_whitespace(context["beslutet"]) == "§ 12 den 24 mars 2017"
     opening = letters.get_decision_and_letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
-    assert [row.body_name for row in open_data.list_public_grants(db_session)] == [
-        "Arbetsutskottet"
-    ]
+    assert [row.body_name for row in open_data.list_public_grants(db_session)] == ["Arbetsutskottet"]
     rows = extracts.list_decision_letters(db_session, [application.case_id])
     assert [row.sent_at is not None for row in rows] == [True, False]
 
 
 def test_a_closed_rejection_becomes_a_grant_and_is_revoked_again(db_session, world):
-    application = board.create_decided_application(
-        db_session, world, DecisionKind.REJECT, reasons="Ramen är slut."
-    )
+    application = board.create_decided_application(db_session, world, DecisionKind.REJECT, reasons="Ramen är slut.")
     send_letter(db_session, world, application)
     assert application.state is ApplicationState.CLOSED
 
@@ -235,9 +215,7 @@ def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world
     assert set(db_session.scalars(select(ApplicationDecision.round))) == {1}
 
     revise(db_session, application, tabling, record_later_paragraph(db_session, application))
-    board.place_on_agenda(
-        db_session, world, application, create_meeting(db_session, world, held_on=date(2017, 5, 5))
-    )
+    board.place_on_agenda(db_session, world, application, create_meeting(db_session, world, held_on=date(2017, 5, 5)))
     assert after_decision.list_awaiting_stated_decision(db_session) == []
     assert_refused(db_session, application, FULL_GRANT, "revision.moved_on")
 
@@ -257,10 +235,7 @@ class Ledger:
 
     @property
     def claims(self):
-        return [
-            claim.outstanding // KR
-            for claim in payments.list_outstanding_claims(self.session, self.initiative)
-        ]
+        return [claim.outstanding // KR for claim in payments.list_outstanding_claims(self.session, self.initiative)]
 
     def entry(self):
         version = payments.get_account_version(self.session, self.initiative)
@@ -271,16 +246,10 @@ class Ledger:
         giro = payments.load_payee(self.session, self.initiative).giros[0].split()
         request_values = RequestContent({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
         row = requesting.save_request(
-            self.session,
-            actor=owner,
-            initiative=self.initiative,
-            version=0,
-            content_entered=request_values,
+            self.session, actor=owner, initiative=self.initiative, version=0, content_entered=request_values
         )
         requesting.submit_request(self.session, actor=owner, row=row, version=row.version_id)
-        requesting.mark_request_checked(
-            self.session, actor=self.office, row=row, version=row.version_id
-        )
+        requesting.mark_request_checked(self.session, actor=self.office, row=row, version=row.version_id)
         return row
 
     def approve(self, row):
@@ -290,9 +259,7 @@ class Ledger:
 
     def pay(self, kronor):
         amounts = {STAFF: kronor * KR}
-        adjusting.record_earlier_payment(
-            self.session, self.entry(), amounts=amounts, day=time.today()
-        )
+        adjusting.record_earlier_payment(self.session, self.entry(), amounts=amounts, day=time.today())
 
     def cut_staff_to(self, kronor, **expected):
         ruling = grant_in_part({(2017, 1): kronor, (2017, 2): 20_000})
@@ -316,16 +283,10 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
     with pytest.raises(DomainError, match="over_line"):
         ledger.approve(pending)
     assert sum_granted(db_session, ledger.initiative) == 70_000 * KR
-    assert {line.key: line.left // KR for line in ledger.account.lines} == {
-        STAFF: 20_000,
-        RENT: 20_000,
-    }
+    assert {line.key: line.left // KR for line in ledger.account.lines} == {STAFF: 20_000, RENT: 20_000}
     plan = initiatives.list_planned_payments(db_session, ledger.initiative)
     assert [payment.ore // KR for payment in plan] == [50_000, 20_000]
-    assert (agreements.read_terms(agreement), agreement.file_version_id) == (
-        signed_terms,
-        signed_file,
-    )
+    assert (agreements.read_terms(agreement), agreement.file_version_id) == (signed_terms, signed_file)
     assert ledger.claims == []
 
 
@@ -337,9 +298,7 @@ def test_a_listed_payment_is_held_and_reported_until_the_office_stops_it(db_sess
 
     assert request.state is RequestState.APPROVED
     with pytest.raises(DomainError, match="held"):
-        requesting.mark_list_paid(
-            db_session, actor=ledger.office, listed=payment_list, day=time.today()
-        )
+        requesting.mark_list_paid(db_session, actor=ledger.office, listed=payment_list, day=time.today())
 
 
 def test_the_claim_follows_each_cut_below_what_is_paid(db_session, ledger):
@@ -365,17 +324,12 @@ def test_the_frame_does_not_get_released_money_twice(db_session, ledger):
 
 def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_client, sign_in):
     ledger.pay(40_000)
-    adjusting.move_between_lines(
-        db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR
-    )
+    adjusting.move_between_lines(db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR)
     assert_refused(db_session, ledger.application, REFERRAL, "revision.signed_postponed")
 
     revise(db_session, ledger.application, REJECTION)
 
-    assert (ledger.initiative.state, sum_granted(db_session, ledger.initiative)) == (
-        InitiativeState.CANCELLED,
-        0,
-    )
+    assert (ledger.initiative.state, sum_granted(db_session, ledger.initiative)) == (InitiativeState.CANCELLED, 0)
     assert (ledger.claims, ledger.account.left, get_frame(db_session)) == ([40_000], 0, {})
     assert list_letters_due(db_session) == [ledger.application.id]
     assert_refused(db_session, ledger.application, FULL_GRANT, "revision.revoked")
@@ -383,19 +337,14 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
     owner, office = new_client(), new_client()
     sign_in(owner, ledger.owner)
     sign_in(office, ledger.world.director)
-    application, initiative = (
-        f"/ansokningar/{ledger.application.id}",
-        f"/insatser/{ledger.initiative.id}",
-    )
+    application, initiative = (f"/ansokningar/{ledger.application.id}", f"/insatser/{ledger.initiative.id}")
     assert CAUSE in collapse_whitespace(office.get(f"{application}/overenskommelse").words)
     for client in (owner, office):
         for address in (application, initiative, f"{initiative}/pengar"):
             assert CAUSE in collapse_whitespace(client.get(address).words)
 
     amounts = {STAFF: 40_000 * KR}
-    adjusting.record_repayment(
-        db_session, ledger.entry(), amounts=amounts, day=time.today(), to_frame=True
-    )
+    adjusting.record_repayment(db_session, ledger.entry(), amounts=amounts, day=time.today(), to_frame=True)
     assert (ledger.claims, ledger.account.owed, get_frame(db_session)) == ([], 0, {})
 
 
@@ -412,16 +361,12 @@ def test_a_revised_application_survives_export_and_import(app, db_session, share
     exchange.import_application(session, actor=None, content=exported)
 
     assert exchange.export_application(session, number) == exported
-    assert json.loads(exported)["agreements"][0]["cuts"] == {
-        "Medfinansiering": {"2017": 30_000 * KR}
-    }
+    assert json.loads(exported)["agreements"][0]["cuts"] == {"Medfinansiering": {"2017": 30_000 * KR}}
 
 
 def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world):
     application = board.create_decided_application(db_session, world)
-    declines.decline_grant(
-        db_session, actor=cycle.office(world), application_id=application.id, reason=""
-    )
+    declines.decline_grant(db_session, actor=cycle.office(world), application_id=application.id, reason="")
 
     revise(db_session, application, grant_in_part({(2017, 0): 90_000}))
     assert (application.state, get_frame(db_session)) == (ApplicationState.CLOSED, {})
@@ -476,9 +421,7 @@ def test_an_extension_is_revoked_only_until_it_is_signed(db_session, clock, new_
     assert_refused(db_session, change, REJECTION, "revision.change_carried_out")
 
 
-def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(
-    db_session, clock, new_client, sign_in
-):
+def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(db_session, clock, new_client, sign_in):
     story = Story(db_session, clock, new_client, sign_in)
     answers = full_answers(
         initiative={"kind": "extension", "ends_on": "2021-12-31"},
@@ -502,9 +445,7 @@ def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(
 
 
 def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
-    initiative_services.start_initiative(
-        db_session, actor=ledger.office, initiative_id=ledger.initiative.id
-    )
+    initiative_services.start_initiative(db_session, actor=ledger.office, initiative_id=ledger.initiative.id)
 
     revise(db_session, ledger.application, REJECTION)
 
@@ -514,8 +455,6 @@ def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
 def test_an_imported_grant_cannot_be_revised(db_session, ledger):
     grant = EarlierGrant("Steget", "Älvby kommun", {2016: KR}, date(2016, 1, 1), date(2016, 12, 31))
     case = register.open_case(db_session, actor=ledger.office, heading="Steget")
-    imported = initiative_services.import_initiative(
-        db_session, actor=None, grant=grant, case_id=case.id
-    )
+    imported = initiative_services.import_initiative(db_session, actor=None, grant=grant, case_id=case.id)
 
     assert_refused(db_session, imported.application, REJECTION, "revision.moved_in")

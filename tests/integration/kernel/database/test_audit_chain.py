@@ -22,9 +22,7 @@ class Thing:
 
 def record_entries(session, *sentences):
     for sentence in sentences:
-        audit_log.record(
-            session, actor=None, action="x", subject=Thing(), sentence=sentence, å=[1, 2]
-        )
+        audit_log.record(session, actor=None, action="x", subject=Thing(), sentence=sentence, å=[1, 2])
     session.commit()
 
 
@@ -64,10 +62,7 @@ CHANGES = {
     "a detail": ("""UPDATE audit_entry SET details = '{"å": [1]}' WHERE id = :id""", "är ändrad"),
     "a moment": ("UPDATE audit_entry SET at = '2001-01-01 00:00:00' WHERE id = :id", "är ändrad"),
     "who": ("UPDATE audit_entry SET actor_name = 'Någon' WHERE id = :id", "är ändrad sedan"),
-    "removed": (
-        "DELETE FROM audit_entry WHERE id = :id",
-        "är borttagen sedan kontrollsumman beräknades",
-    ),
+    "removed": ("DELETE FROM audit_entry WHERE id = :id", "är borttagen sedan kontrollsumman beräknades"),
 }
 
 
@@ -130,10 +125,7 @@ def test_seals_and_checks_cannot_be_changed_by_plain_sql(db_session, entry_ids):
     audit_chain.save_report(db_session, audit_chain.verify(db_session))
     db_session.commit()
     for table in (AuditSeal, AuditCheck):
-        for statement in (
-            f"UPDATE {table.__tablename__} SET id = id + 1",
-            f"DELETE FROM {table.__tablename__}",
-        ):
+        for statement in (f"UPDATE {table.__tablename__} SET id = id + 1", f"DELETE FROM {table.__tablename__}"):
             with pytest.raises(Exception, match="append-only"):
                 db_session.execute(text(statement))
             db_session.rollback()
@@ -171,9 +163,7 @@ def test_dropped_table_is_reported_but_added_column_is_not(db_session, entry_ids
         db_session.add(seal)
         db_session.flush()
 
-    assert list_findings(db_session) == [
-        ("no_such_table", "Tabellen har en kontrollsumma men finns inte längre.")
-    ]
+    assert list_findings(db_session) == [("no_such_table", "Tabellen har en kontrollsumma men finns inte längre.")]
 
 
 def test_the_worker_seals_every_few_minutes(db_session, clock):
@@ -181,10 +171,7 @@ def test_the_worker_seals_every_few_minutes(db_session, clock):
     audit_chain.seal_if_due(db_session)
     record_entries(db_session, "två")
     audit_chain.seal_if_due(db_session)
-    assert (audit_chain.count_unsealed(db_session), audit_chain.get_head(db_session).number) == (
-        1,
-        1,
-    )
+    assert (audit_chain.count_unsealed(db_session), audit_chain.get_head(db_session).number) == (1, 1)
 
     clock.move(minutes=5)
     audit_chain.seal_if_due(db_session)
@@ -227,26 +214,20 @@ def test_nightly_check_is_stored_once_per_night(db_session, entry_ids, clock):
         audit_chain.run_nightly_check()
 
     stored_checks = db_session.scalars(select(AuditCheck).order_by(AuditCheck.id)).all()
-    hours = [
-        check.checked_at.astimezone(audit_chain.clock.STOCKHOLM).hour for check in stored_checks
-    ]
+    hours = [check.checked_at.astimezone(audit_chain.clock.STOCKHOLM).hour for check in stored_checks]
     assert hours == [23, 2]
     assert stored_checks[1].seal_sha256 == audit_chain.get_head(db_session).sha256
     assert stored_checks[1].findings == []
 
 
 def test_nightly_finding_is_stored_with_its_location(db_session, entry_ids, clock):
-    tampering.execute(
-        db_session, "UPDATE audit_entry SET action = 'y' WHERE id = :id", id=entry_ids[0]
-    )
+    tampering.execute(db_session, "UPDATE audit_entry SET action = 'y' WHERE id = :id", id=entry_ids[0])
     audit_chain.run_nightly_check()
 
     [[place, sentence]] = audit_chain.get_last_check(db_session).findings
 
     assert place == f"audit_entry {entry_ids[0]}"
-    assert sentence.startswith(
-        "Raden är ändrad sedan kontrollsumman beräknades 2017-02-15 kl. 12.00"
-    )
+    assert sentence.startswith("Raden är ändrad sedan kontrollsumman beräknades 2017-02-15 kl. 12.00")
 
 
 @pytest.fixture
@@ -258,9 +239,7 @@ def subscribe_verifier():
 
 
 def test_what_packages_verify_is_part_of_the_report(db_session, subscribe_verifier):
-    subscribe_verifier(
-        lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))]
-    )
+    subscribe_verifier(lambda _session: [Verification("3 underskrifter", (Finding("x 1", "Fel."),))])
 
     report = audit_chain.verify(db_session)
 
@@ -294,12 +273,8 @@ def test_the_command_says_what_it_looked_at_and_shows_the_head(app, db_session, 
     assert verify_run.exit_code == 0, verify_run.output
     assert "  6 rader med kontrollsumma i 1 tabell" in verify_run.output
     assert "Allt är som det lämnades." in verify_run.output
-    assert verify_run.output.strip().endswith(
-        f"Kontrollsumma 2, 2017-02-15 kl. 13.00: {head.sha256}"
-    )
-    assert (
-        run_audit_command(app, "head").output.strip() == verify_run.output.strip().splitlines()[-1]
-    )
+    assert verify_run.output.strip().endswith(f"Kontrollsumma 2, 2017-02-15 kl. 13.00: {head.sha256}")
+    assert run_audit_command(app, "head").output.strip() == verify_run.output.strip().splitlines()[-1]
     assert run_audit_command(app, "verify", "--head", head.sha256.upper()).exit_code == 0
     on_paper = f"{head.sha256[:32]}\n{head.sha256[32:40]} {head.sha256[40:]}"
     assert run_audit_command(app, "verify", "--head", on_paper).exit_code == 0
@@ -342,8 +317,6 @@ def test_the_hash_of_a_row_is_the_same_on_both_databases(db_session, clock):
     record_entries(db_session, "Åsa sa ”ja”")
     table, columns = audit_chain.SEALED_TABLES["audit_entry"]
 
-    [(_, digest)] = audit_chain.hash_rows(
-        db_session, table, [name for name in columns if name != "id"]
-    )
+    [(_, digest)] = audit_chain.hash_rows(db_session, table, [name for name in columns if name != "id"])
 
     assert digest.hex() == ("419149d7e9f3aec7513a55d7c227676cbd39b09aa5dbae8123e3cc78d35cb22d")

@@ -37,10 +37,7 @@ MACHINE: StateMachine[State, Event, Facts] = StateMachine(
     State.OPEN,
     [
         Transition(
-            State.OPEN,
-            Event.CLOSE,
-            State.CLOSED,
-            (lambda facts: None if facts.finished else "thing.unfinished",),
+            State.OPEN, Event.CLOSE, State.CLOSED, (lambda facts: None if facts.finished else "thing.unfinished",)
         )
     ],
 )
@@ -117,9 +114,7 @@ def test_events_are_read_newest_first_and_changes_oldest_first(db_session, actor
     entries = audit_log.list_entries(db_session, Thing(), limit=3)
 
     assert [event.sentence for event in entries] == ["stängde ärendet", "tre", "två"]
-    assert [change.event for change in audit_log.list_state_changes(db_session, Thing())] == [
-        "close"
-    ]
+    assert [change.event for change in audit_log.list_state_changes(db_session, Thing())] == ["close"]
 
 
 @pytest.mark.parametrize("table", [AuditEntry, StateChange])

@@ -77,9 +77,7 @@ def test_the_id_of_a_removed_person_is_never_given_again(db_session):
     db_session.delete(mistake)
     db_session.flush()
 
-    new_people = [
-        Person(given_name=name, family_name="Ek", sort_key=name) for name in ("Vera", "Ylva")
-    ]
+    new_people = [Person(given_name=name, family_name="Ek", sort_key=name) for name in ("Vera", "Ylva")]
     db_session.add_all(new_people)
     db_session.flush()
 

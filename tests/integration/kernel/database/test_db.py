@@ -94,9 +94,7 @@ def test_a_reading_session_takes_no_write_lock(app):
         writer.rollback()
 
 
-@pytest.mark.parametrize(
-    ("read_only", "expected_calls"), [(True, ["one"]), (False, ["one", "two"])]
-)
+@pytest.mark.parametrize(("read_only", "expected_calls"), [(True, ["one"]), (False, ["one", "two"])])
 def test_memoize_caches_only_in_read_only_sessions(app, read_only, expected_calls):
     answers, calls = iter(["one", "two"]), []
 

@@ -11,8 +11,7 @@ from app.association.organisation.queries import get_charter
 
 SETTINGS = "/forbundet/installningar"
 WAITING_FOR_LOCK = text(
-    "SELECT count(*) FROM pg_stat_activity "
-    "WHERE wait_event_type = 'Lock' AND datname = current_database()"
+    "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()"
 )
 TIMEOUT = 20  # seconds; reached only when the test fails
 
@@ -24,9 +23,7 @@ def is_anybody_blocked(engine) -> bool:
         return bool(connection.scalar(WAITING_FOR_LOCK))
 
 
-def test_two_who_save_different_settings_at_once_keep_both(
-    app, db_session, world, as_user, monkeypatch
-):
+def test_two_who_save_different_settings_at_once_keep_both(app, db_session, world, as_user, monkeypatch):
     first, second = as_user(world.director), as_user(world.director)
     base = {"summons_days": "8", "attestation_days": "15"}
     first.post(SETTINGS, data=first.get(SETTINGS).form() | base)

@@ -64,9 +64,7 @@ def fail_disk_writes(monkeypatch, error_number):
         (errno.EACCES, "kan inte spara på sin disk", "Programmet får inte läsa eller skriva där."),
     ],
 )
-def test_disk_error_details_are_shown_only_to_the_office(
-    app_with_test_views, monkeypatch, number, everybody, office
-):
+def test_disk_error_details_are_shown_only_to_the_office(app_with_test_views, monkeypatch, number, everybody, office):
     with app_with_test_views.app_context():
         pages = {}
         for role in (Role.DIRECTOR, Role.REGULAR):
@@ -159,9 +157,7 @@ def test_what_people_wrote_does_not_follow_a_fault_into_the_log(app_with_test_vi
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_database_with_unsuitable_encoding_is_refused_on_connect(encoding):
     name = f"klubba_{encoding}_{os.environ.get('PYTEST_XDIST_WORKER', 'main')}".lower()
-    engine = db.make_engine(
-        create_postgresql(name, f"ENCODING '{encoding}' LOCALE 'C' TEMPLATE template0")
-    )
+    engine = db.make_engine(create_postgresql(name, f"ENCODING '{encoding}' LOCALE 'C' TEMPLATE template0"))
     with pytest.raises(OperationalError) as refused:
         engine.connect()
     engine.dispose()

@@ -31,13 +31,9 @@ def run_check_command(app, *arguments):
 
 
 def test_one_stopped_component_fails_the_command(app, limit_checks):
-    limit_checks(
-        lambda: [CheckResult("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")]
-    )
+    limit_checks(lambda: [CheckResult("Disk", HealthState.WARNING, "Lite plats.", "Ta bort något.")])
     warned = run_check_command(app)
-    limit_checks(
-        lambda: [CheckResult("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")]
-    )
+    limit_checks(lambda: [CheckResult("Disk", HealthState.STOPPED, "Ingen plats.", "Ta bort något.")])
     stopped = run_check_command(app, "--json")
 
     assert warned.exit_code == 0
@@ -45,14 +41,7 @@ def test_one_stopped_component_fails_the_command(app, limit_checks):
     assert stopped.exit_code == 1
     assert json.loads(stopped.output) == {
         "ok": False,
-        "conditions": [
-            {
-                "part": "Disk",
-                "state": "stopp",
-                "sentence": "Ingen plats.",
-                "advice": "Ta bort något.",
-            }
-        ],
+        "conditions": [{"part": "Disk", "state": "stopp", "sentence": "Ingen plats.", "advice": "Ta bort något."}],
     }
 
 
@@ -83,19 +72,11 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, limit_checks):
 @pytest.fixture
 def local_checks_only(limit_checks):
     """Run only the checks that contact no other machine."""
-    limit_checks(
-        checks.check_database,
-        checks.check_files,
-        checks.check_disk,
-        checks.check_clock,
-        schema.check_health,
-    )
+    limit_checks(checks.check_database, checks.check_files, checks.check_disk, checks.check_clock, schema.check_health)
 
 
 @pytest.mark.libreoffice  # a new application checks for it too
-def test_missing_database_is_not_created_and_other_checks_still_run(
-    make_app, local_checks_only, tmp_path
-):
+def test_missing_database_is_not_created_and_other_checks_still_run(make_app, local_checks_only, tmp_path):
     file = tmp_path / "borta.sqlite3"
     check_run = run_check_command(make_app(database_url=f"sqlite:///{file}"))
 
@@ -170,9 +151,7 @@ def test_a_folder_where_nobody_may_write_stops_what_is_saved(make_app, local_che
 
 @pytest.mark.sqlite_only
 @pytest.mark.parametrize(("version", "is_affected"), [((3, 40, 1), True), ((3, 51, 3), False)])
-def test_an_sqlite_with_the_wal_reset_bug_is_mentioned(
-    db_session, monkeypatch, version, is_affected
-):
+def test_an_sqlite_with_the_wal_reset_bug_is_mentioned(db_session, monkeypatch, version, is_affected):
     with checks.read_only_session() as session:
         monkeypatch.setattr(session.connection().dialect, "server_version_info", version)
 

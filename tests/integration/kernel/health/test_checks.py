@@ -81,11 +81,7 @@ def silent_port():
         ((200, b"<h1>Parkerad</h1>", {}), HealthState.STOPPED, "Något annat än Klubba"),
         ((404, b"", {}), HealthState.STOPPED, "Något annat än Klubba"),
         ((503, b"", {}), HealthState.STOPPED, "webben är stängd"),
-        (
-            (301, b"", {"Location": "https://ny.example/"}),
-            HealthState.WARNING,
-            "https://ny.example/",
-        ),
+        ((301, b"", {"Location": "https://ny.example/"}), HealthState.WARNING, "https://ny.example/"),
     ],
 )
 def test_the_public_address_is_asked_as_a_visitor_would(ask, answer, state, words):
@@ -145,19 +141,13 @@ def test_a_clock_that_goes_wrong_is_seen_by_the_answer(ask):
 @pytest.mark.parametrize(
     ("installed", "state", "packages"),
     [
-        (
-            None,
-            HealthState.STOPPED,
-            "writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui.",
-        ),
+        (None, HealthState.STOPPED, "writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui."),
         (("calc",), HealthState.STOPPED, "libreoffice-writer-nogui libreoffice-impress-nogui."),
         (("writer",), HealthState.WARNING, "libreoffice-calc-nogui libreoffice-impress-nogui."),
         (("writer", "calc", "impress"), HealthState.OK, ""),
     ],
 )
-def test_the_packages_of_libreoffice_that_are_missing_are_named(
-    ask, tmp_path, installed, state, packages
-):
+def test_the_packages_of_libreoffice_that_are_missing_are_named(ask, tmp_path, installed, state, packages):
     """The folders are laid out as Debian's packages do it."""
     program = tmp_path / "libreoffice" / "program" / "soffice"
     registry = tmp_path / "libreoffice" / "share" / "registry"

@@ -26,10 +26,7 @@ def test_a_signed_in_person_also_gets_the_health_page(client, sign_in):
 def get_plain_and_strict_health(client):
     """Return status, first line and number of problems, of the plain and the strict page."""
     responses = [client.get(path) for path in ("/halsa", "/halsa?strikt")]
-    return [
-        (response.status_code, response.text.split()[0], response.text.count("\n") - 1)
-        for response in responses
-    ]
+    return [(response.status_code, response.text.split()[0], response.text.count("\n") - 1) for response in responses]
 
 
 def test_a_silent_worker_fails_the_strict_check(client, db_session, clock):

@@ -31,12 +31,7 @@ def app_with_test_views(make_app) -> Flask:
     app = make_app()
     app.add_url_rule("/bar", "bar", lambda: plain("naken vy"))
     app.add_url_rule("/sluten", "shut", requires(CHAIR_ONLY)(lambda: plain(require_actor().name)))
-    app.add_url_rule(
-        "/skriv",
-        "write",
-        requires(SIGNED_IN)(lambda: plain(request.form["text"])),
-        methods=["POST"],
-    )
+    app.add_url_rule("/skriv", "write", requires(SIGNED_IN)(lambda: plain(request.form["text"])), methods=["POST"])
 
     @requires(OWN)
     def own(name: str) -> Response:

@@ -43,16 +43,8 @@ def test_the_error_page_the_header_and_the_log_share_an_id(make_app, caplog, mon
     at, level, _, entry = ENTRY.fullmatch(first).groups()
     assert abs(datetime.now(UTC) - datetime.fromisoformat(at)) < timedelta(minutes=5)
     assert level == "ERROR"
-    assert entry.split()[:4] == [
-        f"request={request_id}",
-        "method=GET",
-        "route=/prov/<code>",
-        f"user={actor.user_id}",
-    ]
-    assert rest[-2:] == [
-        "    ValueError: /prov/<code> [maskat]",
-        "    [maskat] [maskat: personnummer]",
-    ]
+    assert entry.split()[:4] == [f"request={request_id}", "method=GET", "route=/prov/<code>", f"user={actor.user_id}"]
+    assert rest[-2:] == ["    ValueError: /prov/<code> [maskat]", "    [maskat] [maskat: personnummer]"]
 
 
 def test_gunicorn_writes_the_same_format_without_the_address(capsys, monkeypatch):

@@ -55,10 +55,7 @@ def test_submenu_is_shown_on_list_pages_only(client, db_session, sign_in):
 def test_user_menu_depends_on_the_role(client, db_session, sign_in):
     create_world(db_session, logins=False)
     sign_in(client, Role.REGULAR)
-    assert list(read_nav_links(client.get("/oversikt"), "Min meny")) == [
-        "Mitt konto",
-        "Publika sidor",
-    ]
+    assert list(read_nav_links(client.get("/oversikt"), "Min meny")) == ["Mitt konto", "Publika sidor"]
 
     sign_in(client, Role.DIRECTOR)
     director_links = ["Mitt konto", "Förbundet", "Importera", "Publika sidor"]

@@ -29,9 +29,7 @@ def browser(make_app):
 def post_without_token(browser, **headers):
     """Send a form whose token is gone."""
     http_headers = {name.replace("_", "-"): value for name, value in headers.items()}
-    return browser.post(
-        "/skriv", data={"text": "Långt stycke"}, headers=http_headers, without_token=True
-    )
+    return browser.post("/skriv", data={"text": "Långt stycke"}, headers=http_headers, without_token=True)
 
 
 @pytest.mark.parametrize(
@@ -84,11 +82,7 @@ def test_an_honest_person_with_an_old_page_keeps_the_text(browser, headers):
 
 @pytest.mark.parametrize(
     "passed_on",
-    [
-        {},
-        {"X-Forwarded-Proto": "https"},
-        {"X-Forwarded-Proto": "https", "X-Forwarded-Host": "klubba.example"},
-    ],
+    [{}, {"X-Forwarded-Proto": "https"}, {"X-Forwarded-Proto": "https", "X-Forwarded-Host": "klubba.example"}],
 )
 @pytest.mark.parametrize("site", [{}, {"Sec-Fetch-Site": "same-origin"}])
 def test_a_proxy_that_hides_the_address_stops_no_login(browser, passed_on, site):

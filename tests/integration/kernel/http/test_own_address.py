@@ -76,17 +76,10 @@ def test_base_url_is_learned_from_the_office_but_never_from_localhost(make_app_w
 
     save_as(web, Role.DIRECTOR)
     assert (
-        load_base_url(web)
-        == load_base_url(worker)
-        == load_base_url(make_app_without_url())
-        == "https://klubba.example"
+        load_base_url(web) == load_base_url(worker) == load_base_url(make_app_without_url()) == "https://klubba.example"
     )
     with web.app_context():
-        advice = [
-            problem.advice
-            for problem in startup.find_problems(settings())
-            if problem.name == "KLUBBA_URL"
-        ]
+        advice = [problem.advice for problem in startup.find_problems(settings()) if problem.name == "KLUBBA_URL"]
     assert advice == ["Skriv KLUBBA_URL=https://klubba.example om det är rätt adress."]
 
 

@@ -53,10 +53,7 @@ def app_with_failing_views(make_app) -> Flask:
 
     app.add_url_rule("/fel/<name>", "trouble", trouble, methods=["GET", "POST"])
     app.add_url_rule(
-        "/bara-post",
-        "only_post",
-        requires(PUBLIC)(lambda: Response("x", mimetype="text/plain")),
-        methods=["POST"],
+        "/bara-post", "only_post", requires(PUBLIC)(lambda: Response("x", mimetype="text/plain")), methods=["POST"]
     )
     app.add_url_rule("/sparat", "saved", requires(PUBLIC)(lambda: web.autosave_ok(version=3)))
     return app
@@ -75,9 +72,7 @@ def app_with_failing_views(make_app) -> Flask:
 def test_url_case_and_trailing_slash_are_redirected(browser, typed_url, canonical_url):
     response = browser.get(typed_url)
 
-    assert (response.status_code, response.location) == (
-        (301, canonical_url) if canonical_url else (404, None)
-    )
+    assert (response.status_code, response.location) == ((301, canonical_url) if canonical_url else (404, None))
 
 
 @pytest.fixture
@@ -235,9 +230,7 @@ def test_a_multipart_form_with_many_rows_is_taken(browser):
     part = '--y\r\nContent-Disposition: form-data; name="rad-{}"\r\n\r\n{}\r\n'
     rows = "".join(part.format(number, "x" * 200) for number in range(3000)) + "--y--\r\n"
 
-    answer = browser.post(
-        "/bara-post", data=rows.encode(), content_type="multipart/form-data; boundary=y"
-    )
+    answer = browser.post("/bara-post", data=rows.encode(), content_type="multipart/form-data; boundary=y")
 
     assert answer.status_code == 200
 
@@ -254,8 +247,7 @@ def test_a_download_keeps_its_swedish_name(app_with_failing_views):
         answer = web.download(b"x", filename='Kallelse "åäö".docx', media_type="application/x")
 
     assert answer.headers["Content-Disposition"] == (
-        'attachment; filename="Kallelse aao.docx"; '
-        "filename*=UTF-8''Kallelse%20%22%C3%A5%C3%A4%C3%B6%22.docx"
+        "attachment; filename=\"Kallelse aao.docx\"; filename*=UTF-8''Kallelse%20%22%C3%A5%C3%A4%C3%B6%22.docx"
     )
 
 

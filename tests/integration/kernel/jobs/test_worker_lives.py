@@ -54,15 +54,7 @@ def test_never_started_worker_is_reported_once_there_is_work(db_session, clock):
 
 
 def test_check_interval_backs_off_while_a_component_is_stopped():
-    assert [heartbeat.minutes_until_next_check(rounds) for rounds in range(7)] == [
-        15,
-        1,
-        2,
-        4,
-        8,
-        15,
-        15,
-    ]
+    assert [heartbeat.minutes_until_next_check(rounds) for rounds in range(7)] == [15, 1, 2, 4, 8, 15, 15]
 
 
 def test_throttled_task_is_skipped_within_its_interval(db_session):

@@ -51,9 +51,7 @@ def test_bad_login_refused_sender_and_down_server_are_reported(app, check_mail_w
     assert "tar inte emot förbindelser" in gone.sentence
 
 
-def test_postponed_emails_give_a_warning_despite_a_healthy_server(
-    app, db_session, check_mail_with, tmp_path
-):
+def test_postponed_emails_give_a_warning_despite_a_healthy_server(app, db_session, check_mail_with, tmp_path):
     """The worker may have been started before the settings were mended."""
     outbox.queue_mail(
         db_session,
@@ -64,9 +62,7 @@ def test_postponed_emails_give_a_warning_despite_a_healthy_server(
         subject_id=1,
     )
     db_session.flush()
-    outbox.postpone(
-        db_session, "Servern kräver inloggning.", until=clock.now() + timedelta(minutes=5)
-    )
+    outbox.postpone(db_session, "Servern kräver inloggning.", until=clock.now() + timedelta(minutes=5))
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
         health = check_mail_with(build_smtp_settings(app, box))

@@ -41,9 +41,7 @@ def deliver(settings, mailer=None):
 
 
 @pytest.mark.parametrize("mechanism", ["PLAIN", "LOGIN"])
-def test_a_name_and_a_password_with_swedish_letters_are_let_in(
-    app, reload_email, tmp_path, clock, mechanism
-):
+def test_a_name_and_a_password_with_swedish_letters_are_let_in(app, reload_email, tmp_path, clock, mechanism):
     others = {"PLAIN", "LOGIN"} - {mechanism}
     with smtp.serving(tmp_path, security="starttls", auth_exclude_mechanism=others) as box:
         box.login = ("förbundet".encode(), "blåbärsö €".encode())
@@ -85,13 +83,9 @@ class TestTokens:
             yield office
 
     def settings(self, app, box, office, **oauth):
-        return build_smtp_settings(
-            app, box, smtp_username=MAILBOX, smtp_oauth=replace(office.settings, **oauth)
-        )
+        return build_smtp_settings(app, box, smtp_username=MAILBOX, smtp_oauth=replace(office.settings, **oauth))
 
-    def test_token_is_reused_until_it_expires(
-        self, app, reload_email, db_session, box, office, clock
-    ):
+    def test_token_is_reused_until_it_expires(self, app, reload_email, db_session, box, office, clock):
         settings = self.settings(app, box, office)
         mailer = create_mailer(settings)
         deliver(settings, mailer)
@@ -101,14 +95,7 @@ class TestTokens:
 
         for minutes, fetched in ((50, 1), (6, 2)):
             clock.move(minutes=minutes)
-            queue_mail(
-                db_session,
-                recipient="bo@example.se",
-                heading="x",
-                body="x",
-                subject_type="x",
-                subject_id=1,
-            )
+            queue_mail(db_session, recipient="bo@example.se", heading="x", body="x", subject_type="x", subject_id=1)
             db_session.commit()
             deliver(settings, mailer)
             assert len(office.asked) == fetched
@@ -159,9 +146,7 @@ class TestTokens:
         assert "Kontrollera SMTP_OAUTH_TOKEN_URL" in reload_email().last_error
 
 
-def test_a_server_that_has_ended_passwords_gets_the_advice_to_use_oauth(
-    app, reload_email, tmp_path
-):
+def test_a_server_that_has_ended_passwords_gets_the_advice_to_use_oauth(app, reload_email, tmp_path):
     reply = "550 5.7.30 Basic authentication is not supported for Client Submission"
 
     def refuse(*_arguments):

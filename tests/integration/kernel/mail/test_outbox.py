@@ -58,9 +58,7 @@ def test_mail_of_a_rolled_back_transaction_never_leaves(app, db_session, tmp_pat
 def test_a_queued_mail_arrives_whole_and_once(app, db_session, tmp_path, security, clock):
     sha256 = get_storage().put(b"%PDF-1.7 bytes")
     attachment = {"sha256": sha256, "filename": "Kallelse åäö.pdf", "media_type": "application/pdf"}
-    message = queue_email(
-        db_session, calendar=CALENDAR, calendar_method="REQUEST", attachments=[attachment]
-    )
+    message = queue_email(db_session, calendar=CALENDAR, calendar_method="REQUEST", attachments=[attachment])
     db_session.commit()
     with smtp.serving(tmp_path, security=security) as box:
         settings = build_smtp_settings(app, box, security)
@@ -83,9 +81,7 @@ def test_a_queued_mail_arrives_whole_and_once(app, db_session, tmp_path, securit
 
 
 @pytest.mark.parametrize("security", ["starttls", "tls"])
-def test_a_server_with_a_strangers_certificate_gets_nothing(
-    app, db_session, tmp_path, security, clock
-):
+def test_a_server_with_a_strangers_certificate_gets_nothing(app, db_session, tmp_path, security, clock):
     queue_email(db_session)
     db_session.commit()
     (tmp_path / "other").mkdir()
@@ -120,9 +116,7 @@ def test_a_server_without_tls_gets_nothing_when_tls_is_asked_for(app, db_session
     assert "STARTTLS" in reload_messages(db_session)[0].last_error
 
 
-def test_mail_waits_while_the_server_is_down_and_leaves_when_it_is_back(
-    app, db_session, tmp_path, clock
-):
+def test_mail_waits_while_the_server_is_down_and_leaves_when_it_is_back(app, db_session, tmp_path, clock):
     queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
@@ -160,9 +154,7 @@ def test_a_mail_that_is_always_put_off_is_given_up_and_says_why(app, db_session,
 
 
 def test_one_refused_mail_does_not_hold_the_others_up(app, db_session, tmp_path, clock):
-    queue_email(
-        db_session, attachments=[{"sha256": "0" * 64, "filename": "x", "media_type": "a/b"}]
-    )
+    queue_email(db_session, attachments=[{"sha256": "0" * 64, "filename": "x", "media_type": "a/b"}])
     second = queue_email(db_session)
     db_session.commit()
     with smtp.serving(tmp_path, security="none") as box:
@@ -326,9 +318,7 @@ def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_se
     monkeypatch.setattr(worker, "SHUTDOWN_GRACE", 0.2)
     with smtp.silent_server() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
-        working = threading.Thread(
-            target=worker.run_until, args=(stop, app, settings), kwargs={"pause": 0.01}
-        )
+        working = threading.Thread(target=worker.run_until, args=(stop, app, settings), kwargs={"pause": 0.01})
         working.start()
         assert periodic_ran.wait(STARTUP_TIMEOUT)
         assert long_job_ran.wait(STARTUP_TIMEOUT)
@@ -339,11 +329,7 @@ def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_se
 
 
 def test_the_mails_about_one_thing_are_listed_in_order(db_session):
-    first, _, third = (
-        queue_email(db_session),
-        queue_email(db_session, subject_id=2),
-        queue_email(db_session),
-    )
+    first, _, third = (queue_email(db_session), queue_email(db_session, subject_id=2), queue_email(db_session))
 
     messages = outbox.messages_about(db_session, subject_type="x", subject_id=1)
 

@@ -111,9 +111,7 @@ def test_unacknowledged_email_is_retried_once_then_marked_uncertain(app, emails,
         ("554 Nej", "tar inte emot e-post till siv@example.se"),
     ],
 )
-def test_rejected_recipient_fails_at_once_without_blocking_others(
-    app, emails, tmp_path, clock, answer, expected_error
-):
+def test_rejected_recipient_fails_at_once_without_blocking_others(app, emails, tmp_path, clock, answer, expected_error):
     emails.queue("siv@example.se", "bo@example.se")
     with smtp.serving(tmp_path, security="none") as box:
         box.refuses["siv@example.se"] = answer
@@ -193,10 +191,7 @@ def test_oversized_email_error_gives_both_sizes(app, emails, tmp_path, clock):
     with smtp.serving(tmp_path, security="none", data_size_limit=1_000_000) as box:
         deliver_all(build_smtp_settings(app, box, "none"))
 
-    assert (
-        "2,1 MB med bilagor, och e-postservern tar emot högst 1,0 MB"
-        in next(iter(emails)).last_error
-    )
+    assert "2,1 MB med bilagor, och e-postservern tar emot högst 1,0 MB" in next(iter(emails)).last_error
 
 
 @pytest.mark.parametrize(

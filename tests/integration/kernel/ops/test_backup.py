@@ -47,9 +47,7 @@ def test_a_backup_comes_back_whole_and_verified(app_with_files, tmp_path, databa
 
 
 @pytest.mark.slow
-def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(
-    app_with_files, tmp_path, database_kind
-):
+def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(app_with_files, tmp_path, database_kind):
     stop, written = threading.Event(), []
 
     def write():
@@ -93,9 +91,7 @@ def back_up_and_die(settings, target, at):
 @pytest.mark.slow
 @pytest.mark.parametrize("at", ["_read_newest_seal", "_digest"])
 def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(app_with_files, tmp_path, at):
-    process = processes.run(
-        back_up_and_die, app_with_files.extensions["settings"], tmp_path / "kopia", at
-    )
+    process = processes.run(back_up_and_die, app_with_files.extensions["settings"], tmp_path / "kopia", at)
 
     assert process.returncode == -signal.SIGKILL
     (leftover,) = tmp_path.iterdir()
@@ -108,9 +104,7 @@ def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(app_with_file
 def test_a_failing_backup_cleans_up(app_with_files, tmp_path, monkeypatch):
     monkeypatch.setattr(backup, "_read_newest_seal", lambda _connection: 1 / 0)
     with app_with_files.app_context(), pytest.raises(ZeroDivisionError):
-        backup.create_backup(
-            db.engine(), app_with_files.extensions["settings"].storage_dir, tmp_path / "kopia"
-        )
+        backup.create_backup(db.engine(), app_with_files.extensions["settings"].storage_dir, tmp_path / "kopia")
 
     assert list(tmp_path.iterdir()) == []
 
@@ -220,9 +214,7 @@ def test_missing_database_is_reported_and_not_created(tmp_path):
         (("KLUBBA_HOME",), "Säkerhetskopian ligger i"),
     ],
 )
-def test_backup_warns_when_its_sources_are_not_configured(
-    app_with_files, tmp_path, set_variables, expected_output
-):
+def test_backup_warns_when_its_sources_are_not_configured(app_with_files, tmp_path, set_variables, expected_output):
     settings = replace(app_with_files.extensions["settings"], given=frozenset(set_variables))
     started_by_a_timer = create_app(settings)
 
@@ -246,10 +238,7 @@ def test_disk_error_is_reported_and_leaves_no_partial_backup(app_with_files, tmp
 def test_a_backup_is_for_its_owner_only(app_with_files, tmp_path):
     run(app_with_files, "backup", tmp_path / "kopia")
 
-    modes = {
-        path.stat().st_mode & 0o777
-        for path in (tmp_path / "kopia", *(tmp_path / "kopia").rglob("*"))
-    }
+    modes = {path.stat().st_mode & 0o777 for path in (tmp_path / "kopia", *(tmp_path / "kopia").rglob("*"))}
     assert modes == {0o700, 0o600}
 
 

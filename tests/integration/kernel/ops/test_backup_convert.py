@@ -58,15 +58,9 @@ def test_db_copy_transfers_all_rows_and_leaves_a_working_database(stamped_app, t
     assert "Allt är som det lämnades." in copy_run.output
     assert schema_of(target_app) == migrated
     engines = [app.extensions["engine"] for app in (stamped_app, target_app)]
-    assert backup_convert.fingerprint_tables(engines[0]) == backup_convert.fingerprint_tables(
-        engines[1]
-    )
+    assert backup_convert.fingerprint_tables(engines[0]) == backup_convert.fingerprint_tables(engines[1])
     with target_app.app_context(), db.new_session() as session:
-        assert not [
-            body
-            for body in session.scalars(text("SELECT body FROM outbox_message"))
-            if "kkk" in body
-        ]
+        assert not [body for body in session.scalars(text("SELECT body FROM outbox_message")) if "kkk" in body]
         store(session, 11)  # the series of numbers go on where they were
         session.commit()
         assert session.scalar(select(func.count()).select_from(FileVersion)) == 11
@@ -74,9 +68,7 @@ def test_db_copy_transfers_all_rows_and_leaves_a_working_database(stamped_app, t
             session.execute(text("UPDATE audit_entry SET sentence = ''"))
 
 
-def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
-    stamped_app, target_app, monkeypatch
-):
+def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(stamped_app, target_app, monkeypatch):
     copied = backup_convert._copy_table
 
     def slowly(reading, writing, table):
@@ -99,9 +91,7 @@ def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
     assert "är inte tom" in again.output
 
 
-def test_sqlite_backup_can_be_restored_to_postgresql(
-    stamped_app, target_app, tmp_path, database_kind
-):
+def test_sqlite_backup_can_be_restored_to_postgresql(stamped_app, target_app, tmp_path, database_kind):
     run(stamped_app, "backup", tmp_path / "kopia")
 
     restore_run = run(target_app, "restore", tmp_path / "kopia", "--verify")

@@ -69,9 +69,7 @@ def test_a_restored_copy_that_was_tampered_with_before_the_backup_says_so(
     assert "FEL audit_entry " in done.output
 
 
-def test_a_restoring_that_was_cut_off_can_be_run_again(
-    app_with_files, tmp_path, database_kind, monkeypatch
-):
+def test_a_restoring_that_was_cut_off_can_be_run_again(app_with_files, tmp_path, database_kind, monkeypatch):
     run(app_with_files, "backup", tmp_path / "kopia")
 
     with empty_app(database_kind, tmp_path) as other:
@@ -86,9 +84,7 @@ def test_a_restoring_that_was_cut_off_can_be_run_again(
         assert done.exit_code == 0, done.output
 
 
-def test_files_of_others_are_never_mixed_with_those_of_a_backup(
-    app_with_files, tmp_path, database_kind
-):
+def test_files_of_others_are_never_mixed_with_those_of_a_backup(app_with_files, tmp_path, database_kind):
     run(app_with_files, "backup", tmp_path / "kopia")
 
     with empty_app(database_kind, tmp_path) as other:
@@ -110,9 +106,7 @@ def test_a_database_that_is_only_migrated_is_empty(app_with_files, tmp_path, dat
     assert restore_run.exit_code == 0, restore_run.output
 
 
-def test_word_templates_of_the_office_come_back(
-    app_with_files, tmp_path, database_kind, monkeypatch
-):
+def test_word_templates_of_the_office_come_back(app_with_files, tmp_path, database_kind, monkeypatch):
     template = tmp_path / "old" / "docs_templates" / "minutes" / "protokoll.docx"
     template.parent.mkdir(parents=True)
     template.write_bytes(b"restyled")
@@ -145,7 +139,4 @@ def test_verify_reports_a_different_secret_key(app_with_files, db_session, tmp_p
             assert secret_check.list_problems() == []
 
     assert restore_run.exit_code == 0
-    assert re.findall(r"^STOPP +(\S+):", restore_run.output, re.MULTILINE) == [
-        "Kodappar",
-        "E-post",
-    ]
+    assert re.findall(r"^STOPP +(\S+):", restore_run.output, re.MULTILINE) == ["Kodappar", "E-post"]

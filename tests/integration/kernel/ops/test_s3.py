@@ -76,9 +76,7 @@ def read_files(app):
 
 
 @pytest.mark.sqlite_only  # tests/server/test_nodes.py restores and backs up on PostgreSQL
-def test_an_association_moves_from_disk_to_s3_and_back(
-    app_with_files, tmp_path, database_kind, monkeypatch
-):
+def test_an_association_moves_from_disk_to_s3_and_back(app_with_files, tmp_path, database_kind, monkeypatch):
     assert run(app_with_files, "backup", tmp_path / "from-disk").exit_code == 0
 
     with empty_app(database_kind, tmp_path / "s3") as on_s3:

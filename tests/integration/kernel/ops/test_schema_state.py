@@ -59,9 +59,7 @@ def test_missing_trigger_changed_check_and_nullable_column_are_reported(app):
         connection.execute(text(f"DROP TRIGGER audit_entry_no_delete{on_table}"))
         expected_phrases = ["spärren audit_entry_no_delete saknas"]
         if postgresql:
-            connection.execute(
-                text("ALTER TABLE member_organisation ALTER COLUMN position DROP NOT NULL")
-            )
+            connection.execute(text("ALTER TABLE member_organisation ALTER COLUMN position DROP NOT NULL"))
             connection.execute(text("ALTER TABLE member_organisation ADD CHECK (name <> 'other')"))
             expected_phrases += [
                 "member_organisation.position får vara tom",

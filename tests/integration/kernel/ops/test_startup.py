@@ -72,11 +72,7 @@ def test_a_new_installation_is_refused_with_the_name_and_what_to_write(valid_env
 
 
 def test_all_problems_and_likely_misspellings_are_reported_together(valid_env):
-    incomplete_env = {
-        "KLUBBA_ENV": "prod",
-        "SECRET_KEY": "kort",
-        "DATABASE_URL": valid_env["DATABASE_URL"],
-    }
+    incomplete_env = {"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]}
     with pytest.raises(SettingsError) as refused:
         start_app({**incomplete_env, "KLUBBA_FILE": "/srv"})
 
@@ -104,9 +100,7 @@ def test_a_missing_secret_hides_no_other_fault():
 def test_an_installation_that_has_data_starts_and_is_warned(valid_env, app, db_session, caplog):
     people.make_association(db_session)
     db_session.commit()
-    start_app(
-        {"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]}
-    )
+    start_app({"KLUBBA_ENV": "prod", "SECRET_KEY": "kort", "DATABASE_URL": valid_env["DATABASE_URL"]})
 
     log_text = "\n".join(caplog.messages)
     assert "KLUBBA_URL saknas" in log_text
@@ -122,9 +116,7 @@ def test_a_database_that_does_not_answer_is_never_taken_for_a_new_installation(v
     start_app(broken)
 
 
-def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(
-    valid_env, caplog
-):
+def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_files(valid_env, caplog):
     start_app({**valid_env, "KLUBBA_URL": ""}, command="flask")
     without = {name: value for name, value in valid_env.items() if name != "DATABASE_URL"}
 
@@ -138,11 +130,7 @@ def test_a_command_may_prepare_a_new_installation_but_not_among_the_programs_fil
 def test_missing_or_invalid_mail_from_is_reported(valid_env):
     env = {**valid_env, "SMTP_HOST": "post.klubba.example"}
 
-    assert (
-        find_problem_names(env)
-        == find_problem_names({**env, "MAIL_FROM": "klubba"})
-        == {"MAIL_FROM"}
-    )
+    assert find_problem_names(env) == find_problem_names({**env, "MAIL_FROM": "klubba"}) == {"MAIL_FROM"}
     assert find_problem_names({**env, "MAIL_FROM": "Förbundet <klubba@förbund.example>"}) == set()
 
 

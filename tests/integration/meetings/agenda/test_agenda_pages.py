@@ -17,17 +17,11 @@ from tests.integration.meetings.agenda.samples import DAY, ITEM, item_form, item
 
 
 class TestAgenda:
-    def test_an_item_is_added_with_its_proposal_and_found_on_the_agenda(
-        self, office, db_session, meeting
-    ):
-        answer = office.post(
-            f"{DAY}/dagordning/nytt", data=ITEM | {"clauses-1": "att godkänna", "do": "save"}
-        )
+    def test_an_item_is_added_with_its_proposal_and_found_on_the_agenda(self, office, db_session, meeting):
+        answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"clauses-1": "att godkänna", "do": "save"})
 
         assert answer.status_code == 303
-        (item,) = [
-            i for i in agenda.load_agenda(db_session, meeting.id) if i.heading == "Budget 2018"
-        ]
+        (item,) = [i for i in agenda.load_agenda(db_session, meeting.id) if i.heading == "Budget 2018"]
         assert item.clauses == ("anslå", "godkänna")
         assert "5 Budget 2018" in office.get(f"{DAY}/dagordning").words
 
@@ -45,9 +39,7 @@ class TestAgenda:
         assert page.value("clauses-0") == ""
         assert page.form(path)["heading"] == "Budget 2018"
 
-    def test_rows_of_an_existing_item_change_on_its_page_before_saving(
-        self, office, db_session, seed
-    ):
+    def test_rows_of_an_existing_item_change_on_its_page_before_saving(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
 
         page = office.post(path, data=item_form(office, path) | {"do": "add"})
@@ -84,9 +76,7 @@ class TestAgenda:
         new_item_id = item_id(db_session, meeting, "5")
         assert response.location == f"{DAY}/dagordning?oppen={new_item_id}#arende-{new_item_id}"
 
-    def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(
-        self, office, db_session, director, seed
-    ):
+    def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(self, office, db_session, director, seed):
         sixth = agenda.load_agenda(db_session, seed.id)[5]
         register.close_case(db_session, actor=director, case_id=sixth.case_id)
         path = f"{DAY}/dagordning"
@@ -102,9 +92,7 @@ class TestAgenda:
         assert "0" in for_first
         assert str(seed.case_id) not in for_first
         assert str(sixth.case_id) not in for_first
-        assert str(sixth.case_id) in list_case_options(f"{path}/{sixth.id}"), (
-            "it stays where it was chosen"
-        )
+        assert str(sixth.case_id) in list_case_options(f"{path}/{sixth.id}"), "it stays where it was chosen"
 
     def test_autosave_gets_the_version_that_the_next_save_builds_on(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
@@ -133,9 +121,7 @@ class TestAgenda:
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         fields = {"heading": "", "background": "Ett", "planned_minutes": "0", "presenter": "Ada"}
 
-        response = office.post(
-            path, data=item_form(office, path) | fields, headers={"Accept": "application/json"}
-        )
+        response = office.post(path, data=item_form(office, path) | fields, headers={"Accept": "application/json"})
 
         assert [(error["name"], error["label"]) for error in response.json["wrong"]] == [
             ("heading", "Rubrik"),
@@ -163,16 +149,12 @@ class TestAgenda:
         assert len(items) == before + 1
         assert [row.background for row in items if row.heading == "Ny lokal"] == ["Därför"]
 
-    def test_edit_conflict_shows_both_texts_and_can_be_resubmitted(
-        self, office, as_user, world, db_session, seed
-    ):
+    def test_edit_conflict_shows_both_texts_and_can_be_resubmitted(self, office, as_user, world, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         colleague = as_user(world.administrator)
         own_form, colleague_form = item_form(office, path), item_form(colleague, path)
         own_form["planned_minutes"], colleague_form["planned_minutes"] = "10", "25"
-        colleague.post(
-            path, data=colleague_form | {"background": "Kollegans text", "clauses-0": "avslå"}
-        )
+        colleague.post(path, data=colleague_form | {"background": "Kollegans text", "clauses-0": "avslå"})
 
         page = office.post(path, data=own_form | {"background": "Min text", "do": "save"})
 
@@ -189,9 +171,7 @@ class TestAgenda:
         events = open_item(office, path).words.rpartition("Händelser")[2]
         assert "Kollegans text" in events
 
-    def test_history_shows_autosaved_texts_that_another_user_overwrote(
-        self, office, as_user, world, db_session, seed
-    ):
+    def test_history_shows_autosaved_texts_that_another_user_overwrote(self, office, as_user, world, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         colleague, json = as_user(world.administrator), {"Accept": "application/json"}
         for browser, texts in ((office, ["Ett", "Två"]), (colleague, ["Tre"]), (office, ["Fyra"])):
@@ -214,9 +194,7 @@ class TestAgenda:
 
         assert answer.json["rows"][str(order[-1])] == {"number": "1", "note": ""}
         assert answer.json["rows"][str(order[1])] == {"number": "5", "note": "1 att-sats"}
-        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == order[
-            ::-1
-        ]
+        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == order[::-1]
 
     def test_a_move_on_an_older_page_moves_only_that_item(self, office, db_session, meeting):
         path = f"{DAY}/dagordning"
@@ -226,13 +204,7 @@ class TestAgenda:
         answer = office.post(path, data=older, headers={"Accept": "application/json"})
 
         assert answer.status_code == 409
-        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == [
-            b,
-            a,
-            *rest,
-            z,
-            y,
-        ]
+        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == [b, a, *rest, z, y]
 
     @pytest.mark.parametrize("do", ["", "up", "up:x", "sideways:1"])
     def test_malformed_move_changes_nothing(self, office, db_session, meeting, do):
@@ -257,9 +229,7 @@ class TestAgenda:
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         form = item_form(office, path)
         make.send_summons(db_session, world, seed)
-        services.transition_meeting(
-            db_session, actor=None, meeting=seed, event=MeetingEvent.OPEN, sentence="öppnade"
-        )
+        services.transition_meeting(db_session, actor=None, meeting=seed, event=MeetingEvent.OPEN, sentence="öppnade")
 
         page = office.post(path, data=form | {"background": "Sent skrivet"})
 
@@ -320,16 +290,9 @@ class TestAnnexes:
             ("program.exe", b"MZ\x90\x00", "kan inte tas emot"),
         ],
     )
-    def test_unreadable_or_unsafe_file_is_refused(
-        self, office, db_session, seed, name, content, sentence
-    ):
+    def test_unreadable_or_unsafe_file_is_refused(self, office, db_session, seed, name, content, sentence):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"
-        files = MultiDict(
-            [
-                ("file", (BytesIO(make.PDF), "bra.pdf")),
-                ("file", (BytesIO(content), name)),
-            ]
-        )
+        files = MultiDict([("file", (BytesIO(make.PDF), "bra.pdf")), ("file", (BytesIO(content), name))])
 
         page = office.post(path, data=files)
 

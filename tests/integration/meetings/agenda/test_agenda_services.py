@@ -12,13 +12,7 @@ from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.services import annexes
-from app.meetings.agenda.services.agenda import (
-    add_item,
-    edit_item,
-    move_item,
-    order_items,
-    remove_item,
-)
+from app.meetings.agenda.services.agenda import add_item, edit_item, move_item, order_items, remove_item
 from tests.factories import meetings as make
 
 
@@ -34,9 +28,7 @@ def add(db_session, director, meeting):
 def edit(db_session, director, meeting):
     def edit_agenda_item(item, **values):
         defaults = {"version": item.version_id, "heading": item.heading, "kind": item.kind}
-        return edit_item(
-            db_session, actor=director, meeting=meeting, item_id=item.id, **{**defaults, **values}
-        )
+        return edit_item(db_session, actor=director, meeting=meeting, item_id=item.id, **{**defaults, **values})
 
     return edit_agenda_item
 
@@ -49,16 +41,10 @@ def test_a_matter_under_other_questions_is_lettered(db_session, meeting, add):
     add("Nationell konferens", subordinate=True)
     add("Nästa möte", subordinate=True)
 
-    assert list_headings(db_session, meeting)[-3:] == [
-        "6 Övriga frågor",
-        "6 a Nationell konferens",
-        "6 b Nästa möte",
-    ]
+    assert list_headings(db_session, meeting)[-3:] == ["6 Övriga frågor", "6 a Nationell konferens", "6 b Nästa möte"]
 
 
-def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_agenda(
-    db_session, meeting, add
-):
+def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_agenda(db_session, meeting, add):
     add("Budget 2018")
     assert meeting.state is MeetingState.DRAFTING
 
@@ -91,9 +77,7 @@ def test_an_edit_keeps_the_earlier_wording_in_the_log(db_session, add, edit):
 
     edit(item, background="Nu", clauses=["fastställa budgeten", "anslå medel"])
 
-    entry = db_session.scalars(
-        select(AuditEntry).where(AuditEntry.action == "agenda_item.edited")
-    ).one()
+    entry = db_session.scalars(select(AuditEntry).where(AuditEntry.action == "agenda_item.edited")).one()
     assert entry.details["before"]["background"] == "Förr"
     assert entry.details["clauses"] == ["fastställa"]
     assert [clause.text for clause in item.clauses] == ["fastställa budgeten", "anslå medel"]
@@ -216,38 +200,20 @@ def test_a_dragged_order_is_kept(db_session, director, meeting):
 def test_removed_items_text_is_kept_in_the_audit_log(db_session, director, meeting, add):
     item = add("Budget", background="Text", clauses=["fastställa"])
     annexes.add_annex(
-        db_session,
-        actor=director,
-        meeting=meeting,
-        item_id=item.id,
-        filename="budget.pdf",
-        content=make.PDF,
+        db_session, actor=director, meeting=meeting, item_id=item.id, filename="budget.pdf", content=make.PDF
     )
 
     remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
 
-    entry = db_session.scalars(
-        select(AuditEntry).where(AuditEntry.action == "agenda.item_removed")
-    ).one()
-    assert (
-        entry.details.items()
-        >= {
-            "background": "Text",
-            "clauses": ["fastställa"],
-            "annexes": ["budget"],
-        }.items()
-    )
+    entry = db_session.scalars(select(AuditEntry).where(AuditEntry.action == "agenda.item_removed")).one()
+    assert entry.details.items() >= {"background": "Text", "clauses": ["fastställa"], "annexes": ["budget"]}.items()
     assert agenda.list_annexes(db_session, meeting.id) == ()
     assert "Budget" not in " ".join(list_headings(db_session, meeting))
 
 
-def test_when_the_meeting_has_begun_only_late_items_are_added(
-    db_session, world, director, meeting, add
-):
+def test_when_the_meeting_has_begun_only_late_items_are_added(db_session, world, director, meeting, add):
     make.send_summons(db_session, world, meeting)
-    services.transition_meeting(
-        db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
-    )
+    services.transition_meeting(db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade")
 
     with pytest.raises(DomainError) as refusal:
         add("Budget")

@@ -38,10 +38,7 @@ def attach(db_session, director, meeting):
 
 
 def list_numbered_titles(db_session, meeting):
-    return [
-        f"{annex.number} {annex.title}"
-        for annex in item_queries.list_annexes(db_session, meeting.id)
-    ]
+    return [f"{annex.number} {annex.title}" for annex in item_queries.list_annexes(db_session, meeting.id)]
 
 
 def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, items, attach):
@@ -50,17 +47,10 @@ def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, it
     attach(items[0], title="Plan")
     attach(None, title="Övrigt")
 
-    assert list_numbered_titles(db_session, meeting) == [
-        "1 Budget",
-        "2 Plan",
-        "3 Ansökan",
-        "4 Övrigt",
-    ]
+    assert list_numbered_titles(db_session, meeting) == ["1 Budget", "2 Plan", "3 Ansökan", "4 Övrigt"]
 
 
-def test_the_numbers_follow_when_the_agenda_is_reordered(
-    db_session, director, meeting, items, attach
-):
+def test_the_numbers_follow_when_the_agenda_is_reordered(db_session, director, meeting, items, attach):
     attach(items[0], title="Budget")
     attach(items[1], title="Ansökan")
 
@@ -69,9 +59,7 @@ def test_the_numbers_follow_when_the_agenda_is_reordered(
     assert list_numbered_titles(db_session, meeting) == ["1 Ansökan", "2 Budget"]
 
 
-def test_annex_numbers_are_fixed_and_not_reused_after_the_summons(
-    db_session, world, director, meeting, items, attach
-):
+def test_annex_numbers_are_fixed_and_not_reused_after_the_summons(db_session, world, director, meeting, items, attach):
     attach(items[0], title="Budget")
     attach(items[1], title="Ansökan")
     make.send_summons(db_session, world, meeting)
@@ -83,9 +71,7 @@ def test_annex_numbers_are_fixed_and_not_reused_after_the_summons(
     assert list_numbered_titles(db_session, meeting) == ["1 Budget", "3 Ny ansökan"]
 
 
-def test_a_removed_annex_closes_the_gap_before_the_summons(
-    db_session, director, meeting, items, attach
-):
+def test_a_removed_annex_closes_the_gap_before_the_summons(db_session, director, meeting, items, attach):
     attach(items[0], title="Budget")
     attach(items[1], title="Ansökan")
 
@@ -95,8 +81,7 @@ def test_a_removed_annex_closes_the_gap_before_the_summons(
 
 
 @pytest.mark.parametrize(
-    ("filename", "title"),
-    [("arsredovisning_2016.pdf", "arsredovisning 2016"), ("_.pdf", "Bilaga")],
+    ("filename", "title"), [("arsredovisning_2016.pdf", "arsredovisning 2016"), ("_.pdf", "Bilaga")]
 )
 def test_without_a_title_the_files_name_is_used(items, attach, filename, title):
     assert attach(items[0], filename).title == title
@@ -109,9 +94,7 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
         annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
 
     assert list_numbered_titles(db_session, meeting) == ["1 Budget 2018"]
-    renamed = [
-        e for e in sending.load_history(db_session, meeting).events if "döpte om" in e.sentence
-    ]
+    renamed = [e for e in sending.load_history(db_session, meeting).events if "döpte om" in e.sentence]
     assert len(renamed) == 1
 
 
@@ -124,9 +107,7 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
         ("tom.pdf", b""),
     ],
 )
-def test_unreadable_or_unsafe_file_is_refused(
-    db_session, meeting, items, attach, filename, content
-):
+def test_unreadable_or_unsafe_file_is_refused(db_session, meeting, items, attach, filename, content):
     with pytest.raises(DomainError) as refusal:
         attach(items[0], filename, content)
 
@@ -147,21 +128,15 @@ def test_unknown_item_or_annex_number_raises_not_found(db_session, director, mee
         item_queries.get_annex(db_session, meeting_id=meeting.id, number=7)
 
 
-def test_annexes_cannot_change_after_the_meeting_has_begun(
-    db_session, world, director, meeting, items, attach
-):
+def test_annexes_cannot_change_after_the_meeting_has_begun(db_session, world, director, meeting, items, attach):
     attach(items[0])
     make.send_summons(db_session, world, meeting)
-    services.transition_meeting(
-        db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
-    )
+    services.transition_meeting(db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade")
 
     for act in (
         lambda: attach(items[0]),
         lambda: annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1),
-        lambda: annexes.edit_annex(
-            db_session, actor=director, meeting=meeting, number=1, title="X"
-        ),
+        lambda: annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title="X"),
     ):
         with pytest.raises(DomainError) as refusal:
             act()

@@ -24,9 +24,7 @@ from tests.integration.meetings.agenda.samples import DAY, ITEM, NEW
         ("place", "x" * 301, "Texten är för lång."),
     ],
 )
-def test_invalid_meeting_shows_a_field_error_and_keeps_the_input(
-    office, db_session, world, field, typed, sentence
-):
+def test_invalid_meeting_shows_a_field_error_and_keeps_the_input(office, db_session, world, field, typed, sentence):
     page = office.post("/sammantraden/nytt", data=NEW | {field: typed})
 
     assert page.status_code == 422
@@ -66,9 +64,7 @@ def test_meeting_cannot_end_before_it_starts(office, meeting):
         ({"case_id": "999"}, "Ärende i diariet"),
     ],
 )
-def test_invalid_item_shows_an_error_and_keeps_the_input(
-    office, db_session, meeting, wrong, sentence
-):
+def test_invalid_item_shows_an_error_and_keeps_the_input(office, db_session, meeting, wrong, sentence):
     before = len(agenda.load_agenda(db_session, meeting.id))
 
     page = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"presenter": "Maj"} | wrong)
@@ -82,10 +78,7 @@ def test_invalid_item_shows_an_error_and_keeps_the_input(
 def test_markup_in_texts_is_shown_as_text(office, meeting):
     nasty = "<script>alert(1)</script> & åäö"
     with office.foreign_words_allowed():
-        office.post(
-            f"{DAY}/dagordning/nytt",
-            data=ITEM | {"heading": nasty, "background": nasty, "clauses-0": nasty},
-        )
+        office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"heading": nasty, "background": nasty, "clauses-0": nasty})
 
         page = office.get(DAY)
 

@@ -50,9 +50,7 @@ def add(db_session, director, meeting):
     def add_item_with_annex(name, *, item="", annex="", content=b"", case_id=None):
         common_args = {"actor": director, "meeting": meeting}
         details = ItemDetails(secrecy=item)
-        agenda_item = agenda.add_item(
-            db_session, heading=f"Om {name}", details=details, case_id=case_id, **common_args
-        )
+        agenda_item = agenda.add_item(db_session, heading=f"Om {name}", details=details, case_id=case_id, **common_args)
         file = {"filename": f"{name}.pdf", "content": content or build_pdf(name), "secrecy": annex}
         return annexes.add_annex(db_session, item_id=agenda_item.id, **file, **common_args)
 
@@ -64,9 +62,7 @@ def get_papers_link(outbox, user):
     return urlsplit(re.search(r"Läs handlingarna(?: här)?:\s+(\S+)", last_email.body)[1]).path
 
 
-def test_link_hides_secret_unscreened_and_unsent_papers(
-    db_session, world, director, meeting, add, client, outbox
-):
+def test_link_hides_secret_unscreened_and_unsent_papers(db_session, world, director, meeting, add, client, outbox):
     set_papers_by_link(db_session, director, on=True)
     case = register.open_case(db_session, actor=director, heading="Tvist")
     add("budgeten")
@@ -92,14 +88,7 @@ def test_link_hides_secret_unscreened_and_unsent_papers(
     page = client.get(link)
     assert page.headers["X-Robots-Tag"] == "noindex, nofollow"
     assert "Bilaga 1, budgeten" in page.words
-    for hidden_text in (
-        "Sjukskrivning",
-        "3, Anbudet",
-        "4, Utlåtandet",
-        "Tvisten",
-        "6, Listan",
-        "Osänt",
-    ):
+    for hidden_text in ("Sjukskrivning", "3, Anbudet", "4, Utlåtandet", "Tvisten", "6, Listan", "Osänt"):
         assert hidden_text not in page.text
     statuses = [client.get(f"{link}/bilaga/{number}").status_code for number in range(1, 8)]
     assert statuses == [200, *[404] * 6]
@@ -173,9 +162,7 @@ def test_reminder_links_to_a_page_with_the_reply_form_and_any_new_date(
     assert "Ditt svar" not in words
 
 
-def test_member_summoned_before_the_seat_begins_can_read_and_reply(
-    db_session, world, director, meeting, add, as_user
-):
+def test_member_summoned_before_the_seat_begins_can_read_and_reply(db_session, world, director, meeting, add, as_user):
     add("budgeten")
     seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
     seat.valid_from = date(2017, 2, 20)
@@ -188,18 +175,14 @@ def test_member_summoned_before_the_seat_begins_can_read_and_reply(
     begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
     overview = elected.get("/oversikt")
     assert begins in overview.words
-    days = {
-        day for day in ("02-17", "02-24", "03-24") if f"/sammantraden/2017-{day}" in overview.text
-    }
+    days = {day for day in ("02-17", "02-24", "03-24") if f"/sammantraden/2017-{day}" in overview.text}
     assert days == {"02-24"}
     for path in ("", "/kallelse", "/las-handlingar", "/bilaga/1"):
         assert elected.get(f"/sammantraden/2017-02-24{path}").status_code == 200
         for day in ("2017-02-17", "2017-03-24"):  # before the term, and not summoned
             assert elected.get(f"/sammantraden/{day}{path}").status_code == 403
     listed = {link.get("href") for link in elected.get("/sammantraden").tree.iter("a")}
-    assert {href for href in listed if href.startswith("/sammantraden/2")} == {
-        "/sammantraden/2017-02-24"
-    }
+    assert {href for href in listed if href.startswith("/sammantraden/2")} == {"/sammantraden/2017-02-24"}
     elected.post("/sammantraden/2017-02-24/svar", data={"answer": "attends"})
     reply = get_reply(db_session, meeting_id=meeting.id, person_id=seat.person_id)
     assert reply.answer is ReplyAnswer.ATTENDS
@@ -226,17 +209,13 @@ def test_a_guest_has_a_link_which_needs_a_login_while_the_setting_is_off(
     assert "till och med den 26 mars 2017" in client.get(link).words
 
 
-def test_summons_review_lists_recipients_who_cannot_log_in(
-    db_session, world, director, meeting, office
-):
+def test_summons_review_lists_recipients_who_cannot_log_in(db_session, world, director, meeting, office):
     assert "kan inte logga in" not in office.get(SUMMONS).words
     for user in world.board_users[:3]:
         user.password_hash = None  # Invited, but never set a password.
     page = office.get(SUMMONS)
     warning = re.search("kan inte logga in(.*)kan inte logga in med länken", page.words)[1]
-    assert {name.strip() for name in warning.split(",")} == {
-        user.person.name for user in world.board_users[:3]
-    }
+    assert {name.strip() for name in warning.split(",")} == {user.person.name for user in world.board_users[:3]}
     assert world.chair.person.family_name in office.get(get_link_path(page, "Bjud in")).words
     assert f"{SUMMONS}/egna-lankar" in {form.get("action") for form in page.tree.iter("form")}
     office.post(f"{SUMMONS}/egna-lankar")
@@ -258,15 +237,11 @@ def test_emails_wait_for_the_packet_and_attach_it(db_session, add, office, outbo
     assert making.build_next_packet()
     db_session.expire_all()
     assert mail_outbox.has_due_messages(db_session)
-    assert {tuple(file["filename"][-4:] for file in email.attachments) for email in outbox()} == {
-        ("docx", ".pdf")
-    }
+    assert {tuple(file["filename"][-4:] for file in email.attachments) for email in outbox()} == {("docx", ".pdf")}
     assert "och alla handlingar som en PDF" in outbox()[0].body
 
 
-def test_packet_begun_before_the_summons_is_rebuilt_for_the_emails(
-    db_session, world, director, meeting, add, outbox
-):
+def test_packet_begun_before_the_summons_is_rebuilt_for_the_emails(db_session, world, director, meeting, add, outbox):
     add("budgeten")
     begun = packets.request_packet(db_session, actor=director, meeting=meeting)
     draft = packets.build_contents(db_session, meeting)
@@ -286,8 +261,7 @@ def test_packet_begun_before_the_summons_is_rebuilt_for_the_emails(
 
 
 @pytest.mark.parametrize(
-    ("paper", "why"),
-    [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")],
+    ("paper", "why"), [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")]
 )
 def test_secret_or_oversized_packet_cannot_be_attached(add, office, outbox, paper, why):
     padding = b"\n" * MAX_PACKET_BYTES * paper.get("large", False) + b"%%EOF"
@@ -299,9 +273,7 @@ def test_secret_or_oversized_packet_cannot_be_attached(add, office, outbox, pape
 
 
 @pytest.mark.parametrize("since", ["marked", "grown", "cancelled", "never made"])
-def test_emails_are_sent_without_an_unavailable_packet(
-    db_session, world, director, meeting, add, outbox, clock, since
-):
+def test_emails_are_sent_without_an_unavailable_packet(db_session, world, director, meeting, add, outbox, clock, since):
     annex = add("budgeten")
     make.send_summons(db_session, world, meeting, with_packet=True)
     emails = outbox()
@@ -313,13 +285,7 @@ def test_emails_are_sent_without_an_unavailable_packet(
         annex.secrecy = PROVISION * (since == "marked")
         content = b"%PDF" + b" " * MAX_PACKET_BYTES * (since == "grown")
         names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf"}
-        file = files.store(
-            db_session, actor=None, media_type="application/pdf", content=content, **names
-        )
+        file = files.store(db_session, actor=None, media_type="application/pdf", content=content, **names)
         by_link.attach(db_session, meeting, file)
-        assert (
-            "utan handlingspaketet" in sending.load_history(db_session, meeting).events[0].sentence
-        )
-    assert {(email.next_try_at <= time.now(), len(email.attachments)) for email in emails} == {
-        (True, 1)
-    }
+        assert "utan handlingspaketet" in sending.load_history(db_session, meeting).events[0].sentence
+    assert {(email.next_try_at <= time.now(), len(email.attachments)) for email in emails} == {(True, 1)}

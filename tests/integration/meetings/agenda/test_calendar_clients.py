@@ -132,9 +132,7 @@ def get_event(calendar):
     return next(iter(calendar.walk("VEVENT")))
 
 
-def test_calendar_has_the_reply_link_which_is_unreadable_in_the_database(
-    db_session, world, seed, outbox
-):
+def test_calendar_has_the_reply_link_which_is_unreadable_in_the_database(db_session, world, seed, outbox):
     make.send_summons(db_session, world, seed, reply_link="https://klubba.example/svar/{}".format)
 
     message = outbox()[0]
@@ -146,9 +144,7 @@ def test_calendar_has_the_reply_link_which_is_unreadable_in_the_database(
         text("SELECT calendar FROM outbox_message WHERE id = :id"), {"id": message.id}
     ).one()
     assert link not in stored_calendar
-    raw_email = bytes(
-        build_message(message, sender="kansli@alvbygden.example", storage=get_storage())
-    )
+    raw_email = bytes(build_message(message, sender="kansli@alvbygden.example", storage=get_storage()))
     (part,) = [
         mime_part.get_content()
         for mime_part in message_from_bytes(raw_email, policy=policy.default).walk()

@@ -12,9 +12,7 @@ from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
 
-def test_summoned_member_whose_seat_has_ended_gets_an_explanation(
-    as_user, db_session, world, director, seed
-):
+def test_summoned_member_whose_seat_has_ended_gets_an_explanation(as_user, db_session, world, director, seed):
     make.send_summons(db_session, world, seed)
     user = world.board_users[2]
     seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()

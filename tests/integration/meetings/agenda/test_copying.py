@@ -12,14 +12,10 @@ from tests.factories import meetings as make
 PAGE = "/sammantraden/2017-04-21/dagordning/som-forra"
 
 
-def test_items_are_copied_once_in_order_without_cases_annexes_or_clauses(
-    db_session, world, director, seed, office
-):
+def test_items_are_copied_once_in_order_without_cases_annexes_or_clauses(db_session, world, director, seed, office):
     common_args = {"actor": director, "meeting": seed}
     details = ItemDetails(secrecy="39 kap. 2 § OSL")
-    agenda.add_item(
-        db_session, heading="Personal", subordinate=True, details=details, **common_args
-    )
+    agenda.add_item(db_session, heading="Personal", subordinate=True, details=details, **common_args)
     next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     ticked = [
         checkbox.get("value")
@@ -28,12 +24,8 @@ def test_items_are_copied_once_in_order_without_cases_annexes_or_clauses(
     ]
     assert office.post(PAGE, data={"items": ticked}).status_code == 303
 
-    before, now = (
-        item_queries.load_agenda(db_session, meeting.id) for meeting in (seed, next_meeting)
-    )
-    assert [(item.label, item.heading) for item in now] == [
-        (item.label, item.heading) for item in before
-    ]
+    before, now = (item_queries.load_agenda(db_session, meeting.id) for meeting in (seed, next_meeting))
+    assert [(item.label, item.heading) for item in now] == [(item.label, item.heading) for item in before]
     copied = [item for item in now if item.standing == "none"]
     assert not any(item.case_number or item.annexes or item.clauses for item in copied)
     assert now[-1].secrecy == details.secrecy
@@ -44,16 +36,10 @@ def test_items_are_copied_once_in_order_without_cases_annexes_or_clauses(
 def test_texts_are_copied_on_request(db_session, world, seed, office):
     next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     source_item = next(
-        item
-        for item in item_queries.load_agenda(db_session, seed.id)
-        if item.clauses and item.standing == "none"
+        item for item in item_queries.load_agenda(db_session, seed.id) if item.clauses and item.standing == "none"
     )
     office.post(PAGE, data={"items": [source_item.id], "with_texts": "y"})
     copied = [
-        item
-        for item in item_queries.load_agenda(db_session, next_meeting.id)
-        if item.heading == source_item.heading
+        item for item in item_queries.load_agenda(db_session, next_meeting.id) if item.heading == source_item.heading
     ]
-    assert [(item.clauses, item.background) for item in copied] == [
-        (source_item.clauses, source_item.background)
-    ]
+    assert [(item.clauses, item.background) for item in copied] == [(source_item.clauses, source_item.background)]

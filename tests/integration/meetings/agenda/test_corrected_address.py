@@ -31,9 +31,7 @@ def open_all(client, links):
     return [client.get(link).status_code for link in links]
 
 
-def test_old_links_end_and_one_press_sends_new_ones(
-    db_session, world, meeting, person, client, as_user, outbox
-):
+def test_old_links_end_and_one_press_sends_new_ones(db_session, world, meeting, person, client, as_user, outbox):
     old = list_links(outbox, person.email)
     old += [link.partition(".")[0] for link in old]  # as releases 1 and 2 sent them
     assert open_all(client, old) == [200] * 4
@@ -55,9 +53,7 @@ def test_old_links_end_and_one_press_sends_new_ones(
     assert NEW in office.get(SUMMONS).words
 
 
-def test_links_in_an_unsent_email_work_at_the_corrected_address(
-    db_session, meeting, person, client, outbox
-):
+def test_links_in_an_unsent_email_work_at_the_corrected_address(db_session, meeting, person, client, outbox):
     change_recipient(db_session, old=person.email, new=NEW)
     person.email = NEW
     db_session.commit()

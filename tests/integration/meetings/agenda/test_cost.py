@@ -78,9 +78,7 @@ def test_the_agenda_takes_as_many_statements_however_much_it_holds(
     assert len(large_statements) == len(small_statements), "\n\n".join(large_statements)
 
 
-def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(
-    office, db_session, world, meeting, counting
-):
+def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(office, db_session, world, meeting, counting):
     few = record_statements(office, counting, "/sammantraden")
     for number in range(20):
         day = date(2017, 3, 1) + timedelta(days=number)
@@ -91,9 +89,7 @@ def test_the_year_takes_as_many_statements_for_one_meeting_as_for_twenty(
     assert len(many) == len(few) <= LIST, "\n\n".join(many)
 
 
-def test_rule_sum_the_office_is_reminded_of_summonses_to_send(
-    app, db_session, world, director, meeting, clock
-):
+def test_rule_sum_the_office_is_reminded_of_summonses_to_send(app, db_session, world, director, meeting, clock):
     make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     with app.test_request_context():
         summons_tasks = [
@@ -114,9 +110,7 @@ def test_members_are_not_reminded_of_the_offices_duties(app, db_session, world, 
 
     member = world.actor(world.board_users[2], Role.REGULAR)
     with app.test_request_context():
-        member_tasks = [
-            t for task_list in tasks(db_session, member, date(2017, 2, 18)) for t in task_list
-        ]
+        member_tasks = [t for task_list in tasks(db_session, member, date(2017, 2, 18)) for t in task_list]
 
     assert not [task for task in member_tasks if "Skicka kallelsen" in task.text]
 
@@ -130,6 +124,4 @@ def test_the_workspace_keeps_within_its_statements_through_the_meetings_life(
 
     executed = record_statements(office, counting, f"/sammantraden/{cycle.HELD}")
 
-    assert len(executed) <= (ATTESTED if create_meeting is cycle.STAGES[-1] else WORKSPACE), (
-        "\n\n".join(executed)
-    )
+    assert len(executed) <= (ATTESTED if create_meeting is cycle.STAGES[-1] else WORKSPACE), "\n\n".join(executed)

@@ -46,30 +46,19 @@ def move_meeting(db_session, director, meeting, day):
     )
 
 
-def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
-    db_session, world, director, autumn
-):
+def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(db_session, world, director, autumn):
     june = queries.get_meeting_on(db_session, JUNE)
-    assert (
-        get_previous_minutes_clause(db_session, autumn)
-        == "lägga protokollet från den 2 juni 2017 till handlingarna"
-    )
+    assert get_previous_minutes_clause(db_session, autumn) == "lägga protokollet från den 2 juni 2017 till handlingarna"
 
     move_meeting(db_session, director, june, date(2017, 6, 9))
-    assert (
-        get_previous_minutes_clause(db_session, autumn)
-        == "lägga protokollet från den 9 juni 2017 till handlingarna"
-    )
+    assert get_previous_minutes_clause(db_session, autumn) == "lägga protokollet från den 9 juni 2017 till handlingarna"
 
     make.create_meeting(db_session, world, held_on=AUGUST)
     assert "från den 25 augusti 2017" in get_previous_minutes_clause(db_session, autumn)
 
     for day in (AUGUST, date(2017, 6, 9)):
         summoning.cancel_meeting(
-            db_session,
-            actor=director,
-            meeting=queries.get_meeting_on(db_session, day),
-            reason="Inga ärenden",
+            db_session, actor=director, meeting=queries.get_meeting_on(db_session, day), reason="Inga ärenden"
         )
     assert "från den 24 februari 2017" in get_previous_minutes_clause(db_session, autumn)
 
@@ -94,9 +83,7 @@ def test_manually_edited_clause_is_not_updated(db_session, world, director, autu
     assert get_previous_minutes_clause(db_session, autumn) == edited_clause
 
 
-def test_a_summons_that_is_sent_already_asks_for_a_revised_one(
-    office, db_session, world, director, meeting
-):
+def test_a_summons_that_is_sent_already_asks_for_a_revised_one(office, db_session, world, director, meeting):
     january = make.create_meeting(db_session, world, held_on=date(2017, 2, 17))
     make.send_summons(db_session, world, meeting)
     summoning.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
@@ -114,15 +101,11 @@ def test_draft_minutes_also_name_the_new_previous_meeting(db_session, world):
         return paragraph.clauses[0].text
 
     assert get_decision_text() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
-    summoning.cancel_meeting(
-        db_session, actor=None, meeting=previous_meeting, reason="Hölls aldrig"
-    )
+    summoning.cancel_meeting(db_session, actor=None, meeting=previous_meeting, reason="Hölls aldrig")
     assert "7 oktober" not in get_decision_text()
 
 
-def test_committee_meeting_gets_a_previous_minutes_item_when_an_earlier_one_is_added(
-    db_session, world
-):
+def test_committee_meeting_gets_a_previous_minutes_item_when_an_earlier_one_is_added(db_session, world):
     committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
 
     def planned(day):
@@ -146,9 +129,7 @@ def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, wor
     body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     later = make.create_meeting(db_session, world, body_id=body.id, held_on=SEPTEMBER)
     previous_minutes = StandingPart.PREVIOUS_MINUTES
-    add_item(
-        db_session, actor=director, meeting=later, heading="Protokoll", standing=previous_minutes
-    )
+    add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=previous_minutes)
 
     make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
 

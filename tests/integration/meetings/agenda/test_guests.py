@@ -49,9 +49,7 @@ def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite
     assert sending.find_opened_at(db_session, summons_id=newest.id, person_id=reader)
 
 
-def test_guest_removed_from_a_moved_meeting_is_notified_of_the_move(
-    db_session, world, seed, invite, guest, outbox
-):
+def test_guest_removed_from_a_moved_meeting_is_notified_of_the_move(db_session, world, seed, invite, guest, outbox):
     invite(guest)
     make.send_summons(db_session, world, seed)
     invite()
@@ -124,7 +122,5 @@ def test_guest_added_later_is_flagged_and_gets_a_first_summons(
     assert guest_email.heading.startswith("Kallelse: ")
     assert "Du kallas till sammanträde." in guest_email.body
     assert "Det här är nytt" not in guest_email.body
-    assert {email.heading.partition(":")[0] for email in emails_by_recipient.values()} == {
-        "Reviderad kallelse"
-    }
+    assert {email.heading.partition(":")[0] for email in emails_by_recipient.values()} == {"Reviderad kallelse"}
     assert "Skicka en reviderad kallelse" not in office.get("/oversikt").words

@@ -62,9 +62,7 @@ def test_new_date_is_not_revealed_to_unauthorized_users(as_user, world, moved):
     assert "2017-04-07" not in response.text
 
 
-def test_a_cancellation_names_the_day_that_people_were_called_to(
-    db_session, director, moved, outbox
-):
+def test_a_cancellation_names_the_day_that_people_were_called_to(db_session, director, moved, outbox):
     summoning.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
 
     email = outbox()[-1]

@@ -26,9 +26,7 @@ def list_offers(session, meeting):
 
 
 @pytest.mark.parametrize("secrecy", ["", "28 kap. 12 § OSL"])
-def test_the_attested_minutes_are_attached_once_with_their_secrecy(
-    db_session, world, as_user, secrecy
-):
+def test_the_attested_minutes_are_attached_once_with_their_secrecy(db_session, world, as_user, secrecy):
     earlier, version = cycle.create_attested_minutes(db_session, world)
     earlier.items[-1].secrecy = secrecy
     meeting = make.create_meeting(db_session, world)
@@ -56,9 +54,7 @@ def test_minutes_that_wait_for_signatures_are_not_offered(db_session, world):
 
 
 @pytest.mark.parametrize("marked", ["record", "case", "item"])
-def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(
-    db_session, world, director, client, marked
-):
+def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(db_session, world, director, client, marked):
     earlier, version = cycle.create_attested_minutes(db_session, world)
     meeting = make.create_meeting(db_session, world)
     (offer,) = list_offers(db_session, meeting)
@@ -71,22 +67,14 @@ def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(
 
     mark = Confidentiality("28 kap. 12 § OSL", "Förbundet", today())
     record = db_session.scalars(
-        select(Record)
-        .join(RecordFile)
-        .where(RecordFile.file_version_id == version.file_version_id)
-        .order_by(Record.id)
+        select(Record).join(RecordFile).where(RecordFile.file_version_id == version.file_version_id).order_by(Record.id)
     ).first()
     if marked == "item":
         earlier.items[-1].secrecy = mark.provision
     else:
         serial = record.serial if marked == "record" else None
-        register.mark_case(
-            db_session, actor=director, case_id=record.case_id, mark=mark, serial=serial
-        )
+        register.mark_case(db_session, actor=director, case_id=record.case_id, mark=mark, serial=serial)
     db_session.commit()
 
     assert client.get(f"{link}/bilaga/1").status_code == 404
-    assert (
-        by_link.find_packet_obstacle(db_session, meeting, summons.data).code
-        == "summons.packet_secret"
-    )
+    assert by_link.find_packet_obstacle(db_session, meeting, summons.data).code == "summons.packet_secret"

@@ -41,9 +41,7 @@ def send_revised_summons(db_session, director, world, seed, heading="Nytt ärend
 
 class TestOpening:
     @pytest.mark.parametrize("path", ["", "/kallelse", "/kallelse/1", "/kallelse/1.docx"])
-    def test_opening_the_page_or_the_file_is_noted_once(
-        self, member, db_session, world, seed, clock, path
-    ):
+    def test_opening_the_page_or_the_file_is_noted_once(self, member, db_session, world, seed, clock, path):
         sent = make.send_summons(db_session, world, seed)
         assert get_delivery(db_session, sent, world.board_users[4]).opened_at is None
 
@@ -66,9 +64,7 @@ class TestOpening:
         opened_at = sending.find_opened_at(db_session, summons_id=summons.id, person_id=person_id)
         assert opened_at == first
 
-    def test_a_busy_database_keeps_nobody_from_reading(
-        self, member, db_session, world, seed, monkeypatch
-    ):
+    def test_a_busy_database_keeps_nobody_from_reading(self, member, db_session, world, seed, monkeypatch):
         make.send_summons(db_session, world, seed)
 
         real = db.new_session
@@ -130,9 +126,7 @@ class TestDelivery:
             assert expected in words
         assert "Mottagare av kallelsen" not in member.get(f"{DAY}/kallelse").words
 
-    def test_summons_page_stays_within_its_statement_budget(
-        self, office, db_session, world, seed, counting
-    ):
+    def test_summons_page_stays_within_its_statement_budget(self, office, db_session, world, seed, counting):
         make.send_summons(db_session, world, seed)
         db_session.commit()
         with counting() as statements:
@@ -160,9 +154,7 @@ class TestMissing:
             "Ärende 9 nämner en bilaga, men ingen fil är tillagd": (
                 f"{DAY}/dagordning?oppen={item.id}#arende-{item.id}"
             ),
-            f"{person.name} saknar e-postadress och får kallelsen på papper": (
-                f"/forbundet/personer/{person.id}"
-            ),
+            f"{person.name} saknar e-postadress och får kallelsen på papper": (f"/forbundet/personer/{person.id}"),
         }
         for text, href in expected_links.items():
             actual_href = next((value for key, value in links.items() if text in key), None)
@@ -230,15 +222,11 @@ class TestReminder:
         assert first.heading == "Påminnelse: kallelse till styrelsens sammanträde 2017-02-24"
         assert "fredag den 24 februari 2017 kl. 09.00–15.00 finns att läsa" in first.body
         assert "/sammantraden/2017-02-24\n" in first.body
-        sentences = db_session.scalars(
-            select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")
-        ).all()
+        sentences = db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).all()
         assert sentences == [f"påminde {len(waiting)} personer om att öppna kallelsen"]
 
     @pytest.mark.parametrize("case", ["off", "cancelled", "over", "not sent", "no document"])
-    def test_no_reminder_without_reason(
-        self, db_session, world, director, seed, clock, outbox, case
-    ):
+    def test_no_reminder_without_reason(self, db_session, world, director, seed, clock, outbox, case):
         if case == "no document":
             seed.state = MeetingState.SUMMONED
         elif case != "not sent":
@@ -262,11 +250,7 @@ class TestReminder:
         for row in sending.list_deliveries(db_session, summons.id):
             if row.person_id != last:
                 db_session.add(
-                    SummonsOpening(
-                        summons_id=summons.id,
-                        person_id=row.person_id,
-                        first_at=clock.move(minutes=1),
-                    )
+                    SummonsOpening(summons_id=summons.id, person_id=row.person_id, first_at=clock.move(minutes=1))
                 )
         clock.stop("2017-02-22T08:00")
         send_urgent_reminders(db_session)
@@ -274,9 +258,7 @@ class TestReminder:
         (reminder,) = [m for m in outbox() if m.subject_type == REMINDER_SUBJECT_TYPE]
         assert reminder.recipient == world.board_users[4].person.email
         assert (
-            db_session.scalars(
-                select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")
-            ).one()
+            db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).one()
             == "påminde en person om att öppna kallelsen"
         )
 

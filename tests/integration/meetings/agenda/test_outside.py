@@ -37,9 +37,7 @@ def record_outside_summons(office, sent_on):
 
 
 @pytest.mark.parametrize(("sent_on", "late"), [("2017-02-01", False), ("2017-02-22", True)])
-def test_the_recorded_day_decides_and_no_mail_follows(
-    db_session, director, meeting, office_at, outbox, sent_on, late
-):
+def test_the_recorded_day_decides_and_no_mail_follows(db_session, director, meeting, office_at, outbox, sent_on, late):
     office = office_at("2017-02-23T10:00")
     set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     assert [record_outside_summons(office, sent_on).status_code for _ in range(2)] == [303, 303]
@@ -47,9 +45,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
     (summons,) = sending.list_summonses(db_session, meeting.id)
     day = date.fromisoformat(sent_on)
     assert (summons.outside, summons.late) == (OutsideSending(day, OutsideMethod.POST), late)
-    assert db_session.scalars(select(Record.dated).filter_by(case_id=meeting.case_id)).all() == [
-        day
-    ]
+    assert db_session.scalars(select(Record.dated).filter_by(case_id=meeting.case_id)).all() == [day]
     for path in ("/kallelse", "/kallelse/1"):
         words = office.get(MEETING + path).words
         assert f"utanför Klubba {sent_on}, med post" in words
@@ -68,9 +64,7 @@ def test_future_or_invalid_sending_date_is_refused(db_session, meeting, office_a
     assert sending.find_last_summons(db_session, meeting.id) is None
 
 
-def test_a_revision_from_klubba_goes_to_everybody(
-    db_session, world, director, meeting, office, outbox
-):
+def test_a_revision_from_klubba_goes_to_everybody(db_session, world, director, meeting, office, outbox):
     record_outside_summons(office, "2017-01-02")
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Nytt avtal")
     make.send_summons(db_session, world, meeting)
@@ -79,9 +73,7 @@ def test_a_revision_from_klubba_goes_to_everybody(
 
 
 @pytest.mark.parametrize("sent_on", ["", "2017-02-10"])
-def test_last_weeks_meeting_goes_straight_to_its_minutes(
-    db_session, world, director, office_at, outbox, sent_on
-):
+def test_last_weeks_meeting_goes_straight_to_its_minutes(db_session, world, director, office_at, outbox, sent_on):
     office = office_at("2017-03-02T10:00")
     planned = {"held_on": "2017-02-24", "starts_at": "9", "ends_at": "12", "place": "Kansliet"}
     planned |= {"body_id": world.board.id, "version": "1"}
@@ -95,9 +87,7 @@ def test_last_weeks_meeting_goes_straight_to_its_minutes(
     facts = minutes.load_minutes(db_session, meeting.id)
     assert (facts.hours.starts_at, facts.hours.ends_at) == (time(9, 5), time(11, 30))
     assert not any(paragraph.added for paragraph in facts.paragraphs)
-    recorded = [
-        (row.outside_on, row.late) for row in sending.list_summonses(db_session, meeting.id)
-    ]
+    recorded = [(row.outside_on, row.late) for row in sending.list_summonses(db_session, meeting.id)]
     assert recorded == ([(date(2017, 2, 10), False)] if sent_on else [])
     for path in ("", "/kallelse", "/narvaro", "/handelser", "/protokoll", "/las-handlingar"):
         assert office.get(MEETING + path, follow_redirects=True).status_code == 200

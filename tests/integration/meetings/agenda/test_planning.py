@@ -9,13 +9,7 @@ import pytest
 from app.association.register import queries as register_queries
 from app.kernel.core.errors import DomainError, EditConflict
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import (
-    InviteePart,
-    ItemKind,
-    MeetingEvent,
-    MeetingState,
-    StandingPart,
-)
+from app.meetings.agenda.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.services import planning
 from tests.factories import meetings as make
@@ -82,13 +76,9 @@ def test_an_office_person_with_two_seats_is_called_once(db_session, world):
 
 def test_somebody_seated_and_invited_is_called_once(db_session, world, director, meeting):
     chair = world.chair.person_id
-    planning.set_invitees(
-        db_session, actor=director, meeting=meeting, invited=[(chair, InviteePart.OTHER)]
-    )
+    planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[(chair, InviteePart.OTHER)])
 
-    assert [p.person_id for p in sending.load_convened(db_session, meeting).everybody].count(
-        chair
-    ) == 1
+    assert [p.person_id for p in sending.load_convened(db_session, meeting).everybody].count(chair) == 1
 
 
 @pytest.mark.parametrize(
@@ -100,9 +90,7 @@ def test_somebody_seated_and_invited_is_called_once(db_session, world, director,
         ({}, "meeting.same_day", "held_on"),
     ],
 )
-def test_invalid_meeting_is_refused_with_a_field_error(
-    db_session, world, meeting, wrong, code, field
-):
+def test_invalid_meeting_is_refused_with_a_field_error(db_session, world, meeting, wrong, code, field):
     with pytest.raises(DomainError) as refusal:
         make.create_meeting(db_session, world, **wrong)
 
@@ -126,9 +114,7 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
 def test_saving_without_a_change_writes_nothing(db_session, director, meeting):
     before = sending.load_history(db_session, meeting)
 
-    planning.edit_meeting(
-        db_session, actor=director, meeting=meeting, version=0, **get_meeting_fields(meeting)
-    )
+    planning.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **get_meeting_fields(meeting))
 
     assert sending.load_history(db_session, meeting) == before
 
@@ -148,11 +134,7 @@ def test_changing_only_the_convener_is_logged(db_session, director, meeting):
 def test_concurrent_change_of_place_raises_a_conflict(db_session, director, meeting):
     stale = meeting.version_id
     planning.edit_meeting(
-        db_session,
-        actor=director,
-        meeting=meeting,
-        version=stale,
-        **get_meeting_fields(meeting, place="Norsjö"),
+        db_session, actor=director, meeting=meeting, version=stale, **get_meeting_fields(meeting, place="Norsjö")
     )
     db_session.flush()
 
@@ -165,10 +147,7 @@ def test_concurrent_change_of_place_raises_a_conflict(db_session, director, meet
             **get_meeting_fields(meeting, place="Malå", starts_at=time(10)),
         )
 
-    assert conflict.value.fields == (
-        ("starts_at", "Börjar", "10:00", "09:00"),
-        ("place", "Plats", "Malå", "Norsjö"),
-    )
+    assert conflict.value.fields == (("starts_at", "Börjar", "10:00", "09:00"), ("place", "Plats", "Malå", "Norsjö"))
 
 
 def test_a_meeting_may_keep_its_own_day_but_not_take_anothers(db_session, world, director, meeting):
@@ -212,9 +191,7 @@ def test_the_case_follows_the_meeting_to_another_day_unless_it_has_a_name_of_its
 
 def open_meeting(db_session, world, meeting):
     make.send_summons(db_session, world, meeting)
-    services.transition_meeting(
-        db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
-    )
+    services.transition_meeting(db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade")
 
 
 def test_meeting_cannot_be_edited_after_it_has_begun(db_session, world, director, meeting):
@@ -222,11 +199,7 @@ def test_meeting_cannot_be_edited_after_it_has_begun(db_session, world, director
 
     for act in (
         lambda: planning.edit_meeting(
-            db_session,
-            actor=director,
-            meeting=meeting,
-            version=0,
-            **get_meeting_fields(meeting, place="X"),
+            db_session, actor=director, meeting=meeting, version=0, **get_meeting_fields(meeting, place="X")
         ),
         lambda: planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[]),
     ):
@@ -237,10 +210,7 @@ def test_meeting_cannot_be_edited_after_it_has_begun(db_session, world, director
 
 def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director, meeting):
     guest = create_person(db_session, "Gun Gäst", title="revisor")
-    chosen = [
-        (guest.id, InviteePart.OTHER),
-        (world.director.person_id, InviteePart.FOR_INFORMATION),
-    ]
+    chosen = [(guest.id, InviteePart.OTHER), (world.director.person_id, InviteePart.FOR_INFORMATION)]
 
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
 

@@ -37,9 +37,7 @@ class TestPlanning:
         assert page.value("place") == "Kansliet, Storgatan 1, Älvby"
         assert page.value("held_on") == ""
 
-    def test_the_form_of_a_meeting_shows_what_is_saved_and_changes_it(
-        self, office, db_session, meeting
-    ):
+    def test_the_form_of_a_meeting_shows_what_is_saved_and_changes_it(self, office, db_session, meeting):
         form = office.get(f"{DAY}/andra").form()
         assert (form["held_on"], form["starts_at"]) == ("2017-02-24", "09.00")
 
@@ -65,9 +63,7 @@ class TestPlanning:
         events = office.get(f"{DAY}/andra").words.partition("Händelser")[2]
         assert "Tidigare lydelse Plats Norsjö kommunalhus" in events
 
-    def test_the_year_lists_the_next_meeting_first_and_groups_the_others(
-        self, office, db_session, world, meeting
-    ):
+    def test_the_year_lists_the_next_meeting_first_and_groups_the_others(self, office, db_session, world, meeting):
         make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
         make.create_meeting(db_session, world, held_on=date(2017, 1, 20))
         make.create_meeting(db_session, world, held_on=date(2016, 12, 16))
@@ -103,9 +99,7 @@ class TestPlanning:
         assert page.status_code == 200
         assert "Inga sammanträden" in page.words
 
-    def test_cancel_confirmation_shows_the_number_of_recipients(
-        self, office, db_session, world, seed
-    ):
+    def test_cancel_confirmation_shows_the_number_of_recipients(self, office, db_session, world, seed):
         make.send_summons(db_session, world, seed)
         page = office.get(f"{DAY}/stall-in")
         assert "De 12 som har fått kallelsen" in page.words

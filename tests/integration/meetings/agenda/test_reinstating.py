@@ -25,9 +25,7 @@ def reinstate(session, director, meeting):
     return planning.reinstate_meeting(session, actor=director, meeting=meeting)
 
 
-def test_the_revised_summons_says_that_the_meeting_is_held(
-    db_session, world, director, seed, outbox
-):
+def test_the_revised_summons_says_that_the_meeting_is_held(db_session, world, director, seed, outbox):
     make.send_summons(db_session, world, seed)
     first_email = outbox()[-1]
     cancel(db_session, director, seed)
@@ -49,9 +47,7 @@ def test_the_revised_summons_says_that_the_meeting_is_held(
 def test_reinstating_clears_all_replies(db_session, world, director, seed):
     make.send_summons(db_session, world, seed)
     person_id = list_reply_entities(db_session, seed.id)[0].person_id
-    give_answer(
-        db_session, actor=director, meeting=seed, person_id=person_id, answer=ReplyAnswer.ABSENT
-    )
+    give_answer(db_session, actor=director, meeting=seed, person_id=person_id, answer=ReplyAnswer.ABSENT)
     cancel(db_session, director, seed)
 
     reinstate(db_session, director, seed)
@@ -69,9 +65,7 @@ def matter(db_session, world, director, meeting):
         kind=ItemKind.DECISION,
         heading="Budget",
     )
-    waiting.take_up_matter(
-        db_session, actor=director, meeting=meeting, waiting_id=waiting_matter.id
-    )
+    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=waiting_matter.id)
     return waiting_matter
 
 
@@ -88,9 +82,7 @@ def test_requeued_matter_returns_to_the_agenda(db_session, world, director, meet
     assert not queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
 
 
-def test_matter_taken_up_by_another_meeting_stays_there(
-    db_session, world, director, meeting, matter
-):
+def test_matter_taken_up_by_another_meeting_stays_there(db_session, world, director, meeting, matter):
     cancel(db_session, director, meeting)
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     waiting.take_up_matter(db_session, actor=director, meeting=other, waiting_id=matter.id)

@@ -44,11 +44,7 @@ def test_item_is_restored_with_its_text_proposal_case_and_annexes(db_session, wo
     office.post(form.get("action"))
 
     restored = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
-    assert (restored.heading, restored.kind, restored.clauses) == (
-        item.heading,
-        item.kind,
-        item.clauses,
-    )
+    assert (restored.heading, restored.kind, restored.clauses) == (item.heading, item.kind, item.clauses)
     assert restored.case_id == item.case_id
     assert [paper.title for paper in restored.annexes] == ["Underlag"]
     assert "Inget är borttaget" in office.get(f"{DAY}/borttaget").words
@@ -57,21 +53,15 @@ def test_item_is_restored_with_its_text_proposal_case_and_annexes(db_session, wo
 
 def test_paragraph_is_restored_with_its_content(db_session, world, office):
     meeting = cycle.create_closed_meeting(db_session, world)
-    paragraph = next(
-        p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id
-    )
-    writing.remove_paragraph(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
-    )
+    paragraph = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id)
+    writing.remove_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
     db_session.commit()
 
     page = office.get(f"{DAY}/borttaget")
     assert paragraph.clauses[0] in page.words
     office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
 
-    restored = next(
-        p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id
-    )
+    restored = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if p.case_id)
     assert (restored.heading, restored.clauses, restored.annexes) == (
         paragraph.heading,
         paragraph.clauses,
@@ -79,15 +69,11 @@ def test_paragraph_is_restored_with_its_content(db_session, world, office):
     )
 
 
-def test_item_in_a_sent_summons_is_restored_in_place_without_counting_as_a_change(
-    db_session, world, office
-):
+def test_item_in_a_sent_summons_is_restored_in_place_without_counting_as_a_change(db_session, world, office):
     meeting = cycle.create_summoned_meeting(db_session, world)
     common_args = {"actor": cycle.office(world), "meeting": meeting}
     item = agenda.load_agenda(db_session, meeting.id)[2]
-    annexes.add_annex(
-        db_session, **common_args, item_id=item.id, filename="Skäl.txt", content=b"Text"
-    )
+    annexes.add_annex(db_session, **common_args, item_id=item.id, filename="Skäl.txt", content=b"Text")
     summoning.send_summons(db_session, **common_args, after_version=1, late_accepted=True)
     before = [(row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)]
     db_session.commit()
@@ -96,7 +82,5 @@ def test_item_in_a_sent_summons_is_restored_in_place_without_counting_as_a_chang
     page = office.get(f"{DAY}/borttaget")
     office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
 
-    assert [
-        (row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)
-    ] == before
+    assert [(row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)] == before
     assert summoning.build_draft_context(db_session, meeting)["andringar"] == []

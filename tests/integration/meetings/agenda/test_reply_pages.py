@@ -61,16 +61,9 @@ class TestByLink:
         assert "Dagordning" not in words
 
     @pytest.mark.parametrize(
-        ("answer", "label"),
-        [
-            ("attends", "Kommer"),
-            ("distance", "Deltar på distans"),
-            ("absent", "Kan inte komma"),
-        ],
+        ("answer", "label"), [("attends", "Kommer"), ("distance", "Deltar på distans"), ("absent", "Kan inte komma")]
     )
-    def test_a_button_answers_and_can_be_changed(
-        self, new_client, db_session, world, summoned, link, answer, label
-    ):
+    def test_a_button_answers_and_can_be_changed(self, new_client, db_session, world, summoned, link, answer, label):
         browser, url = new_client(), link(world.board_users[2])
         assert browser.post(url, data={"answer": "attends"}).status_code == 303
         browser.post(url, data={"answer": answer, "comment": "Kommer kl. 10"})
@@ -82,9 +75,7 @@ class TestByLink:
         assert (row.answer, row.comment) == (ReplyAnswer(answer), "Kommer kl. 10")
         assert row.answered_by == "Kent Arvidsson"
 
-    def test_a_substitute_who_is_asked_sees_for_whom(
-        self, new_client, db_session, world, summoned, link
-    ):
+    def test_a_substitute_who_is_asked_sees_for_whom(self, new_client, db_session, world, summoned, link):
         regular, substitute = world.board_users[2], world.board_users[7]
         browser = new_client()
         browser.post(link(regular), data={"answer": "absent"})
@@ -135,9 +126,7 @@ class TestByLink:
         page = new_client().get(address)
         assert "Sammanträdet har börjat eller är över" in page.words
 
-    def test_while_the_meeting_is_moved_the_link_waits(
-        self, new_client, db_session, world, director, summoned, link
-    ):
+    def test_while_the_meeting_is_moved_the_link_waits(self, new_client, db_session, world, director, summoned, link):
         address = link(world.chair)
         summoned.held_on = date(2017, 3, 3)
         page = new_client().get(address)
@@ -215,9 +204,7 @@ class TestOffice:
         assert "Ann Edvall" in page.words
         assert "Inget svar än" in page.words
 
-    def test_the_office_notes_an_answer_by_telephone(
-        self, office, as_user, db_session, world, summoned
-    ):
+    def test_the_office_notes_an_answer_by_telephone(self, office, as_user, db_session, world, summoned):
         regular, substitute = world.board_users[2], world.board_users[7]
         address = f"{DAY}/svar/{regular.person_id}"
         assert office.get(address).heading == "Registrera svar från Kent Arvidsson"
@@ -244,17 +231,13 @@ class TestOffice:
         assert "Ingen är tillfrågad än" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
-    def test_a_cancelled_meeting_says_so_and_takes_no_answers(
-        self, office, db_session, world, director, summoned
-    ):
+    def test_a_cancelled_meeting_says_so_and_takes_no_answers(self, office, db_session, world, director, summoned):
         summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
 
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
-    def test_missing_quorum_is_flagged_close_to_the_meeting(
-        self, office, as_user, world, summoned, clock
-    ):
+    def test_missing_quorum_is_flagged_close_to_the_meeting(self, office, as_user, world, summoned, clock):
         assert "Styrelsen är inte beslutsför" not in office.get(DAY).words
         clock.stop("2017-02-20T09:00")
         later = as_user(world.director)
@@ -272,11 +255,7 @@ class TestTasks:
         assert "Svara på kallelsen till sammanträdet fre 24 feb 2017" in texts
 
         replying.give_answer(
-            db_session,
-            actor=member,
-            meeting=summoned,
-            person_id=member.person_id,
-            answer=ReplyAnswer.ABSENT,
+            db_session, actor=member, meeting=summoned, person_id=member.person_id, answer=ReplyAnswer.ABSENT
         )
         assert not [t for t in self.list_tasks(app, db_session, member) if "Svara" in t.text]
         substitute = world.actor(world.board_users[7], Role.SUBSTITUTE)
@@ -285,9 +264,7 @@ class TestTasks:
         assert task.mine
         assert task.href == f"{DAY}#svar"
 
-    def test_office_gets_a_task_a_week_ahead_when_the_quorum_is_missing(
-        self, app, db_session, director, summoned
-    ):
+    def test_office_gets_a_task_a_week_ahead_when_the_quorum_is_missing(self, app, db_session, director, summoned):
         early = self.list_tasks(app, db_session, director, date(2017, 2, 16))
         late = self.list_tasks(app, db_session, director, date(2017, 2, 17))
 
@@ -312,9 +289,7 @@ class TestEndedSeat:
     @pytest.fixture
     def former(self, db_session, world, summoned):
         user = world.board_users[2]
-        seats = organisation_queries.list_seats_on(
-            db_session, body_id=summoned.body_id, day=summoned.held_on
-        )
+        seats = organisation_queries.list_seats_on(db_session, body_id=summoned.body_id, day=summoned.held_on)
         (row,) = [seat for seat in seats if seat.person_id == user.person_id]
         db_session.get_one(Seat, row.id).valid_to = date(2017, 2, 20)
         db_session.flush()
@@ -336,9 +311,5 @@ class TestEndedSeat:
         assert "10 har inte svarat än" in page.words
         actor = world.actor(former)
         with app.test_request_context():
-            member_tasks = [
-                task
-                for task_list in tasks(db_session, actor, date(2017, 2, 15))
-                for task in task_list
-            ]
+            member_tasks = [task for task_list in tasks(db_session, actor, date(2017, 2, 15)) for task in task_list]
         assert not [task for task in member_tasks if "Svara" in task.text]

@@ -58,9 +58,7 @@ def edit_meeting(session, world, meeting, **values):
         "place": meeting.place,
         "version": meeting.version_id,
     }
-    planning.edit_meeting(
-        session, actor=make.director(world), meeting=meeting, **{**facts, **values}
-    )
+    planning.edit_meeting(session, actor=make.director(world), meeting=meeting, **{**facts, **values})
 
 
 def get_serves_for_id(session, meeting, user):
@@ -72,9 +70,7 @@ def list_new_emails(outbox, before):
 
 
 class TestAsking:
-    def test_all_summoned_are_asked_except_information_only_recipients(
-        self, db_session, world, meeting, outbox
-    ):
+    def test_all_summoned_are_asked_except_information_only_recipients(self, db_session, world, meeting, outbox):
         guest, other = make.create_guest(db_session), world.auditor
         planning.set_invitees(
             db_session,
@@ -101,9 +97,7 @@ class TestAsking:
         assert token not in row.token_hash
         assert replying.get_reply_by_token(db_session, token=token, address="").id == row.id
 
-    def test_answer_is_kept_when_the_summons_is_revised(
-        self, db_session, world, summoned, say, clock, outbox
-    ):
+    def test_answer_is_kept_when_the_summons_is_revised(self, db_session, world, summoned, say, clock, outbox):
         say(world.chair, YES)
         agenda.add_item(db_session, actor=None, meeting=summoned, heading="Nytt ärende")
         make.send_summons(db_session, world, summoned, reply_link=build_link)
@@ -111,9 +105,7 @@ class TestAsking:
         row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is YES
 
-    def test_new_date_clears_the_answers_and_the_old_link_still_works(
-        self, db_session, world, summoned, say, clock
-    ):
+    def test_new_date_clears_the_answers_and_the_old_link_still_works(self, db_session, world, summoned, say, clock):
         person_id = world.chair.person_id
         old_token = replying.build_reply_key(summoned.id, person_id, summoned.held_on)
         say(world.chair, NO)
@@ -144,17 +136,13 @@ class TestAsking:
     def test_removed_guest_is_no_longer_asked(self, db_session, world, meeting):
         guest = make.create_guest(db_session)
         actor = make.director(world)
-        planning.set_invitees(
-            db_session, actor=actor, meeting=meeting, invited=[(guest.id, InviteePart.OTHER)]
-        )
+        planning.set_invitees(db_session, actor=actor, meeting=meeting, invited=[(guest.id, InviteePart.OTHER)])
         make.send_summons(db_session, world, meeting)
         assert guest.id in {row.person_id for row in queries.list_replies(db_session, meeting.id)}
         planning.set_invitees(db_session, actor=actor, meeting=meeting, invited=[])
         make.send_summons(db_session, world, meeting)
 
-        assert guest.id not in {
-            row.person_id for row in queries.list_replies(db_session, meeting.id)
-        }
+        assert guest.id not in {row.person_id for row in queries.list_replies(db_session, meeting.id)}
 
 
 class TestSubstitutes:
@@ -167,15 +155,9 @@ class TestSubstitutes:
 
         assert get_serves_for_id(db_session, summoned, substitute) == regular.person_id
         mails = outbox()[before:]
-        assert [mail.recipient for mail in mails] == [
-            substitute.person.email,
-            regular.person.email,
-        ]
+        assert [mail.recipient for mail in mails] == [substitute.person.email, regular.person.email]
         request_email, confirmation_email = mails
-        assert (
-            request_email.heading
-            == "Förfrågan om tjänstgöring, svara snarast: Styrelsens sammanträde 2017-02-24"
-        )
+        assert request_email.heading == "Förfrågan om tjänstgöring, svara snarast: Styrelsens sammanträde 2017-02-24"
         assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in request_email.body
         token = replying.build_reply_key(summoned.id, substitute.person_id, summoned.held_on)
         assert build_link(token) in request_email.body
@@ -202,21 +184,13 @@ class TestSubstitutes:
             before = len(outbox())
             say(user, NO)
 
-        assert order == [
-            "Hans Jonsered",
-            "Britt Westin",
-            "Asta Viklander",
-            "Jon Söderlind",
-            "Rut Boman",
-        ]
+        assert order == ["Hans Jonsered", "Britt Westin", "Asta Viklander", "Jon Söderlind", "Rut Boman"]
         (last,) = outbox()[before:]
         assert last.recipient == regular.person.email
         assert "ingen ersättare kvar att fråga" in last.body
         before = len(outbox())
         say(world.board_users[3], NO)
-        assert [r for r, _ in list_new_emails(outbox, before)] == [
-            world.board_users[3].person.email
-        ]
+        assert [r for r, _ in list_new_emails(outbox, before)] == [world.board_users[3].person.email]
 
     def test_rule_sub_next_substitute_is_asked_when_the_first_loses_the_seat(
         self, db_session, world, summoned, say, outbox
@@ -237,9 +211,7 @@ class TestSubstitutes:
         assert "/sammantraden/svar/" in request_email.body
         assert confirmation_email.recipient == regular.person.email
 
-    def test_a_regular_who_comes_after_all_releases_the_substitute(
-        self, db_session, world, summoned, say, outbox
-    ):
+    def test_a_regular_who_comes_after_all_releases_the_substitute(self, db_session, world, summoned, say, outbox):
         regular, substitute = world.board_users[2], world.board_users[7]
         say(regular, NO)
         say(substitute, YES)
@@ -248,10 +220,7 @@ class TestSubstitutes:
 
         assert get_serves_for_id(db_session, summoned, substitute) is None
         assert list_new_emails(outbox, before) == [
-            (
-                substitute.person.email,
-                "Du behöver inte tjänstgöra: Styrelsens sammanträde 2017-02-24",
-            )
+            (substitute.person.email, "Du behöver inte tjänstgöra: Styrelsens sammanträde 2017-02-24")
         ]
         say(regular, NO)
         assert "Du har redan svarat att du kommer" in outbox()[-2].body
@@ -263,9 +232,7 @@ class TestSubstitutes:
         assert len(outbox()) == before + 2
         assert "Svara här" not in outbox()[before].body
 
-    def test_substitute_without_an_email_address_is_still_assigned(
-        self, db_session, world, summoned, say, outbox
-    ):
+    def test_substitute_without_an_email_address_is_still_assigned(self, db_session, world, summoned, say, outbox):
         substitute = world.board_users[7]
         substitute.person.email = ""
         before = len(outbox())
@@ -275,9 +242,7 @@ class TestSubstitutes:
         assert len(outbox()) == before + 1
 
 
-def test_two_members_declining_concurrently_get_a_substitute_each(
-    app, db_session, world, summoned, outbox
-):
+def test_two_members_declining_concurrently_get_a_substitute_each(app, db_session, world, summoned, outbox):
     regulars = world.board_users[2:4]
     db_session.commit()
     before = len(outbox())
@@ -338,9 +303,7 @@ class TestRefusals:
         assert replying.get_reply_by_token(db_session, token=token, address="192.0.2.2")
 
 
-def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
-    db_session, world, summoned, say, outbox
-):
+def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(db_session, world, summoned, say, outbox):
     regular, substitute = world.board_users[2], world.board_users[7]
     say(regular, NO)
     row = say(substitute, YES)
@@ -356,9 +319,7 @@ def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
     assert f"{regular.person.name} är inte längre ledamot" in release_email.body
 
 
-def test_a_cancellation_goes_to_the_address_that_the_register_has_now(
-    db_session, world, summoned, outbox
-):
+def test_a_cancellation_goes_to_the_address_that_the_register_has_now(db_session, world, summoned, outbox):
     world.board_users[2].person.email = "ny@hemma.example"
 
     summoning.cancel_meeting(db_session, actor=None, meeting=summoned, reason="Snöoväder")

@@ -67,9 +67,7 @@ def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, worl
     def get_previous_minutes_clauses():
         return item_queries.load_agenda(db_session, march.id)[2].clauses
 
-    assert get_previous_minutes_clauses() == (
-        "lägga protokollet från den 24 februari 2017 till handlingarna",
-    )
+    assert get_previous_minutes_clauses() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
     make.create_meeting(db_session, world, **LATER)
     assert get_previous_minutes_clauses() == (
         "lägga protokollet från den 24 februari 2017 kl. 16.00 till handlingarna",
@@ -111,13 +109,8 @@ def test_another_body_may_meet_the_same_day_with_its_own_case_and_urls(db_sessio
     other = make.create_meeting(db_session, world, body_id=world.group.id)
 
     assert other.day.slug == "2017-02-24-lsg"
-    assert (
-        queries.get_meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
-    )
-    assert (
-        register_queries.get_case(db_session, other.case_id).heading
-        == "LSG:s sammanträde 2017-02-24"
-    )
+    assert queries.get_meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
+    assert register_queries.get_case(db_session, other.case_id).heading == "LSG:s sammanträde 2017-02-24"
     assert queries.get_meeting_on(db_session, other.held_on).id == meeting.id
     assert queries.get_meeting_on(db_session, other.held_on, world.group.id).id == other.id
 
@@ -125,15 +118,10 @@ def test_another_body_may_meet_the_same_day_with_its_own_case_and_urls(db_sessio
 def test_upcoming_meetings_on_the_same_day_have_distinct_slugs(db_session, meeting, second):
     upcoming = list_meetings_ahead(db_session, date(2017, 2, 1))
 
-    assert [upcoming_meeting.held_on.slug for upcoming_meeting in upcoming] == [
-        "2017-02-24",
-        "2017-02-24-2",
-    ]
+    assert [upcoming_meeting.held_on.slug for upcoming_meeting in upcoming] == ["2017-02-24", "2017-02-24-2"]
 
 
-def test_an_item_is_copied_from_either_of_them(
-    office, db_session, world, director, meeting, second
-):
+def test_an_item_is_copied_from_either_of_them(office, db_session, world, director, meeting, second):
     for source_meeting, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
         agenda.add_item(db_session, actor=director, meeting=source_meeting, heading=heading)
     make.create_meeting(db_session, world, held_on=date(2017, 3, 24))

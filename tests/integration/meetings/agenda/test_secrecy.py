@@ -33,10 +33,7 @@ def mark_annex(office, _session, _meeting):
 def mark_case(office, db_session, meeting):
     item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
     register.mark_case(
-        db_session,
-        actor=None,
-        case_id=item.case_id,
-        mark=Confidentiality(OSL, "Förbundet", date(2017, 2, 15)),
+        db_session, actor=None, case_id=item.case_id, mark=Confidentiality(OSL, "Förbundet", date(2017, 2, 15))
     )
 
 
@@ -59,9 +56,7 @@ def test_rule_o3_a_summons_with_something_secret_is_read_after_logging_in(
     assert f"Sekretess: {OSL}" in words
 
 
-def test_content_released_with_a_reason_is_attached_and_not_flagged_again(
-    office, db_session, world, seed, outbox
-):
+def test_content_released_with_a_reason_is_attached_and_not_flagged_again(office, db_session, world, seed, outbox):
     mark_item(office, db_session, seed)
     form = office.get(f"{DAY}/kallelse").form() | {"release_reason": "Prövat: inget skyddas."}
     assert office.post(f"{DAY}/kallelse", data=form).status_code == 303
@@ -74,9 +69,7 @@ def test_content_released_with_a_reason_is_attached_and_not_flagged_again(
     assert "utan bilaga" not in office.get(f"{DAY}/kallelse").words
 
 
-def test_a_personnummer_in_a_summons_is_read_after_logging_in(
-    office, db_session, world, seed, outbox
-):
+def test_a_personnummer_in_a_summons_is_read_after_logging_in(office, db_session, world, seed, outbox):
     item = agenda.load_agenda(db_session, seed.id)[0]
     url = f"{DAY}/dagordning/{item.id}"
     fields = {"background": "Anna, 811228‑­9874, föredrar.", "do": "save"}
@@ -112,9 +105,7 @@ def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_
 
 def test_hidden_content_in_an_annex_is_flagged_before_sending(office, db_session, seed):
     paper = agenda.list_annexes(db_session, seed.id)[0]
-    db_session.add(
-        FileScan(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]])
-    )
+    db_session.add(FileScan(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]]))
 
     page = office.get(f"{DAY}/kallelse")
 
@@ -122,9 +113,7 @@ def test_hidden_content_in_an_annex_is_flagged_before_sending(office, db_session
     assert "utan bilaga" not in page.words
 
 
-def test_revised_summons_email_omits_the_changes_when_something_is_secret(
-    office, db_session, world, seed, outbox
-):
+def test_revised_summons_email_omits_the_changes_when_something_is_secret(office, db_session, world, seed, outbox):
     mark_item(office, db_session, seed)
     make.send_summons(db_session, world, seed)
     item = next(row for row in agenda.load_agenda(db_session, seed.id) if row.secrecy)

@@ -59,9 +59,7 @@ def make_unsent_edits(db_session, director, meeting, item):
     )
 
 
-@pytest.mark.parametrize(
-    "reader", [0, 2, 9, "auditor"], ids=["chair", "member", "substitute", "auditor"]
-)
+@pytest.mark.parametrize("reader", [0, 2, 9, "auditor"], ids=["chair", "member", "substitute", "auditor"])
 def test_rule_sum_others_read_the_summons_as_it_was_sent_until_a_revised_one(
     as_user, db_session, world, director, seed, item, reader
 ):
@@ -92,9 +90,7 @@ def test_office_sees_the_draft_with_changes_marked(office, db_session, director,
         assert "Tillagt efter kallelsen" in words, path
 
 
-def test_autosaved_change_prompts_a_revised_summons(
-    office, db_session, director, seed, item, clock
-):
+def test_autosaved_change_prompts_a_revised_summons(office, db_session, director, seed, item, clock):
     clock.move(minutes=5)
     agenda.edit_item(
         db_session,
@@ -138,12 +134,7 @@ def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
     member, address = as_user(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
     before = member.get(address).data
     new = annexes.add_annex(
-        db_session,
-        actor=director,
-        meeting=seed,
-        item_id=item.id,
-        filename="ny.pdf",
-        content=make.PDF + b"\n% ny",
+        db_session, actor=director, meeting=seed, item_id=item.id, filename="ny.pdf", content=make.PDF + b"\n% ny"
     )
     annex.file_version_id = new.file_version_id
     annexes.remove_annex(db_session, actor=director, meeting=seed, number=new.number)
@@ -151,10 +142,7 @@ def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
 
     revised = make.send_summons(db_session, world, seed)
 
-    assert (
-        f"Ärende {item.label}, {item.heading}: bilagorna är ändrade."
-        in (revised.file_version.data["andringar"])
-    )
+    assert f"Ärende {item.label}, {item.heading}: bilagorna är ändrade." in (revised.file_version.data["andringar"])
     assert member.get(address).data == make.PDF + b"\n% ny"
 
 
@@ -186,25 +174,14 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         content="Kallelse",
         file_version_ids=(file.id, *(row.file_version_id for row in rows)),
     )
-    summons_fields = {
-        "kind": "revised",
-        "sent_at": sent.sent_at,
-        "sent_by": "Kansliet",
-        "late": False,
-    }
-    db_session.add(
-        Summons(meeting_id=seed.id, version=2, file_version_id=file.id, **summons_fields)
-    )
+    summons_fields = {"kind": "revised", "sent_at": sent.sent_at, "sent_by": "Kansliet", "late": False}
+    db_session.add(Summons(meeting_id=seed.id, version=2, file_version_id=file.id, **summons_fields))
 
     papers = queries.load_papers(db_session, seed, as_draft=False)
 
     assert papers.sent.version == 2
-    assert [(a.number, a.title, a.sha256) for a in papers.annexes] == [
-        (a.number, a.title, a.sha256) for a in rows
-    ]
-    assert not services.compute_changes_since_summons(
-        db_session, seed, item_queries.load_agenda(db_session, seed.id)
-    )
+    assert [(a.number, a.title, a.sha256) for a in papers.annexes] == [(a.number, a.title, a.sha256) for a in rows]
+    assert not services.compute_changes_since_summons(db_session, seed, item_queries.load_agenda(db_session, seed.id))
 
 
 def test_office_sees_which_sent_item_was_removed(office, db_session, world, seed):

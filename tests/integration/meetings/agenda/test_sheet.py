@@ -45,9 +45,7 @@ def test_undo_leaves_a_pasted_item_that_somebody_has_written_in(office, db_sessi
 
     office.post(f"{AGENDA}/angra", data=undo)
 
-    assert list_headings(db_session, meeting)[3:6] == [
-        *("4 Val av justerare", "5 Två", "6 Informationsärenden")
-    ]
+    assert list_headings(db_session, meeting)[3:6] == [*("4 Val av justerare", "5 Två", "6 Informationsärenden")]
 
 
 def test_heading_under_other_questions_is_numbered_as_a_sub_item(office, db_session, meeting):
@@ -59,9 +57,7 @@ def test_heading_under_other_questions_is_numbered_as_a_sub_item(office, db_sess
     assert list_headings(db_session, meeting)[-2:] == ["6 Övriga frågor", "6 a Julbord"]
 
 
-@pytest.mark.parametrize(
-    "text", ["•", "Budget\n" + "x" * 301, "Rad\n" * 60 + "Rad"], ids=["empty", "long", "many"]
-)
+@pytest.mark.parametrize("text", ["•", "Budget\n" + "x" * 301, "Rad\n" * 60 + "Rad"], ids=["empty", "long", "many"])
 def test_a_refused_paste_keeps_its_text(office, db_session, meeting, text):
     page = office.post(f"{AGENDA}/rubriker", data={"headings": text})
 

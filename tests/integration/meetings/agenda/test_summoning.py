@@ -45,9 +45,7 @@ def test_the_seeds_meeting_has_thirteen_items_and_eight_annexes(db_session, seed
     assert items[9].kind is ItemKind.DECISION
 
 
-def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
-    db_session, world, seed
-):
+def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(db_session, world, seed):
     sent = make.send_summons(db_session, world, seed)
 
     assert seed.state is MeetingState.SUMMONED
@@ -62,9 +60,7 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
     assert record.content == "Kallelse, sammanträde 2017-02-24"
     assert record.counterpart == "12 sammankallade"
     assert len(record.files) == 9
-    assert (
-        register_queries.get_case(db_session, seed.case_id).number == sent.file_version.data["dnr"]
-    )
+    assert register_queries.get_case(db_session, seed.case_id).number == sent.file_version.data["dnr"]
 
 
 def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, world, seed):
@@ -109,9 +105,7 @@ def test_the_command_line_writes_the_summons_to_a_folder(app, db_session, world,
     assert file.read_bytes() == files.read_content(sent.file_version)
 
 
-def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(
-    db_session, world, seed, outbox
-):
+def test_everybody_with_an_address_gets_one_mail_with_document_and_calendar(db_session, world, seed, outbox):
     make.send_summons(db_session, world, seed, link="https://klubba.example/sammantraden")
 
     messages = outbox()
@@ -142,9 +136,7 @@ def test_recipient_without_email_gets_the_summons_on_paper(db_session, world, se
     assert [r.name for r in summons.recipients if r.outbox_message_id is None] == ["Rut Boman"]
 
 
-def test_the_calendar_follows_one_uid_and_the_sequence_grows(
-    db_session, world, director, seed, outbox
-):
+def test_the_calendar_follows_one_uid_and_the_sequence_grows(db_session, world, director, seed, outbox):
     make.send_summons(db_session, world, seed)
     first_count = len(outbox())
     add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
@@ -155,11 +147,7 @@ def test_the_calendar_follows_one_uid_and_the_sequence_grows(
     messages = outbox()
     originals, revisions, cancellations = (
         parse_calendars(group)
-        for group in (
-            messages[:first_count],
-            messages[first_count:second_count],
-            messages[second_count:],
-        )
+        for group in (messages[:first_count], messages[first_count:second_count], messages[second_count:])
     )
     assert {str(c["method"]) for c in originals + revisions} == {"REQUEST"}
     assert {str(c["method"]) for c in cancellations} == {"CANCEL"}
@@ -193,10 +181,7 @@ def test_calendar_has_swedish_time_organizer_and_attendee(db_session, world, see
 def test_substitutes_are_optional_in_the_calendar(db_session, world, seed, outbox):
     make.send_summons(db_session, world, seed)
 
-    roles = {
-        str(get_event(c)["attendee"]): get_event(c)["attendee"].params["role"]
-        for c in parse_calendars(outbox())
-    }
+    roles = {str(get_event(c)["attendee"]): get_event(c)["attendee"].params["role"] for c in parse_calendars(outbox())}
     assert list(roles.values()).count("OPT-PARTICIPANT") == 6
 
 
@@ -258,17 +243,13 @@ def test_a_revised_summons_marks_what_changed(db_session, world, director, seed,
     assert sent.file_version.number == 2
     assert data["reviderad"] == "Reviderad 2017-02-16"
     assert [i["nr"] for i in data["arenden"] if i["andrad"]] == ["10"]
-    assert data["andringar"] == [
-        "Ärende 10, SUS-stödjare för Norrland: förslaget till beslut är ändrat."
-    ]
+    assert data["andringar"] == ["Ärende 10, SUS-stödjare för Norrland: förslaget till beslut är ändrat."]
     body = outbox()[-1].body
     assert "Kallelsen är ändrad." in body or "Du får" in body
     assert "- Ärende 10" in body
 
 
-def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(
-    db_session, world, seed, clock
-):
+def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(db_session, world, seed, clock):
     clock.stop("2017-02-18 09:00")
 
     with pytest.raises(DomainError) as refusal:
@@ -279,9 +260,7 @@ def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(
     sent = make.send_summons(db_session, world, seed, late_accepted=True)
     assert sent.late
     event = sending.load_history(db_session, seed).events[0]
-    assert event.sentence == (
-        "skickade kallelsen till 12 personer, senare än arbetsordningen säger"
-    )
+    assert event.sentence == ("skickade kallelsen till 12 personer, senare än arbetsordningen säger")
 
 
 def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
@@ -292,9 +271,7 @@ def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
     assert not sent.late
 
 
-def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
-    db_session, world, director, meeting
-):
+def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(db_session, world, director, meeting):
     for item in item_queries.list_item_entities(db_session, meeting.id):
         remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     for invitee in db_session.scalars(select(Invitee)):
@@ -309,23 +286,14 @@ def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
 
 def test_log_spells_out_a_single_recipient(db_session, world, meeting):
     meeting.held_on = date(2030, 1, 1)
-    planning.set_invitees(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        invited=[(world.director.person_id, make.OTHER)],
-    )
+    planning.set_invitees(db_session, actor=None, meeting=meeting, invited=[(world.director.person_id, make.OTHER)])
 
     make.send_summons(db_session, world, meeting)
 
-    assert sending.load_history(db_session, meeting).events[0].sentence == (
-        "skickade kallelsen till en person"
-    )
+    assert sending.load_history(db_session, meeting).events[0].sentence == ("skickade kallelsen till en person")
 
 
-def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(
-    db_session, world, director, seed, outbox
-):
+def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(db_session, world, director, seed, outbox):
     make.send_summons(db_session, world, seed)
 
     summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason=" Sjukdom ")
@@ -359,9 +327,7 @@ def test_cancelling_needs_a_reason(db_session, director, meeting):
 
 def test_a_meeting_that_has_begun_is_not_cancelled(db_session, world, director, meeting):
     make.send_summons(db_session, world, meeting)
-    services.transition_meeting(
-        db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
-    )
+    services.transition_meeting(db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade")
 
     with pytest.raises(DomainError) as refusal:
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sent")

@@ -34,9 +34,7 @@ class TestSummons:
         assert "inget har ändrats sedan dess" in again.words
         assert "Reviderad" not in again.words
 
-    def test_rule_sum_late_summons_needs_confirmation(
-        self, client, sign_in, world, seed, clock, outbox
-    ):
+    def test_rule_sum_late_summons_needs_confirmation(self, client, sign_in, world, seed, clock, outbox):
         office = client
         clock.stop("2017-02-20 09:00")
         sign_in(office, world.director)
@@ -57,9 +55,7 @@ class TestSummons:
         assert response.data.startswith(b"PK")
         assert sending.find_last_summons(db_session, seed.id) is None
 
-    def test_a_change_after_the_sending_asks_for_a_revised_one(
-        self, office, db_session, world, seed, clock
-    ):
+    def test_a_change_after_the_sending_asks_for_a_revised_one(self, office, db_session, world, seed, clock):
         make.send_summons(db_session, world, seed)
         clock.move(minutes=5)
         agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt ärende")
@@ -70,9 +66,7 @@ class TestSummons:
         assert "Ärende 11 a, Nytt ärende, är nytt." in page.words
         assert "Skicka den reviderade kallelsen till 12 personer" in page.words
 
-    def test_a_member_reads_what_was_sent_in_word_too(
-        self, as_user, db_session, world, director, seed
-    ):
+    def test_a_member_reads_what_was_sent_in_word_too(self, as_user, db_session, world, director, seed):
         sent = make.send_summons(db_session, world, seed)
         agenda.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
         second = make.send_summons(db_session, world, seed)
@@ -98,16 +92,12 @@ class TestSummons:
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/kallelse").words
         assert "Besked om inställt sammanträde" in office.get(f"{DAY}/kallelse").words
 
-    def test_a_meeting_cancelled_before_any_summons_has_none_to_read(
-        self, office, db_session, director, meeting
-    ):
+    def test_a_meeting_cancelled_before_any_summons_has_none_to_read(self, office, db_session, director, meeting):
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
 
         assert "Ingen kallelse är skickad" in office.get(f"{DAY}/kallelse").words
 
-    def test_meeting_page_warns_of_undelivered_summons_emails(
-        self, office, db_session, world, seed, clock, outbox
-    ):
+    def test_meeting_page_warns_of_undelivered_summons_emails(self, office, db_session, world, seed, clock, outbox):
         make.send_summons(db_session, world, seed)
         first, second = outbox()[:2]
         first.failed_at = clock.move(minutes=1)
@@ -121,12 +111,9 @@ class TestSummons:
         assert "Meddelandet med kallelsen kom inte fram" not in office.get(DAY).words
 
     @pytest.mark.parametrize(
-        ("state", "word"),
-        [("sent", "Skickat"), ("failed", "Kom inte fram"), ("tried", "Försöker igen")],
+        ("state", "word"), [("sent", "Skickat"), ("failed", "Kom inte fram"), ("tried", "Försöker igen")]
     )
-    def test_delivery_status_of_each_email_is_shown(
-        self, office, db_session, world, seed, clock, outbox, state, word
-    ):
+    def test_delivery_status_of_each_email_is_shown(self, office, db_session, world, seed, clock, outbox, state, word):
         world.board_users[9].person.email = ""
         make.send_summons(db_session, world, seed)
         first = outbox()[0]
@@ -164,9 +151,7 @@ class TestDrafts:
         assert auditor.get(f"{DAY}/bilaga/1").status_code == 404
         assert "Vägen vidare" not in auditor.get(DAY).words
 
-    def test_the_chair_reads_the_draft_but_does_not_write_it(
-        self, as_user, world, db_session, seed
-    ):
+    def test_the_chair_reads_the_draft_but_does_not_write_it(self, as_user, world, db_session, seed):
         chair = as_user(world.chair)
 
         assert "Vägen vidare" in chair.get(DAY).words
@@ -178,9 +163,7 @@ class TestDrafts:
         assert chair.get(f"{DAY}/dagordning/nytt").status_code == 403
         assert chair.post(f"{DAY}/dagordning", data={"do": "up:1"}).status_code == 403
 
-    def test_after_the_summons_everybody_on_the_board_reads_everything(
-        self, as_user, world, db_session, seed
-    ):
+    def test_after_the_summons_everybody_on_the_board_reads_everything(self, as_user, world, db_session, seed):
         make.send_summons(db_session, world, seed)
 
         for user in (world.board_users[2], world.board_users[7], world.auditor):
@@ -198,9 +181,7 @@ class TestDrafts:
             assert office.get(f"/sammantraden/2017-03-01{path}").status_code == 404, path
             assert office.get(f"/sammantraden/2017-06-31{path}").status_code == 404, path
 
-    def test_items_and_annexes_of_another_meeting_are_not_found(
-        self, office, db_session, world, seed
-    ):
+    def test_items_and_annexes_of_another_meeting_are_not_found(self, office, db_session, world, seed):
         other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
         number = list_item_entities(db_session, seed.id)[0].id
 

@@ -17,13 +17,8 @@ from tests.integration.meetings.agenda.samples import DAY
 
 def list_tabs(page):
     """Return the page's tabs as (label, URL, is current)."""
-    (row,) = [
-        nav for nav in page.tree.iter("nav") if nav.get("aria-label") == "Sammanträdets sidor"
-    ]
-    return [
-        ("".join(a.itertext()).strip(), a.get("href"), a.get("aria-current") == "page")
-        for a in row.iter("a")
-    ]
+    (row,) = [nav for nav in page.tree.iter("nav") if nav.get("aria-label") == "Sammanträdets sidor"]
+    return [("".join(a.itertext()).strip(), a.get("href"), a.get("aria-current") == "page") for a in row.iter("a")]
 
 
 @pytest.mark.parametrize("create_meeting", cycle.STAGES)
@@ -47,9 +42,7 @@ def test_current_tab_is_marked(office, db_session, world, seed):
         (f"{DAY}/kallelse", "Kallelse"),
         (f"{DAY}/handelser", "Händelser"),
     ):
-        assert [tab for tab, _, is_current in list_tabs(office.get(url)) if is_current] == [
-            label
-        ], url
+        assert [tab for tab, _, is_current in list_tabs(office.get(url)) if is_current] == [label], url
 
 
 def test_member_sees_only_readable_tabs_of_a_draft(as_user, world, seed):
@@ -77,9 +70,7 @@ def test_events_are_listed_newest_first(office, db_session, world, seed):
     assert words.index("skickade kallelsen") < words.index("planerade")
 
 
-def test_opening_the_meeting_is_the_primary_button_only_on_its_day(
-    as_user, db_session, world, seed, clock
-):
+def test_opening_the_meeting_is_the_primary_button_only_on_its_day(as_user, db_session, world, seed, clock):
     make.send_summons(db_session, world, seed)
 
     for day, kind in ((23, "button-secondary"), (24, "button-primary")):

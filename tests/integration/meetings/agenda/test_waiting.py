@@ -44,9 +44,7 @@ def waiting(db_session, world):
 
 
 def list_log_messages(db_session, action):
-    return db_session.scalars(
-        select(AuditEntry.sentence).where(AuditEntry.action == f"waiting.{action}")
-    ).all()
+    return db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == f"waiting.{action}")).all()
 
 
 def test_due_matters_come_first_and_later_deferrals_last(wait, waiting):
@@ -73,9 +71,7 @@ def test_a_matter_needs_a_heading(wait):
         wait("  ")
 
 
-def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
-    db_session, director, meeting, wait, waiting
-):
+def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(db_session, director, meeting, wait, waiting):
     matter = wait(
         "Ny konstskola",
         background="Bordlagt.",
@@ -105,9 +101,7 @@ def test_matter_is_taken_up_or_dropped_only_once(db_session, director, meeting, 
 
     for act in (
         lambda: take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id),
-        lambda: services.drop_matter(
-            db_session, actor=director, waiting_id=matter.id, reason="Klart"
-        ),
+        lambda: services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason="Klart"),
     ):
         with pytest.raises(DomainError, match=r"waiting\.gone"):
             act()
@@ -154,9 +148,7 @@ def test_a_matter_whose_item_is_removed_waits_again(db_session, director, meetin
     assert waiting() == ["Budget"]
 
 
-def test_the_matters_of_a_cancelled_meeting_wait_again(
-    db_session, director, meeting, wait, waiting
-):
+def test_the_matters_of_a_cancelled_meeting_wait_again(db_session, director, meeting, wait, waiting):
     matter = wait("Budget")
     take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
@@ -189,6 +181,4 @@ def test_item_logged_without_a_position_is_restored_as_new(db_session, director,
 
     restore_removed(db_session, actor=director, meeting=meeting, entry_id=entry.id)
 
-    assert [item.heading for item in list_item_entities(db_session, meeting.id)].count(
-        "Budget"
-    ) == 1
+    assert [item.heading for item in list_item_entities(db_session, meeting.id)].count("Budget") == 1

@@ -38,18 +38,12 @@ def queue(db_session, director, world):
 
 
 def list_headings(db_session, meeting):
-    return [
-        f"{row.label} {row.heading}" for row in item_queries.load_agenda(db_session, meeting.id)
-    ]
+    return [f"{row.label} {row.heading}" for row in item_queries.load_agenda(db_session, meeting.id)]
 
 
 class TestQueue:
-    def test_a_tabled_matter_comes_back_by_itself_and_is_taken_up(
-        self, office, db_session, meeting, queue
-    ):
-        matter = queue(
-            "Ny konstskola", not_before=date(2017, 2, 24), source_label="§ 63, 20 januari 2017"
-        )
+    def test_a_tabled_matter_comes_back_by_itself_and_is_taken_up(self, office, db_session, meeting, queue):
+        matter = queue("Ny konstskola", not_before=date(2017, 2, 24), source_label="§ 63, 20 januari 2017")
 
         page = office.get(f"{DAY}/dagordning")
         assert "Bordlagt till den 24 februari 2017 · § 63, 20 januari 2017" in page.words
@@ -77,10 +71,7 @@ class TestQueue:
         assert refused.status_code == 422
         assert office.post(path, data={"reason": "Ryms inte"}).status_code == 303
 
-        assert (
-            queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
-            == []
-        )
+        assert queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on) == []
 
     def test_another_bodys_matter_is_not_found(self, office, world, meeting, queue, db_session):
         matter = services.enqueue_matter(
@@ -94,9 +85,7 @@ class TestQueue:
 
         assert office.get(f"{DAY}/dagordning/vantar/{matter.id}/stryk").status_code == 404
 
-    def test_rule_f17_k16_decisions_to_notify_are_gathered_in_one_item(
-        self, office, db_session, meeting, queue
-    ):
+    def test_rule_f17_k16_decisions_to_notify_are_gathered_in_one_item(self, office, db_session, meeting, queue):
         for number in (1, 2):
             matter = queue(
                 f"Beslut {number}",
@@ -106,18 +95,12 @@ class TestQueue:
             )
             office.post(f"{DAY}/dagordning/vantar", data={"do": f"take:{matter.id}"})
 
-        (item,) = [
-            row
-            for row in item_queries.load_agenda(db_session, meeting.id)
-            if row.kind is ItemKind.NOTIFICATION
-        ]
+        (item,) = [row for row in item_queries.load_agenda(db_session, meeting.id) if row.kind is ItemKind.NOTIFICATION]
         assert item.blocks == [{"punkt": "Beslut 1, DB 1/2017"}, {"punkt": "Beslut 2"}]
         assert item.clauses == ("lägga anmälan till handlingarna",)
         assert "Anmäls här" in open_item(office, f"{DAY}/dagordning/{item.id}").words
 
-    def test_taking_up_a_ready_application_puts_it_on_the_agenda(
-        self, office, db_session, world, meeting
-    ):
+    def test_taking_up_a_ready_application_puts_it_on_the_agenda(self, office, db_session, world, meeting):
         application = board.create_ready_application(db_session, world)
         page = office.get(f"{DAY}/dagordning")
         assert "Förslag saknas" in page.words
@@ -127,9 +110,7 @@ class TestQueue:
 
         db_session.refresh(application)
         assert application.state is ApplicationState.ON_AGENDA
-        item = queries.find_item_about_case(
-            db_session, meeting_id=meeting.id, case_id=application.case_id or 0
-        )
+        item = queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=application.case_id or 0)
         assert item is not None
         assert item.clauses
         assert "Klart för styrelsen" not in office.get(f"{DAY}/dagordning").words
@@ -144,30 +125,21 @@ class TestWish:
 
         assert answer.status_code == 303
         member.post(f"{DAY}/dagordning/onska", data={"heading": "Fler ungdomsinsatser"})
-        assert (
-            office.get(f"{DAY}/dagordning").words.count(
-                "Fler ungdomsinsatser Lägg till Föreslaget av"
-            )
-            == 1
-        )
+        assert office.get(f"{DAY}/dagordning").words.count("Fler ungdomsinsatser Lägg till Föreslaget av") == 1
 
     def test_the_office_comes_back_to_the_agenda(self, office, meeting):
         answer = office.post(f"{DAY}/dagordning/onska", data={"heading": "Lokaler"})
 
         assert answer.location.endswith("/dagordning")
 
-    def test_no_item_can_be_requested_for_a_cancelled_meeting(
-        self, office, db_session, director, meeting
-    ):
+    def test_no_item_can_be_requested_for_a_cancelled_meeting(self, office, db_session, director, meeting):
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
 
         assert office.get(f"{DAY}/dagordning/onska").status_code == 404
 
 
 class TestAfterTheSummons:
-    def test_an_inserted_item_keeps_the_sent_numbers_and_is_marked(
-        self, office, db_session, world, seed
-    ):
+    def test_an_inserted_item_keeps_the_sent_numbers_and_is_marked(self, office, db_session, world, seed):
         make.send_summons(db_session, world, seed)
         before = list_headings(db_session, seed)
         agenda.add_item(db_session, actor=None, meeting=seed, heading="Nytt lokalavtal")
@@ -178,23 +150,15 @@ class TestAfterTheSummons:
 
         after = list_headings(db_session, seed)
         assert [row for row in after if "Nytt" in row] == ["11 a Nytt lokalavtal"]
-        assert [row.split()[0] for row in before] == [
-            row.split()[0] for row in after if "Nytt lokalavtal" not in row
-        ]
+        assert [row.split()[0] for row in before] == [row.split()[0] for row in after if "Nytt lokalavtal" not in row]
         assert "Tillagt efter kallelsen" in words
         assert "Ändrat efter kallelsen" in words
 
 
 class TestKindsAndTimes:
-    def test_starting_times_are_shown_on_the_agenda_and_in_the_summons(
-        self, office, db_session, meeting
-    ):
+    def test_starting_times_are_shown_on_the_agenda_and_in_the_summons(self, office, db_session, meeting):
         agenda.add_item(
-            db_session,
-            actor=None,
-            meeting=meeting,
-            heading="Verksamhetsplan",
-            details=ItemDetails(planned_minutes=75),
+            db_session, actor=None, meeting=meeting, heading="Verksamhetsplan", details=ItemDetails(planned_minutes=75)
         )
         office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"planned_minutes": "400", "do": "save"})
 
@@ -207,19 +171,13 @@ class TestKindsAndTimes:
         office.post(
             f"{DAY}/dagordning/nytt",
             data=ITEM
-            | {
-                "kind": "election",
-                "election_of": "revisorer",
-                "election_count": "2",
-                "election_term": "för 2018",
-            },
+            | {"kind": "election", "election_of": "revisorer", "election_count": "2", "election_term": "för 2018"},
         )
 
         assert "Väljs: två revisorer, för 2018" in office.get(f"{DAY}/kallelse").words
 
     @pytest.mark.parametrize(
-        ("field", "value"),
-        [("planned_minutes", "0"), ("planned_minutes", "1441"), ("election_count", "0")],
+        ("field", "value"), [("planned_minutes", "0"), ("planned_minutes", "1441"), ("election_count", "0")]
     )
     def test_out_of_range_numbers_are_refused(self, office, meeting, field, value):
         page = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {field: value})
@@ -228,9 +186,7 @@ class TestKindsAndTimes:
 
 
 class TestCopy:
-    def test_an_item_of_another_meeting_is_copied_with_its_annexes_when_ticked(
-        self, office, db_session, world, seed
-    ):
+    def test_an_item_of_another_meeting_is_copied_with_its_annexes_when_ticked(self, office, db_session, world, seed):
         later = make.create_meeting(db_session, world, held_on=date(2017, 4, 28))
         source = next(
             row
@@ -244,18 +200,11 @@ class TestCopy:
         office.post(f"{path}?fran=2017-02-24", data={"item_id": str(source.id)})
 
         with_annexes, without = [
-            row
-            for row in item_queries.load_agenda(db_session, later.id)
-            if row.heading == source.heading
+            row for row in item_queries.load_agenda(db_session, later.id) if row.heading == source.heading
         ]
-        assert [paper.title for paper in with_annexes.annexes] == [
-            paper.title for paper in source.annexes
-        ]
+        assert [paper.title for paper in with_annexes.annexes] == [paper.title for paper in source.annexes]
         assert without.annexes == ()
-        assert (with_annexes.background, with_annexes.clauses) == (
-            source.background,
-            source.clauses,
-        )
+        assert (with_annexes.background, with_annexes.clauses) == (source.background, source.clauses)
 
     def test_without_another_meeting_there_is_nothing_to_copy(self, office, meeting):
         assert "Inget att kopiera från" in office.get(f"{DAY}/dagordning/kopiera").words
@@ -284,14 +233,8 @@ class TestCoAuthors:
         form = author.get(f"{path}/skriv").form()
         page = author.post(f"{path}/skriv", data=form | {"do": "add"})
         assert page.value("clauses-1") == ""
-        author.post(
-            f"{path}/skriv",
-            data=form | {"background": "Skrivet av gruppen", "clauses-0": "anta planen"},
-        )
-        author.post(
-            f"{path}/skriv/bilagor",
-            data={"file": (BytesIO(make.PDF), "plan.pdf"), "title": "Plan"},
-        )
+        author.post(f"{path}/skriv", data=form | {"background": "Skrivet av gruppen", "clauses-0": "anta planen"})
+        author.post(f"{path}/skriv/bilagor", data={"file": (BytesIO(make.PDF), "plan.pdf"), "title": "Plan"})
 
         item = item_queries.load_agenda(db_session, meeting.id)[2]
         assert (item.background, item.clauses) == ("Skrivet av gruppen", ("anta planen",))
@@ -323,12 +266,8 @@ class TestCoAuthors:
         form = author.get(f"{path}/skriv").form()
         json_headers = {"Accept": "application/json"}
 
-        saved = author.post(
-            f"{path}/skriv", data=form | {"background": "Nytt"}, headers=json_headers
-        )
-        wrong = author.post(
-            f"{path}/skriv", data=form | {"background": "\x07"}, headers=json_headers
-        )
+        saved = author.post(f"{path}/skriv", data=form | {"background": "Nytt"}, headers=json_headers)
+        wrong = author.post(f"{path}/skriv", data=form | {"background": "\x07"}, headers=json_headers)
 
         assert get_version_number(saved.json) > 1
         assert [error["name"] for error in wrong.json["wrong"]] == ["background"]
@@ -356,13 +295,7 @@ class TestCoAuthors:
 
         assert "Sven Utan" not in office.get(f"{DAY}/dagordning/{number}/medforfattare").words
         with pytest.raises(DomainError, match=r"agenda\.author_without_login"):
-            waiting.set_authors(
-                db_session,
-                actor=director,
-                meeting=meeting,
-                item_id=number,
-                person_ids=[stranger.id],
-            )
+            waiting.set_authors(db_session, actor=director, meeting=meeting, item_id=number, person_ids=[stranger.id])
 
     def test_adding_a_co_author_is_idempotent_and_ends_when_the_item_is_removed(
         self, office, db_session, world, meeting
@@ -381,9 +314,7 @@ class TestCoAuthors:
         summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snö")
 
         with pytest.raises(DomainError, match=r"meeting\.agenda_closed"):
-            waiting.set_authors(
-                db_session, actor=director, meeting=meeting, item_id=number, person_ids=[]
-            )
+            waiting.set_authors(db_session, actor=director, meeting=meeting, item_id=number, person_ids=[])
 
 
 def test_no_role_alone_writes_somebody_elses_item(client, sign_in, world, meeting, db_session):
@@ -393,15 +324,9 @@ def test_no_role_alone_writes_somebody_elses_item(client, sign_in, world, meetin
     assert client.get(f"{DAY}/dagordning/{number}/skriv").status_code == 404
 
 
-def test_meeting_page_shows_members_the_request_link_and_starting_times(
-    db_session, world, seed, as_user
-):
+def test_meeting_page_shows_members_the_request_link_and_starting_times(db_session, world, seed, as_user):
     agenda.add_item(
-        db_session,
-        actor=None,
-        meeting=seed,
-        heading="Nytt lokalavtal",
-        details=ItemDetails(planned_minutes=15),
+        db_session, actor=None, meeting=seed, heading="Nytt lokalavtal", details=ItemDetails(planned_minutes=15)
     )
 
     make.send_summons(db_session, world, seed)

@@ -21,9 +21,7 @@ def fetch_events(browser, path):
 
 def create_feed_url(browser):
     page = browser.post("/kalender")
-    url = next(
-        element.text for element in page.tree.iter("code") if "/egen/" in (element.text or "")
-    )
+    url = next(element.text for element in page.tree.iter("code") if "/egen/" in (element.text or ""))
     return url[url.index("/kalender/egen/") :]
 
 
@@ -38,9 +36,7 @@ def test_rule_o5_public_calendar_lists_only_summoned_meetings(new_client, db_ses
     assert "mote.example" not in new_client().get(PUBLIC).text
 
 
-def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(
-    office, new_client, db_session, world
-):
+def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(office, new_client, db_session, world):
     planned = make.create_meeting(db_session, world)
     db_session.commit()
     feed_url = create_feed_url(office)
@@ -57,9 +53,7 @@ def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(
 
 def test_a_cancelled_meeting_says_so_in_the_calendar(office, new_client, db_session, world):
     planned = make.create_meeting(db_session, world)
-    summoning.cancel_meeting(
-        db_session, actor=make.director(world), meeting=planned, reason="Förhinder", link=""
-    )
+    summoning.cancel_meeting(db_session, actor=make.director(world), meeting=planned, reason="Förhinder", link="")
     db_session.commit()
 
     events_by_uid = fetch_events(new_client(), create_feed_url(office))
@@ -110,9 +104,7 @@ def test_only_the_hash_of_the_secret_is_kept(office, db_session, world):
     assert len(token) >= 32
 
 
-def test_personal_feed_ends_when_the_account_is_closed(
-    office, new_client, sign_in, db_session, world
-):
+def test_personal_feed_ends_when_the_account_is_closed(office, new_client, sign_in, db_session, world):
     member = world.board_users[1]
     browser = new_client()
     sign_in(browser, member)

@@ -72,9 +72,7 @@ def test_duty_is_marked_done_and_undone_on_its_page(office, world):
     wrong = office.post(DUTY, data=form | {"done_on": "2017-02-16", "reference": "§ 12"})
     assert "Ange dagens datum eller ett tidigare." in wrong.words
 
-    page = office.get(
-        office.post(DUTY, data=form | {"done_on": "2017-02-10", "reference": "§ 12"}).location
-    )
+    page = office.get(office.post(DUTY, data=form | {"done_on": "2017-02-10", "reference": "§ 12"}).location)
     assert "2017-02-10, § 12" in page.words
     assert office.get(DUTY).value("reference") == "§ 12"
 
@@ -94,15 +92,11 @@ def test_a_duty_that_is_not_done_is_a_task_after_the_turn_of_the_year(app, db_se
 
     late = [f"{PLAN}/uppgift/{duty_slug}" for duty_slug in ("consultation", "budget")]
     assert list_task_urls_after_marking(DutyKind.ANNUAL_REPORT) == late
-    assert not set(late) & set(
-        list_task_urls_after_marking(DutyKind.ANNUAL_REPORT, date(2018, 10, 1))
-    )
+    assert not set(late) & set(list_task_urls_after_marking(DutyKind.ANNUAL_REPORT, date(2018, 10, 1)))
     assert list_task_urls_after_marking(DutyKind.BUDGET) == []
 
 
-@pytest.mark.parametrize(
-    "path", [f"{PLAN}/uppgift/okand", f"{PLAN}/99", f"{PLAN}.docx", PLAN.replace("2017", "0000")]
-)
+@pytest.mark.parametrize("path", [f"{PLAN}/uppgift/okand", f"{PLAN}/99", f"{PLAN}.docx", PLAN.replace("2017", "0000")])
 def test_what_does_not_exist_is_not_found(office, world, path):
     assert office.get(path).status_code == 404
 
@@ -125,9 +119,7 @@ def test_the_board_reads_the_plan_and_changes_nothing(office, new_client, sign_i
     assert "när kansliet har gjort den" in member.get("/sammantraden/plan/2018").words
 
 
-def test_rule_f20_the_office_is_reminded_in_march_and_nobody_else(
-    office, new_client, sign_in, world, clock
-):
+def test_rule_f20_the_office_is_reminded_in_march_and_nobody_else(office, new_client, sign_in, world, clock):
     reminder = "Årsredovisning för 2016"
     assert reminder not in office.get("/oversikt").words
     clock.stop("2017-03-01T09:00")
@@ -176,9 +168,7 @@ def test_separately_planned_meeting_is_listed_in_the_plan(office, db_session, wo
 def test_duty_can_be_marked_not_applicable(office, world):
     page = office.get("/sammantraden/plan/2017/uppgift/annual_report")
     form = next(
-        form_element
-        for form_element in page.tree.iter("form")
-        if "galler-inte" in (form_element.get("action") or "")
+        form_element for form_element in page.tree.iter("form") if "galler-inte" in (form_element.get("action") or "")
     )
 
     response = office.post(form.get("action"))

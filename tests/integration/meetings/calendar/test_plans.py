@@ -51,9 +51,7 @@ def test_proposal_skips_past_dates(db_session, director, earlier, board_id, cloc
 
 
 def test_proposal_ignores_last_years_cancelled_meeting(db_session, director, earlier, board_id):
-    summoning.cancel_meeting(
-        db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
-    )
+    summoning.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
 
     proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
@@ -67,9 +65,7 @@ def test_meetings_that_are_planned_already_are_the_plan(db_session, director, ea
 
 
 def test_proposal_excludes_the_years_cancelled_meeting(db_session, director, earlier, board_id):
-    summoning.cancel_meeting(
-        db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
-    )
+    summoning.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
 
     proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 
@@ -89,9 +85,7 @@ def test_a_year_has_one_plan(db_session, director, plan, board_id):
         services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
 
-def test_two_people_at_the_same_moment_make_one_plan(
-    db_session, director, plan, board_id, monkeypatch
-):
+def test_two_people_at_the_same_moment_make_one_plan(db_session, director, plan, board_id, monkeypatch):
     monkeypatch.setattr(queries, "find_plan", lambda *_, **__: None)
 
     with pytest.raises(DomainError, match=r"plan\.exists"):
@@ -108,9 +102,7 @@ def test_adopting_makes_meetings_once(db_session, director, plan):
     assert sorted(db_session.scalars(dates_query)) == [date(2017, 2, 24), date(2017, 11, 17)]
 
 
-def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
-    db_session, director, plan, board_id
-):
+def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(db_session, director, plan, board_id):
     existing_meeting = agenda_services.create_meeting(
         db_session,
         actor=director,
@@ -128,23 +120,15 @@ def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
 def test_a_day_added_to_an_adopted_plan_is_a_meeting_at_once(db_session, director, plan):
     services.adopt_plan(db_session, actor=director, plan=plan)
 
-    planned_day = services.add_day(
-        db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16))
-    )
+    planned_day = services.add_day(db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16)))
 
     assert planned_day.meeting_id is not None
 
 
 def test_a_day_is_added_changed_and_taken_out(db_session, director, plan):
-    planned_day = services.add_day(
-        db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16))
-    )
+    planned_day = services.add_day(db_session, actor=director, plan=plan, facts=build_day_facts(date(2017, 6, 16)))
     services.edit_day(
-        db_session,
-        actor=director,
-        plan=plan,
-        day_id=planned_day.id,
-        facts=build_day_facts(date(2017, 6, 15)),
+        db_session, actor=director, plan=plan, day_id=planned_day.id, facts=build_day_facts(date(2017, 6, 15))
     )
     assert planned_day.held_on == date(2017, 6, 15)
 
@@ -172,13 +156,7 @@ def test_day_that_became_a_meeting_cannot_be_edited_in_the_plan(db_session, dire
     day = plan.days[0]
 
     with pytest.raises(DomainError, match="already_meeting"):
-        services.edit_day(
-            db_session,
-            actor=director,
-            plan=plan,
-            day_id=day.id,
-            facts=build_day_facts(date(2017, 3, 1)),
-        )
+        services.edit_day(db_session, actor=director, plan=plan, day_id=day.id, facts=build_day_facts(date(2017, 3, 1)))
     with pytest.raises(DomainError, match="already_meeting"):
         services.remove_day(db_session, actor=director, plan=plan, day_id=day.id)
 
@@ -214,17 +192,10 @@ def test_duty_is_marked_corrected_and_unmarked(db_session, director, world):
     ("done_on", "reference", "code"),
     [(date(2017, 2, 16), "§ 12", "duty.future"), (date(2017, 2, 15), " ", "duty.no_reference")],
 )
-def test_duty_needs_a_past_date_and_a_reference(
-    db_session, director, world, done_on, reference, code
-):
+def test_duty_needs_a_past_date_and_a_reference(db_session, director, world, done_on, reference, code):
     with pytest.raises(DomainError, match=code):
         services.mark_duty(
-            db_session,
-            actor=director,
-            year=2017,
-            kind=DutyKind.BUDGET,
-            done_on=done_on,
-            reference=reference,
+            db_session, actor=director, year=2017, kind=DutyKind.BUDGET, done_on=done_on, reference=reference
         )
 
 
@@ -240,13 +211,7 @@ def test_the_database_itself_refuses_impossible_rows(db_session, director, plan)
             ends_on=first.held_on,
             place="x",
         ),
-        PlannedMeeting(
-            plan_id=plan.id,
-            held_on=date(2017, 6, 16),
-            starts_at=time(9),
-            ends_at=time(9),
-            place="x",
-        ),
+        PlannedMeeting(plan_id=plan.id, held_on=date(2017, 6, 16), starts_at=time(9), ends_at=time(9), place="x"),
         DutyDone(year=2017, kind=DutyKind.BUDGET, done_on=date(2017, 1, 1), reference=""),
         MeetingPlan(body_id=plan.body_id, year=2019, state=PlanState.ADOPTED),
     ]
@@ -260,21 +225,14 @@ def test_the_database_itself_refuses_impossible_rows(db_session, director, plan)
 
 def test_the_plan_as_a_word_document(db_session, director, plan):
     services.mark_duty(
-        db_session,
-        actor=director,
-        year=2017,
-        kind=DutyKind.ANNUAL_REPORT,
-        done_on=date(2017, 2, 10),
-        reference="§ 12",
+        db_session, actor=director, year=2017, kind=DutyKind.ANNUAL_REPORT, done_on=date(2017, 2, 10), reference="§ 12"
     )
 
     rendered = services.render_plan(db_session, plan=plan)
 
     document = docx.Document(BytesIO(rendered.content))
     cells = [[cell.text for cell in row.cells] for table in document.tables for row in table.rows]
-    assert ["fre 24 feb", "09.00–15.00", "Folkets hus, Älvby", "13 jan"] in [
-        row[:4] for row in cells
-    ]
+    assert ["fre 24 feb", "09.00–15.00", "Folkets hus, Älvby", "13 jan"] in [row[:4] for row in cells]
     assert ["Årsredovisning för 2016", "31 mars", "2017-02-10, § 12"] in cells
     assert rendered.gaps == ()
 
@@ -301,9 +259,7 @@ def test_the_word_document_has_the_day_that_a_meeting_was_moved_to(db_session, d
     assert ["fre 10 mars", "inställt", "Stadshuset", "–"] in [row[:4] for row in cells]
 
 
-def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(
-    db_session, director, plan, board_id
-):
+def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(db_session, director, plan, board_id):
     evening = {"held_on": date(2017, 2, 24), "starts_at": time(18), "ends_at": time(20)}
     evening_meeting = agenda_services.create_meeting(
         db_session, actor=director, body_id=board_id, place="Annan plats", **evening

@@ -28,9 +28,7 @@ from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import build_signing_credentials
 
-CORRECTION = CorrectionRequest.of(
-    "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
-)
+CORRECTION = CorrectionRequest.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
 
 
 def chair(world):
@@ -43,11 +41,7 @@ def get_paragraph_number(session, meeting):
 
 def prepare_correction(session, world, meeting, correction=CORRECTION):
     return services.prepare_correction(
-        session,
-        actor=chair(world),
-        meeting=meeting,
-        number=get_paragraph_number(session, meeting),
-        request=correction,
+        session, actor=chair(world), meeting=meeting, number=get_paragraph_number(session, meeting), request=correction
     )
 
 
@@ -85,20 +79,13 @@ def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_ses
 
     correction = sign_correction(db_session, world, meeting)
 
-    assert (correction.number, correction.was, correction.should_be) == (
-        1,
-        CORRECTION.was,
-        CORRECTION.should_be,
-    )
+    assert (correction.number, correction.was, correction.should_be) == (1, CORRECTION.was, CORRECTION.should_be)
     assert correction.made_by == f"{world.chair.person.name}, ordförande"
     assert correction.assurance.startswith("password_")
     content = files.read_content(correction.file_version)
     assert hashlib.sha256(content).hexdigest() == correction.sha256
     current_version = minutes.find_current_version(db_session, meeting.id)
-    assert (current_version.id, current_version.sha256) == (
-        version.id,
-        hashlib.sha256(before).hexdigest(),
-    )
+    assert (current_version.id, current_version.sha256) == (version.id, hashlib.sha256(before).hexdigest())
     assert files.read_content(current_version.file_version) == before
     assert correction.minutes_version_id == version.id
     label = immediately.get_case_paragraph(db_session, meeting).label
@@ -106,9 +93,7 @@ def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_ses
     assert f"rättade {label}: ”{CORRECTION.was}” ska vara ”{CORRECTION.should_be}”" in log_messages
 
 
-def test_rule_unl_a_rattelse_is_registered_on_both_cases_and_its_seal_is_asked_for(
-    db_session, world
-):
+def test_rule_unl_a_rattelse_is_registered_on_both_cases_and_its_seal_is_asked_for(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
 
     correction = sign_correction(db_session, world, meeting)
@@ -127,10 +112,7 @@ def test_rule_unl_a_second_rattelse_gets_the_next_number(db_session, world, cloc
     clock.move(minutes=2)
 
     second = sign_correction(
-        db_session,
-        world,
-        meeting,
-        CorrectionRequest.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel."),
+        db_session, world, meeting, CorrectionRequest.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel.")
     )
 
     assert second.number == 2
@@ -148,14 +130,10 @@ def test_rule_unl_director_signs_a_correction_as_director(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     actor = world.actor(world.director, Role.DIRECTOR)
     number = get_paragraph_number(db_session, meeting)
-    draft = services.prepare_correction(
-        db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
-    )
+    draft = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
 
     assert draft.context["underskrift"]["roll"] == "förbundschef"
-    again = services.prepare_correction(
-        db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
-    )
+    again = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
     assert again.sha256 == draft.sha256  # what is shown is what is signed
 
 
@@ -193,9 +171,7 @@ def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, w
         services.get_attested_paragraph(db_session, meeting, 999)
 
 
-def test_rule_unl_a_paragraph_attested_at_once_is_corrected_before_the_whole_minutes(
-    db_session, world
-):
+def test_rule_unl_a_paragraph_attested_at_once_is_corrected_before_the_whole_minutes(db_session, world):
     meeting, version = immediately.create_attested_paragraph(db_session, world)
 
     correction = sign_correction(db_session, world, meeting)
@@ -207,9 +183,7 @@ def test_rule_unl_text_that_the_paragraph_does_not_say_is_not_corrected(db_sessi
     meeting, _ = cycle.create_attested_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        prepare_correction(
-            db_session, world, meeting, CorrectionRequest.of("något annat", "x", "y")
-        )
+        prepare_correction(db_session, world, meeting, CorrectionRequest.of("något annat", "x", "y"))
 
     assert refusal.value.code == "correction.not_said"
 
@@ -269,18 +243,12 @@ def test_rule_unl_the_database_keeps_a_rattelse_as_it_was_signed(db_session, wor
 
 
 @pytest.mark.both_databases
-def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_attested(
-    db_session, world
-):
+def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_attested(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     correction = sign_correction(db_session, world, meeting)
     other, version = cycle.create_frozen_minutes(db_session, world, cycle.HELD + timedelta(days=1))
     other_paragraph = immediately.get_case_paragraph(db_session, other)
-    unattested_ids = {
-        "meeting_id": other.id,
-        "paragraph_id": other_paragraph.id,
-        "minutes_version_id": version.id,
-    }
+    unattested_ids = {"meeting_id": other.id, "paragraph_id": other_paragraph.id, "minutes_version_id": version.id}
 
     assert is_refused(db_session, build_insert(correction, **unattested_ids))
     assert is_refused(db_session, build_insert(correction, paragraph_id=other_paragraph.id))
@@ -310,12 +278,8 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
     attempts = []
     for user in people:
         actor = world.actor(user, Role.DIRECTOR)
-        draft = services.prepare_correction(
-            db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION
-        )
-        attempts.append(
-            (actor, draft.sha256, build_signing_credentials(db_session, user, PASSWORD))
-        )
+        draft = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
+        attempts.append((actor, draft.sha256, build_signing_credentials(db_session, user, PASSWORD)))
     db_session.commit()
     barrier, codes = threading.Barrier(2), []
 

@@ -25,9 +25,7 @@ def export_round_trip(app, session, database) -> tuple[bytes, bytes]:
     return first, exchange.export_meeting(session, cycle.HELD)
 
 
-def test_immediately_attested_paragraph_survives_export_and_import(
-    app, db_session, shared_database, world
-):
+def test_immediately_attested_paragraph_survives_export_and_import(app, db_session, shared_database, world):
     immediately.create_attested_paragraph(db_session, world)
 
     first, second = export_round_trip(app, db_session, shared_database)
@@ -36,9 +34,7 @@ def test_immediately_attested_paragraph_survives_export_and_import(
     document = json.loads(first)
     assert document["version"] == 3
     [paragraph_version] = document["versions"]
-    assert (
-        document["paragraphs"][paragraph_version["paragraph"] - 1]["heading"] == immediately.HEADING
-    )
+    assert document["paragraphs"][paragraph_version["paragraph"] - 1]["heading"] == immediately.HEADING
     assert len(paragraph_version["attestations"]) == len(paragraph_version["signers"]) > 0
 
 

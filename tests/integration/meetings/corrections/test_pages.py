@@ -16,11 +16,7 @@ from tests.support.oidc_provider import bind, press_eid
 from tests.support.second_factor import build_signing_credentials
 
 DAY = "/sammantraden/2016-11-18"
-CORRECTION_FORM = {
-    "was": "den 31 mars 2017",
-    "should_be": "den 31 maj 2017",
-    "reason": "Slutdagen blev fel.",
-}
+CORRECTION_FORM = {"was": "den 31 mars 2017", "should_be": "den 31 maj 2017", "reason": "Slutdagen blev fel."}
 
 
 def sign_correction(session, world, browser, number):
@@ -42,9 +38,7 @@ def attested(db_session, world):
     return number
 
 
-def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
-    as_user, db_session, world, attested, counting
-):
+def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(as_user, db_session, world, attested, counting):
     chair = as_user(world.chair)
     url = f"{DAY}/paragraf/{attested}/ratta"
 
@@ -61,10 +55,7 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(
     response = sign_correction(db_session, world, chair, attested)
 
     assert response.status_code == 303
-    again = {
-        **CORRECTION_FORM,
-        "sha256": re.search(r'name="sha256"[^>]* value="(\w+)"', review.text)[1],
-    }
+    again = {**CORRECTION_FORM, "sha256": re.search(r'name="sha256"[^>]* value="(\w+)"', review.text)[1]}
     repeat_text = chair.post(f"{url}/underteckna", data=again, follow_redirects=True).text
     assert "är redan undertecknad" in repeat_text
     with counting() as statements:
@@ -85,8 +76,7 @@ def test_rule_unl_a_wrong_code_keeps_what_was_written(as_user, world, attested):
     sha256 = re.search(r'name="sha256"[^>]* value="(\w+)"', review_page.text)[1]
 
     response = chair.post(
-        f"{url}/underteckna",
-        data={**CORRECTION_FORM, "sha256": sha256, "password": "fel", "code": "1"},
+        f"{url}/underteckna", data={**CORRECTION_FORM, "sha256": sha256, "password": "fel", "code": "1"}
     )
 
     assert response.status_code == 422
@@ -113,9 +103,7 @@ def test_rule_unl_a_rattelse_is_shown_at_its_paragraph_in_the_list_and_on_the_ca
     extract = office.get(f"{DAY}/utdrag/{attested}")
     assert "ska rätteligen vara" in extract.text
     case_id = db_session.scalar(
-        select(Paragraph.case_id).where(
-            Paragraph.number == attested, Paragraph.case_id.is_not(None)
-        )
+        select(Paragraph.case_id).where(Paragraph.number == attested, Paragraph.case_id.is_not(None))
     )
     case = office.get(f"/diarium/{case_id}").text
     assert url in case
@@ -133,9 +121,7 @@ def test_rule_unl_who_may_correct_and_who_may_read(as_user, db_session, world, a
     assert as_user(world.group_users[0]).get(f"{DAY}/rattelser/1").status_code == 403
 
 
-def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
-    as_user, db_session, world
-):
+def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(as_user, db_session, world):
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     number = immediately.get_case_paragraph(db_session, meeting).number
     chair = as_user(world.chair)
@@ -145,9 +131,7 @@ def test_rule_o5_before_the_minutes_are_attested_there_are_no_such_pages(
     assert "Rättelser" not in chair.get(DAY).text
 
 
-def test_rule_unl_correction_links_to_the_immediately_attested_paragraph(
-    as_user, db_session, world
-):
+def test_rule_unl_correction_links_to_the_immediately_attested_paragraph(as_user, db_session, world):
     meeting, _ = immediately.create_attested_paragraph(db_session, world)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     chair = as_user(world.chair)

@@ -8,14 +8,7 @@ from typing import Any
 from app.association.organisation import services as organisation
 from app.association.organisation.domain import Charter
 from app.kernel.database import editing
-from app.meetings.minutes.domain.facts import (
-    ActKind,
-    BallotFacts,
-    Deliberation,
-    DissentFacts,
-    MotionFacts,
-    Option,
-)
+from app.meetings.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts, Option
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind, OptionKind
 from app.meetings.minutes.services import deliberating
@@ -26,9 +19,7 @@ PARAGRAPH_NUMBER = 62
 SIDES = {"yes": PROPOSAL, "no": REJECTION}
 
 
-def call_for_paragraph(
-    seed_meeting: SeedMeeting, service: Any, number: int = PARAGRAPH_NUMBER, **values: Any
-) -> Any:
+def call_for_paragraph(seed_meeting: SeedMeeting, service: Any, number: int = PARAGRAPH_NUMBER, **values: Any) -> Any:
     """Call a service for a § number."""
     return service(
         seed_meeting.session,
@@ -73,9 +64,7 @@ def save_ballot(seed_meeting: SeedMeeting, choices: dict[str, Choice], **values:
 def save_dissent(seed_meeting: SeedMeeting, key: str, at: time = time(10), **values: Any) -> Any:
     version = values.pop("version", 0)
     fact = DissentFacts(values.pop("id", 0), seed_meeting.attendee(key), at, **values)
-    return call_for_paragraph(
-        seed_meeting, deliberating.save_dissent, dissent=fact, version=version
-    )
+    return call_for_paragraph(seed_meeting, deliberating.save_dissent, dissent=fact, version=version)
 
 
 def allow_qualified_majority(seed_meeting: SeedMeeting) -> None:

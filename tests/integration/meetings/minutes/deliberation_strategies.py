@@ -6,13 +6,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from app.meetings.minutes.domain.terms import (
-    BallotKind,
-    Choice,
-    Majority,
-    MotionKind,
-    StatementKind,
-)
+from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind, StatementKind
 
 Draw = Any
 texts = st.sampled_from(["", "rad ett\nrad två", "a & b <x> {{y}}", "åäö 🪻", "bifall"])
@@ -52,10 +46,7 @@ def ballot(draw: Draw, roster: list[str]) -> dict[str, Any]:
         "abstain_count": draw(numbers),
         "casting": None if election else draw(st.sampled_from([None, "yes", "no"])),
         "lot_fell_on": draw(texts) if election else "",
-        "candidates": [
-            {"name": draw(words), "votes": draw(st.integers(0, 9))}
-            for _ in range(draw(st.integers(0, 2)))
-        ],
+        "candidates": [{"name": draw(words), "votes": draw(st.integers(0, 9))} for _ in range(draw(st.integers(0, 2)))],
     }
 
 
@@ -80,18 +71,11 @@ def deliberations(draw: Draw, roster: list[str]) -> dict[str, Any]:
     clock = st.times().map(lambda at: at.replace(second=0, microsecond=0).isoformat("minutes"))
     return {
         "motions": motions,
-        "propositions": draw(
-            st.lists(st.fixed_dictionaries({"asked": texts, "found": texts}), max_size=2)
-        ),
+        "propositions": draw(st.lists(st.fixed_dictionaries({"asked": texts, "found": texts}), max_size=2)),
         "ballots": draw(st.lists(ballot(roster), max_size=2)),
         "not_taking_part": [{"person": key} for key in draw(roster_subsets(roster))],
         "dissents": [
-            {
-                "person": key,
-                "motion": draw(places),
-                "notified_at": draw(clock),
-                "motivation": draw(texts),
-            }
+            {"person": key, "motion": draw(places), "notified_at": draw(clock), "motivation": draw(texts)}
             for key in draw(roster_subsets(roster))
         ],
         "statements": [

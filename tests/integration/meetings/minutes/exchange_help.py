@@ -31,8 +31,7 @@ def reset_database(app: Flask, session: Session, database: TestDatabase) -> Sess
     session.add(Body(name="Ett annat organ", kind="preparatory"))
     session.add_all(Body(name=name, kind=kind) for name, kind in reversed(bodies))
     session.add_all(
-        MemberOrganisation(name=name, party_type=kind, position=position)
-        for name, kind, position in reversed(members)
+        MemberOrganisation(name=name, party_type=kind, position=position) for name, kind, position in reversed(members)
     )
     session.commit()
     return session

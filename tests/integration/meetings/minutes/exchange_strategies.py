@@ -27,10 +27,7 @@ PEOPLE = 4
 MEMBERS = ("Älvby kommun", "Region Älvlandet")
 
 texts = st.text(
-    st.characters(
-        codec="utf-8", exclude_categories=("Cc", "Cs"), exclude_characters="\ufffe\uffff"
-    ),
-    max_size=12,
+    st.characters(codec="utf-8", exclude_categories=("Cc", "Cs"), exclude_characters="\ufffe\uffff"), max_size=12
 ) | st.sampled_from(["", "rad ett\nrad två", "\t", " mellanslag ", "a & b <x> {{y}}", "🪻 åäö"])
 words = texts.map(lambda text: text if text.strip() else "x")
 days = st.dates(min_value=date(1900, 1, 1)).map(str)
@@ -43,9 +40,7 @@ entries = st.tuples(words, texts | st.integers(0, 9))
 
 def format_time(time_of_day: time) -> str:
     """Format a time as the export file does, with seconds only when non-zero."""
-    return time_of_day.isoformat(
-        "auto" if time_of_day.second or time_of_day.microsecond else "minutes"
-    )
+    return time_of_day.isoformat("auto" if time_of_day.second or time_of_day.microsecond else "minutes")
 
 
 clocks = st.times().map(format_time)
@@ -112,8 +107,7 @@ class MeetingGenerator:
         """Draw people with distinct keys and e-mail addresses."""
         names = ("given_name", "family_name", "telephone", "title", "organisation")
         return [
-            self._draw_dict(**dict.fromkeys(names, words))
-            | {"key": key, "email": f"{key}@x.example"}
+            self._draw_dict(**dict.fromkeys(names, words)) | {"key": key, "email": f"{key}@x.example"}
             for key in self.keys
         ]
 
@@ -182,10 +176,7 @@ class MeetingGenerator:
         drawn_summonses = []
         for number in range(1, self.draw(st.integers(1, 3))):
             kind = self.draw(st.sampled_from(["first", "revised", "cancellation"]))
-            recipients = [
-                {"person": key} | self._draw_dict(name=texts, email=texts)
-                for key in self.draw(people)
-            ]
+            recipients = [{"person": key} | self._draw_dict(name=texts, email=texts) for key in self.draw(people)]
             drawn_summonses.append(
                 {
                     "version": number,
@@ -243,9 +234,7 @@ class MeetingGenerator:
         numbered = self.state in {MeetingState.FROZEN, MeetingState.ATTESTED, MeetingState.FINAL}
         first = self.draw(st.integers(1, 400))
         return [
-            {"item": place, "number": number if numbered else None}
-            | self._outcome()
-            | self._draw_dict(**facts)
+            {"item": place, "number": number if numbered else None} | self._outcome() | self._draw_dict(**facts)
             for number, place in enumerate(chosen, start=first)
         ]
 
@@ -260,9 +249,7 @@ class MeetingGenerator:
 
     def _attendee(self, key: str, paragraphs: int) -> dict[str, Any]:
         capacity = self.draw(enum_values(Capacity))
-        others = st.none() | st.sampled_from(
-            [other_key for other_key in self.keys if other_key != key]
-        )
+        others = st.none() | st.sampled_from([other_key for other_key in self.keys if other_key != key])
         duty = self.draw(st.sampled_from(["chairs", "attests", ""]))
         return {
             "person": key,
@@ -270,9 +257,7 @@ class MeetingGenerator:
             "replaces": self.draw(others) if capacity == "substitute" else None,
             "chairs": duty == "chairs",
             "attests": duty == "attests",
-            "changes": [
-                self._change(others, paragraphs) for _ in range(self.draw(st.integers(0, 2)))
-            ],
+            "changes": [self._change(others, paragraphs) for _ in range(self.draw(st.integers(0, 2)))],
         } | self._draw_dict(
             title=texts,
             organisation=texts,
@@ -318,14 +303,10 @@ class MeetingGenerator:
             "file": self.draw(self.file),
             "voided_at": self.draw(moments) if voided else None,
             "void_reason": self.draw(words) if voided else "",
-            "signers": [
-                {"person": key} | self._draw_dict(role=enum_values(SignerRole), name=texts)
-                for key in signers
-            ],
+            "signers": [{"person": key} | self._draw_dict(role=enum_values(SignerRole), name=texts) for key in signers],
             "attestations": [self._attestation(key) for key in attesting],
             "extracts": [
-                {"file": self.draw(self.file)}
-                | self._draw_dict(paragraphs=texts, made_at=moments, made_by=texts)
+                {"file": self.draw(self.file)} | self._draw_dict(paragraphs=texts, made_at=moments, made_by=texts)
                 for _ in range(self.draw(st.integers(0, 2)))
             ],
         } | self._draw_dict(frozen_at=moments, frozen_by=texts)

@@ -29,13 +29,7 @@ class HeldMeeting:
         return paragraph
 
     def do(self, act, heading: str = "Förlängning", **values):
-        return act(
-            self.session,
-            actor=self.actor,
-            meeting=self.meeting,
-            paragraph_id=self.about(heading).id,
-            **values,
-        )
+        return act(self.session, actor=self.actor, meeting=self.meeting, paragraph_id=self.about(heading).id, **values)
 
     def without_quorum(self) -> None:
         for attendee in self.facts.attendees:

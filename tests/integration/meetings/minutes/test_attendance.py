@@ -16,20 +16,13 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
 from app.meetings.minutes.services import attendance, changes, session, writing
 from app.meetings.minutes.services.attendance import RosterMark
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    mark_present,
-    seed_minutes_summoned,
-)
+from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 
 
 def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     former_member = seed_meeting.cast.people["karin"]
-    for seat in db_session.query(Seat).filter_by(
-        person_id=former_member.id, valid_to=date(2019, 3, 31)
-    ):
+    for seat in db_session.query(Seat).filter_by(person_id=former_member.id, valid_to=date(2019, 3, 31)):
         seat.valid_to = date(2016, 11, 17)
     db_session.flush()
     session.open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
@@ -64,29 +57,18 @@ def test_only_a_substitute_serves_for_a_regular_k10(opened: SeedMeeting) -> None
 
 def test_two_substitutes_cannot_have_the_same_seat(opened: SeedMeeting) -> None:
     anneli = opened.attendee("anneli")
-    marks = [
-        RosterMark(opened.attendee(key), present=True, replaces_id=anneli)
-        for key in ("rolf", "ulla")
-    ]
+    marks = [RosterMark(opened.attendee(key), present=True, replaces_id=anneli) for key in ("rolf", "ulla")]
     with pytest.raises(DomainError) as refused:
-        attendance.set_attendance(
-            opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks
-        )
+        attendance.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks)
     absent = [RosterMark(mark.attendance_id, present=False, replaces_id=anneli) for mark in marks]
-    attendance.set_attendance(
-        opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent
-    )
+    attendance.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent)
     assert refused.value.details == {"other": "Rolf Hedqvist", "regular": "Anneli Nyhlén"}
 
 
 def test_somebody_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
         changes.remove_change(
-            opened.session,
-            actor=opened.actor,
-            meeting=opened.meeting,
-            attendance_id=99999,
-            change_id=1,
+            opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=99999, change_id=1
         )
     with pytest.raises(NotFound):
         changes.add_change(
@@ -110,9 +92,7 @@ def test_a_substitute_who_serves_says_for_whom_or_in_a_vacant_seat(opened: SeedM
     add_change(opened, "rolf", ChangeKind.SERVING, 57, vacant=True)
 
 
-def test_removing_an_attendance_change_is_idempotent(
-    opened: SeedMeeting,
-) -> None:
+def test_removing_an_attendance_change_is_idempotent(opened: SeedMeeting) -> None:
     add_change(opened, "karin", ChangeKind.LEFT, 60, at=time(10, 5))
     attendee = opened.facts.attendee(opened.attendee("karin"))
     assert attendee is not None
@@ -132,14 +112,10 @@ def test_removing_an_attendance_change_is_idempotent(
 def add_guest(seed_meeting: SeedMeeting, **values: Any) -> Any:
     """Add a guest to the attendance list."""
     fields = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
-    return attendance.add_person(
-        seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields
-    )
+    return attendance.add_person(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
 
 
-def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(
-    opened: SeedMeeting,
-) -> None:
+def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(opened: SeedMeeting) -> None:
     row = add_guest(
         opened,
         given_name="Moa",
@@ -150,11 +126,7 @@ def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(
     )
     person = opened.facts.attendee(row.id)
     assert person is not None
-    assert (person.name, person.title, person.organisation) == (
-        "Moa Ytterström",
-        "forskare",
-        "Universitetet",
-    )
+    assert (person.name, person.title, person.organisation) == ("Moa Ytterström", "forskare", "Universitetet")
     assert [c.partly for c in person.changes] == [True]
 
 
@@ -208,10 +180,7 @@ def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: See
 
     def remove(attendance_id: int) -> None:
         attendance.remove_person(
-            opened.session,
-            actor=opened.actor,
-            meeting=opened.meeting,
-            attendance_id=attendance_id,
+            opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=attendance_id
         )
 
     remove(row.id)
@@ -229,18 +198,12 @@ def assign_duties(seed_meeting: SeedMeeting, **values: Any) -> None:
         "attester_ids": [seed_meeting.attendee("karin")],
         **values,
     }
-    session.set_duties(
-        seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields
-    )
+    session.set_duties(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
 
 
-def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
-    opened: SeedMeeting,
-) -> None:
+def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(opened: SeedMeeting) -> None:
     assign_duties(opened, attestation_on=date(2016, 11, 28), attestation_place="kansliet")
-    assert opened.facts.at(4).clauses == (
-        "utse Karin Wallmark att tillsammans med ordföranden justera protokollet",
-    )
+    assert opened.facts.at(4).clauses == ("utse Karin Wallmark att tillsammans med ordföranden justera protokollet",)
     assert opened.facts.at(4).background == ("Justeringen äger rum den 28 november 2016, kansliet.")
 
     def write(**values):
@@ -256,9 +219,7 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
 
     write(background=f"Karin står på tur. {opened.facts.at(4).background}")
     assign_duties(opened, attestation_on=date(2016, 11, 29), attestation_place="kansliet")
-    assert opened.facts.at(4).background == (
-        "Karin står på tur. Justeringen äger rum den 29 november 2016, kansliet."
-    )
+    assert opened.facts.at(4).background == ("Karin står på tur. Justeringen äger rum den 29 november 2016, kansliet.")
     assign_duties(opened, attestation_on=None)
     assign_duties(opened, attestation_on=date(2016, 11, 30))
     assert opened.facts.at(4).background.strip() == "Karin står på tur."
@@ -307,9 +268,7 @@ def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
     set_times()
     assert (opened.facts.opened_at, opened.facts.closed_at) == (time(9, 5), None)
     assert opened.facts.place == "Björnen"
-    session.close_meeting(
-        opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13)
-    )
+    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13))
     set_times(closed_at=time(14))
     assert opened.facts.closed_at == time(14)
     last = opened.facts.paragraphs[-1]
@@ -322,9 +281,7 @@ def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
 def test_nothing_can_be_marked_before_the_opening(db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
-        attendance.set_attendance(
-            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, marks=[]
-        )
+        attendance.set_attendance(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, marks=[])
 
 
 def test_rule_k12_guest_who_raised_a_recusal_cannot_be_removed(opened: SeedMeeting) -> None:
@@ -339,9 +296,7 @@ def test_rule_k12_guest_who_raised_a_recusal_cannot_be_removed(opened: SeedMeeti
         raised_by_id=row.id,
     )
     with pytest.raises(DomainError, match=r"attendance\.raised_recusal"):
-        attendance.remove_person(
-            opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=row.id
-        )
+        attendance.remove_person(opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=row.id)
 
 
 def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_seat_is_refused(
@@ -377,9 +332,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
     assert opened.facts.table.quorum(14).serving == 5
 
 
-def test_rule_sub_recused_substitute_in_a_vacant_seat_can_be_replaced(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_sub_recused_substitute_in_a_vacant_seat_can_be_replaced(opened: SeedMeeting) -> None:
     organisation.change_settings(
         opened.session, actor=opened.actor, charter=replace(opened.facts.charter, board_seats=6)
     )

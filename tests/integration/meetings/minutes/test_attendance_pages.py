@@ -11,21 +11,14 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Role
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.services import session
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    mark_present,
-    seed_minutes_summoned,
-)
+from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/narvaro"
 STATEMENT_BUDGET = 17
 
 
-def test_the_office_opens_the_meeting_with_a_time(
-    client: HtmlClient, sign_in: Any, db_session: Session
-) -> None:
+def test_the_office_opens_the_meeting_with_a_time(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_minutes_summoned(db_session)
     sign_in(client, Role.DIRECTOR)
     page = client.get(PAGE)
@@ -46,9 +39,7 @@ def test_opening_a_meeting_before_its_day_shows_a_warning(
     assert ("Sammanträdet är inte i dag" in client.get(PAGE).words) is warned
 
 
-def test_an_older_roster_page_does_not_undo_a_newer_save(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_an_older_roster_page_does_not_undo_a_newer_save(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     form = client.get(PAGE).form("")
     last = [name for name in form if name.endswith("-present")][-1]
@@ -58,9 +49,7 @@ def test_an_older_roster_page_does_not_undo_a_newer_save(
     assert opened.facts == saved
     first = next(name for name in form if name.endswith("-present") and name != "people-0-present")
     client.post(PAGE, data={name: value for name, value in form.items() if name != first})
-    absent_counts = [
-        sum(not attendee.present for attendee in facts.attendees) for facts in (saved, opened.facts)
-    ]
+    absent_counts = [sum(not attendee.present for attendee in facts.attendees) for facts in (saved, opened.facts)]
     assert absent_counts[1] == absent_counts[0] + 1
 
 
@@ -78,9 +67,7 @@ def test_a_roster_page_that_lacks_a_guest_comes_back_with_the_guest(
     assert client.post(PAGE, data=page.form("")).status_code == 303
 
 
-def test_roster_form_saves_presence_and_substitution(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_roster_form_saves_presence_and_substitution(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     form = client.get(PAGE).form("")
     before = opened.facts
@@ -172,30 +159,19 @@ def test_a_substitute_who_served_is_printed_though_nobody_ticked_her(
     assert "Sara Öhlund (Norsjö kommun) tjänstgör för Östen Forsmark § 58." in page.words
 
 
-def test_a_guest_is_added_and_taken_off_on_the_pages(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_a_guest_is_added_and_taken_off_on_the_pages(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     assert client.get(f"{PAGE}/ny").status_code == 200
     data = {"capacity": "guest", "family_name": ""}
     assert client.post(f"{PAGE}/ny", data=data).status_code == 422
-    data = {
-        "capacity": "presenter",
-        "person": opened.cast.people["max"].id,
-        "from_paragraph": opened.paragraph(65),
-    }
+    data = {"capacity": "presenter", "person": opened.cast.people["max"].id, "from_paragraph": opened.paragraph(65)}
     page = client.post(f"{PAGE}/ny", data=data, follow_redirects=True)
     assert "Max Boberg" in page.words
     assert "med vid § 65" in page.words
     address = f"{PAGE}/{opened.attendee('max')}"
     page = client.post(
         f"{address}/uppgifter",
-        data={
-            "capacity": "guest",
-            "mode": "audio",
-            "title": "rektor i Norsjö",
-            "organisation": "",
-        },
+        data={"capacity": "guest", "mode": "audio", "title": "rektor i Norsjö", "organisation": ""},
         follow_redirects=True,
     )
     assert page.value("title") == "rektor i Norsjö"
@@ -204,9 +180,7 @@ def test_a_guest_is_added_and_taken_off_on_the_pages(
     assert "Max Boberg" not in page.words
 
 
-def test_duties_and_times_are_given_on_a_page(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_duties_and_times_are_given_on_a_page(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     form = client.get(f"{PAGE}/uppdrag").form()
     form |= {"attesters": [opened.attendee("karin")], "attestation_on": "2016-11-31"}
@@ -236,9 +210,7 @@ def test_the_meeting_is_closed_with_a_time_after_the_opening(
     assert opened.facts.closed_at == time(13, 55)
 
 
-@pytest.mark.parametrize(
-    "role", [Role.REGULAR, Role.SUBSTITUTE, Role.AUDITOR, Role.MEMBER, Role.APPLICANT]
-)
+@pytest.mark.parametrize("role", [Role.REGULAR, Role.SUBSTITUTE, Role.AUDITOR, Role.MEMBER, Role.APPLICANT])
 def test_draft_is_hidden_from_read_only_roles_o5(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting, role: Role
 ) -> None:
@@ -247,17 +219,13 @@ def test_draft_is_hidden_from_read_only_roles_o5(
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv").status_code in {403, 404}
 
 
-def test_the_chair_may_mark_attendance_and_write(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_the_chair_may_mark_attendance_and_write(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("ingrid"))
     assert client.get(PAGE).status_code == 200
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv").status_code == 200
 
 
-def test_a_meeting_without_minutes_has_no_roster(
-    client: HtmlClient, sign_in: Any, db_session: Session
-) -> None:
+def test_a_meeting_without_minutes_has_no_roster(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_minutes_summoned(db_session)
     sign_in(client, Role.DIRECTOR)
     assert client.get(f"{PAGE}/ny").status_code == 404
@@ -272,9 +240,7 @@ def test_meeting_page_links_to_attendance_and_editor_only_for_editors(
     page = client.get("/sammantraden/2016-11-18")
     assert f'href="{PAGE}"' in page.text
     assert 'href="/sammantraden/2016-11-18/protokoll/skriv"' in page.text
-    session.close_meeting(
-        opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
-    )
+    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14))
     assert f'href="{PAGE}"' in client.get("/sammantraden/2016-11-18").text
     sign_in(client, Role.AUDITOR)
     assert f'href="{PAGE}"' not in client.get("/sammantraden/2016-11-18").text

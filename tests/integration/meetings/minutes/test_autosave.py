@@ -17,12 +17,7 @@ from app.meetings.minutes.models import Paragraph
 from app.site.search import services as search
 from app.site.search.models import SearchWord
 from app.site.search.queries import list_stale
-from tests.integration.meetings.minutes.deliberating_help import (
-    NO,
-    PARAGRAPH_NUMBER,
-    save_ballot,
-    save_motion,
-)
+from tests.integration.meetings.minutes.deliberating_help import NO, PARAGRAPH_NUMBER, save_ballot, save_motion
 
 pytestmark = pytest.mark.both_databases
 PAGE = "/sammantraden/2016-11-18/protokoll/skriv"
@@ -44,20 +39,12 @@ def test_paragraph_loaded_alone_gives_the_same_decision_as_the_full_minutes(db_s
     def summarize(facts, paragraph):
         problems = [problem.code for problem in decision_problems(facts, paragraph)]
         written = (paragraph.clauses, paragraph.proposal, paragraph.proposed_ruling)
-        return (
-            compute_decision(facts, paragraph),
-            problems,
-            written,
-            is_untouched(paragraph),
-            facts.charter,
-        )
+        return (compute_decision(facts, paragraph), problems, written, is_untouched(paragraph), facts.charter)
 
     save_motion(opened, "goran")
     whole, needing_whole = opened.facts, []
     for paragraph in whole.paragraphs:
-        alone = queries.load_single_paragraph(
-            db_session, db_session.get_one(Paragraph, paragraph.id)
-        )
+        alone = queries.load_single_paragraph(db_session, db_session.get_one(Paragraph, paragraph.id))
         if alone is None:
             needing_whole.append(paragraph.id)
         else:
@@ -80,13 +67,9 @@ def test_autosave_keeps_the_decision_that_a_vote_gave(office, opened):
     assert answer["hidden"]["digest"] == compute_decision(facts, after).digest
 
 
-def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(
-    db_session, office, opened
-):
+def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(db_session, office, opened):
     autosave(office, opened, notes="Om fyrverkeriet.")
-    assert [subject_id for _, subject_id in list_stale(db_session)] == [
-        opened.paragraph(PARAGRAPH_NUMBER)
-    ]
+    assert [subject_id for _, subject_id in list_stale(db_session)] == [opened.paragraph(PARAGRAPH_NUMBER)]
     assert count_hits(office, "fyrverkeri") == 1
 
     autosave(office, opened, notes="Om ballongerna.")

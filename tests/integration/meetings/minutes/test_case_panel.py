@@ -68,9 +68,7 @@ def test_a_decision_leads_to_its_paragraph_in_the_minutes(db_session, world, cas
     assert 'id="p5"' in minutes.text
 
 
-def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attestation(
-    db_session, world, case_page
-):
+def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attestation(db_session, world, case_page):
     cycle.create_frozen_minutes(db_session, world)
     later = create_draft_meeting_about_case(db_session, world)
     page = case_page(world.auditor)
@@ -108,9 +106,7 @@ def create_draft_meeting_about_case(session, world):
     return meeting
 
 
-def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(
-    db_session, world, as_user, counting
-):
+def test_the_latest_meeting_is_first_and_many_cost_as_few_statements_as_one(db_session, world, as_user, counting):
     cycle.create_attested_minutes(db_session, world)
     browser, address = as_user(world.director), f"/diarium/{get_case_id(db_session)}"
     browser.get(address)

@@ -29,9 +29,7 @@ def committee(db_session, world, clock):
     body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     create_seat(db_session, world.chair.person, Role.CHAIR, body=body)
     create_seat(db_session, world.director.person, Role.REGULAR, body=body)
-    charter = replace(
-        organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:"
-    )
+    charter = replace(organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:")
     organisation.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()
     return body
@@ -41,9 +39,7 @@ def test_the_form_asks_who_meets_only_when_there_is_a_choice(as_user, world):
     assert "Organ" not in as_user(world.director).get("/sammantraden/nytt").words
 
 
-def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
-    as_user, db_session, world, committee
-):
+def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(as_user, db_session, world, committee):
     make.create_meeting(db_session, world)
     db_session.commit()
     office = as_user(world.director)
@@ -67,13 +63,9 @@ def test_committees_first_agenda_has_no_previous_minutes_item(db_session, world,
     second = make.create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 24))
 
     headings_per_meeting = [
-        [row.heading for row in agenda.load_agenda(db_session, meeting.id)]
-        for meeting in (first, second)
+        [row.heading for row in agenda.load_agenda(db_session, meeting.id)] for meeting in (first, second)
     ]
-    assert ["Föregående protokoll" in headings for headings in headings_per_meeting] == [
-        False,
-        True,
-    ]
+    assert ["Föregående protokoll" in headings for headings in headings_per_meeting] == [False, True]
 
 
 def test_only_committee_members_see_its_meetings(as_user, db_session, world, committee):
@@ -86,18 +78,14 @@ def test_only_committee_members_see_its_meetings(as_user, db_session, world, com
     assert other.get(PAGE).status_code == 403
 
 
-def test_committee_minutes_are_queued_for_notification_to_the_board(
-    db_session, world, committee, clock
-):
+def test_committee_minutes_are_queued_for_notification_to_the_board(db_session, world, committee, clock):
     clock.stop(cycle.AFTERNOON)
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     meeting.body_id = committee.id
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    (waiting,) = agenda_queries.list_waiting_matters(
-        db_session, body_id=world.board.id, day=cycle.HELD
-    )
+    (waiting,) = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=cycle.HELD)
     assert waiting.heading.startswith("Arbetsutskottets protokoll den 18 november 2016, §§ ")
     assert waiting.reason is WaitingReason.NOTIFICATION
 

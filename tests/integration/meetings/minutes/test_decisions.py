@@ -11,9 +11,7 @@ from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 
 
-def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(
-    db_session, world, client, sign_in
-):
+def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(db_session, world, client, sign_in):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     cycle.create_attested_minutes(db_session, world, date(2016, 11, 18))
     cycle.create_attested_minutes(db_session, world, date(2015, 11, 18))
@@ -35,9 +33,7 @@ def test_the_newest_year_is_shown_first(db_session, world, client, sign_in):
     assert client.get("/sammantraden/beslut").heading.endswith("2015")
 
 
-def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(
-    db_session, world, new_client, sign_in
-):
+def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(db_session, world, new_client, sign_in):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))
     cycle.create_closed_meeting(db_session, world, date(2016, 11, 18))
@@ -63,15 +59,10 @@ def test_rule_o5_unlocked_minutes_leave_the_list(db_session, world):
     assert frozen.list_decisions(db_session, year=2016, attested_only=False) == []
     # They keep their numbers, so no earlier meeting needs to be seen to first.
     cycle.create_summoned_meeting(db_session, world, date(2016, 9, 8))
-    assert (
-        freezing.warn_of_earlier_meetings(db_session, cycle.load_minutes_facts(db_session, meeting))
-        == []
-    )
+    assert freezing.warn_of_earlier_meetings(db_session, cycle.load_minutes_facts(db_session, meeting)) == []
 
 
-def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(
-    db_session, world, client, sign_in, counting
-):
+def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(db_session, world, client, sign_in, counting):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
     sign_in(client, world.director)
     client.get("/sammantraden/beslut/2016")
@@ -87,9 +78,7 @@ def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(
     assert len(many) == len(few) <= 9
 
 
-def test_a_year_without_decisions_says_so_and_an_odd_year_is_not_found(
-    db_session, world, client, sign_in
-):
+def test_a_year_without_decisions_says_so_and_an_odd_year_is_not_found(db_session, world, client, sign_in):
     sign_in(client, world.director)
 
     assert "Inga beslut 2014" in client.get("/sammantraden/beslut/2014").words
@@ -106,7 +95,4 @@ def test_applicants_and_groups_do_not_see_the_list(db_session, world, client, si
 
 def test_a_long_decision_is_cut_between_words():
     assert shorten_clause("bevilja medel") == "bevilja medel"
-    assert (
-        shorten_clause("a" * 80 + " " + "b" * 75 + ", och mycket mera")
-        == "a" * 80 + " " + "b" * 75 + " …"
-    )
+    assert shorten_clause("a" * 80 + " " + "b" * 75 + ", och mycket mera") == "a" * 80 + " " + "b" * 75 + " …"

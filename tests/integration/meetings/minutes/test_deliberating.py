@@ -12,12 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, EditConflict, NotFound, format_error
 from app.kernel.database import audit_log
-from app.meetings.minutes.domain.facts import (
-    ActKind,
-    MotionFacts,
-    PropositionFacts,
-    StatementFacts,
-)
+from app.meetings.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
 from app.meetings.minutes.domain.options import POINT_OF_ORDER, TODAY
 from app.meetings.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.meetings.minutes.models import Dissent, Paragraph
@@ -56,9 +51,7 @@ def test_motion_is_saved_edited_and_logged(opened: SeedMeeting) -> None:
     ]
 
 
-def test_motion_needs_a_serving_mover_and_an_amendment_needs_text(
-    opened: SeedMeeting,
-) -> None:
+def test_motion_needs_a_serving_mover_and_an_amendment_needs_text(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"motion\.mover_missing"):
         save_motion(opened)
     with pytest.raises(DomainError, match=r"motion\.mover_not_serving"):
@@ -80,9 +73,7 @@ def test_concurrent_motion_edit_raises_a_conflict_with_both_texts(opened: SeedMe
     save_motion(opened, "karin", id=row.id, text="ärendet vilar ett år", version=version)
     with pytest.raises(EditConflict) as conflict:
         save_motion(opened, "karin", id=row.id, text="ärendet läggs ned", version=version)
-    assert conflict.value.fields == (
-        ("text", "Typ av yrkande", "ärendet läggs ned", "ärendet vilar ett år"),
-    )
+    assert conflict.value.fields == (("text", "Typ av yrkande", "ärendet läggs ned", "ärendet vilar ett år"),)
     with pytest.raises(EditConflict) as conflict:
         save_motion(opened, "goran", id=row.id, text="ärendet vilar ett år", version=version)
     assert conflict.value.fields[0][0] == ""  # Shown for reading; it is not a form field.
@@ -105,9 +96,7 @@ def test_saving_a_removed_motion_recreates_it(opened: SeedMeeting) -> None:
 
 def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
     row = save_motion(opened, "karin")
-    call_for_paragraph(
-        opened, deliberating.remove_from_paragraph, 63, part=ActKind.MOTION, row_id=row.id
-    )
+    call_for_paragraph(opened, deliberating.remove_from_paragraph, 63, part=ActKind.MOTION, row_id=row.id)
     assert len(get_deliberation(opened).motions) == 1
     with pytest.raises(NotFound):
         deliberating.save_motion(
@@ -122,9 +111,7 @@ def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
 def test_dissent_is_kept_when_its_motion_is_removed(opened: SeedMeeting) -> None:
     row = save_motion(opened, "karin")
     save_dissent(opened, "karin", motion_id=row.id)
-    call_for_paragraph(
-        opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id
-    )
+    call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
     assert get_deliberation(opened).dissents[0].motion_id is None
 
 
@@ -133,9 +120,7 @@ def test_motion_used_in_a_proposition_cannot_be_removed(opened: SeedMeeting) -> 
     finding = PropositionFacts(0, winner=TODAY, loser=build_option(row))
     call_for_paragraph(opened, deliberating.save_proposition, proposition=finding)
     with pytest.raises(DomainError, match=r"motion\.in_question"):
-        call_for_paragraph(
-            opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id
-        )
+        call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
 
 
 def test_entries_are_reordered_only_within_their_kind(opened: SeedMeeting) -> None:
@@ -143,41 +128,26 @@ def test_entries_are_reordered_only_within_their_kind(opened: SeedMeeting) -> No
     save_dissent(opened, "karin")
 
     def move(row_id: int, step: int, part: ActKind = ActKind.MOTION) -> None:
-        call_for_paragraph(
-            opened, deliberating.move_in_paragraph, part=part, row_id=row_id, step=step
-        )
+        call_for_paragraph(opened, deliberating.move_in_paragraph, part=part, row_id=row_id, step=step)
 
     move(second.id, -1)
-    assert [stored_motion.id for stored_motion in get_deliberation(opened).motions] == [
-        second.id,
-        first.id,
-    ]
+    assert [stored_motion.id for stored_motion in get_deliberation(opened).motions] == [second.id, first.id]
     move(second.id, -1)
     move(999999, 1)
     move(get_deliberation(opened).dissents[0].id, 1, ActKind.DISSENT)
-    assert [stored_motion.id for stored_motion in get_deliberation(opened).motions] == [
-        second.id,
-        first.id,
-    ]
+    assert [stored_motion.id for stored_motion in get_deliberation(opened).motions] == [second.id, first.id]
 
 
-def test_rule_k3_proposition_is_stored_without_leading_att_or_final_period(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_k3_proposition_is_stored_without_leading_att_or_final_period(opened: SeedMeeting) -> None:
     def save_proposition(question: str, finding: str, **values: Any) -> Any:
         fact = PropositionFacts(values.pop("id", 0), question, finding, *POINT_OF_ORDER.sides)
         return call_for_paragraph(opened, deliberating.save_proposition, proposition=fact, **values)
 
     row = save_proposition("bifall respektive avslag.", "att styrelsen bifaller förslaget.")
     (stored,) = get_deliberation(opened).propositions
-    assert (stored.asked, stored.found) == (
-        "bifall respektive avslag",
-        "styrelsen bifaller förslaget",
-    )
+    assert (stored.asked, stored.found) == ("bifall respektive avslag", "styrelsen bifaller förslaget")
     save_proposition("bifall respektive avslag", "styrelsen bifaller förslaget", id=row.id)
-    save_proposition(
-        "bifall", "ja", id=row.id, version=get_content_version(opened, ActKind.PROPOSITION)
-    )
+    save_proposition("bifall", "ja", id=row.id, version=get_content_version(opened, ActKind.PROPOSITION))
     for question, finding, code in (("", "x", "asked"), ("x", " ", "found")):
         with pytest.raises(DomainError, match=rf"proposition\.{code}_missing"):
             save_proposition(question, finding)
@@ -194,9 +164,7 @@ def test_rule_k2_a_dissent_is_refused_outside_the_meeting_and_twice(opened: Seed
         save_dissent(opened, "goran", motion_id=99999)
 
 
-def test_rule_k2_after_closing_only_dissents_notified_in_time_are_accepted(
-    db_session: Session,
-) -> None:
+def test_rule_k2_after_closing_only_dissents_notified_in_time_are_accepted(db_session: Session) -> None:
     seed_meeting = seed_minutes_closed(db_session)
     closed = seed_meeting.facts.closed_at
     assert closed is not None
@@ -204,12 +172,8 @@ def test_rule_k2_after_closing_only_dissents_notified_in_time_are_accepted(
         save_dissent(seed_meeting, "karin", time(23, 59))
     row = save_dissent(seed_meeting, "karin", closed)
     version = get_content_version(seed_meeting, ActKind.DISSENT)
-    save_dissent(
-        seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=version
-    )
-    save_dissent(
-        seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=0
-    )
+    save_dissent(seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=version)
+    save_dissent(seed_meeting, "karin", closed, id=row.id, motivation="Skälen följer här.", version=0)
     assert get_deliberation(seed_meeting).dissents[0].motivation == "Skälen följer här."
 
 
@@ -217,9 +181,7 @@ def test_rule_k2_once_the_minutes_are_frozen_nothing_is_written(db_session: Sess
     seed_meeting = seed_minutes_closed(db_session)
     row = save_dissent(seed_meeting, "karin")
     version = freezing.compute_fingerprint(db_session, seed_meeting.facts)
-    freezing.freeze_minutes(
-        db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, version=version
-    )
+    freezing.freeze_minutes(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, version=version)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
         save_dissent(seed_meeting, "karin", id=row.id, motivation="För sent.")
 
@@ -247,28 +209,19 @@ def test_paragraph_with_a_motion_cannot_be_removed(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"minutes\.used_in_deliberations"):
         writing.remove_paragraph(opened.session, paragraph_id=paragraph_id, **values)
     call_for_paragraph(
-        opened,
-        deliberating.remove_from_paragraph,
-        part=ActKind.MOTION,
-        row_id=get_deliberation(opened).motions[0].id,
+        opened, deliberating.remove_from_paragraph, part=ActKind.MOTION, row_id=get_deliberation(opened).motions[0].id
     )
     writing.remove_paragraph(opened.session, paragraph_id=paragraph_id, **values)
 
 
 def test_a_guest_with_a_statement_is_not_removed(opened: SeedMeeting) -> None:
     guest = attendance.add_person(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        capacity=Capacity.GUEST,
-        family_name="Norling",
+        opened.session, actor=opened.actor, meeting=opened.meeting, capacity=Capacity.GUEST, family_name="Norling"
     )
     fact = StatementFacts(0, StatementKind.NOTE, "Till protokollet.", guest.id)
     call_for_paragraph(opened, deliberating.save_statement, statement=fact)
     with pytest.raises(DomainError, match=r"attendance\.named_in_paragraphs"):
-        attendance.remove_person(
-            opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=guest.id
-        )
+        attendance.remove_person(opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=guest.id)
 
 
 def test_the_text_of_the_paragraph_keeps_its_version_and_its_log(opened: SeedMeeting) -> None:
@@ -294,9 +247,7 @@ def test_the_text_of_the_paragraph_keeps_its_version_and_its_log(opened: SeedMee
     assert latest.details["replaced"]
 
 
-def test_rule_k2_nobody_dissents_twice_from_a_decision_in_the_database(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_k2_nobody_dissents_twice_from_a_decision_in_the_database(opened: SeedMeeting) -> None:
     save_dissent(opened, "karin")
     session = opened.session
     row = {

@@ -9,11 +9,7 @@ from sqlalchemy.orm import Session
 from app.meetings.minutes.domain.facts import Deliberation
 from app.meetings.minutes.domain.terms import ChangeKind, Choice
 from app.meetings.minutes.services import freezing
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    seed_minutes_closed,
-)
+from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed
 from tests.support.html_client import HtmlClient, Page
 
 PARAGRAPH_URL = "/sammantraden/2016-11-18/protokoll/skriv/6"
@@ -38,18 +34,11 @@ def test_paragraph_page_links_to_every_deliberation_form(office: HtmlClient) -> 
         assert office.get(f"{PARAGRAPH_URL}/{path}").status_code == 200
 
 
-def test_a_motion_is_written_shown_changed_moved_and_removed(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_a_motion_is_written_shown_changed_moved_and_removed(office: HtmlClient, opened: SeedMeeting) -> None:
     karin, goran = opened.attendee("karin"), opened.attendee("goran")
     done = submit_form(office, "yrkande", movers=[karin], kind="approval", do="more")
     assert done.location.endswith("/6/yrkande")
-    values = {
-        "movers": [karin, goran],
-        "kind": "amendment",
-        "parts": [1],
-        "text": "beloppet halveras",
-    }
+    values = {"movers": [karin, goran], "kind": "amendment", "parts": [1], "text": "beloppet halveras"}
     done = submit_form(office, "yrkande", do="save", **values)
     assert done.location.endswith("/skriv?oppen=6#hande")
     page = office.get(PARAGRAPH_URL, follow_redirects=True)
@@ -75,9 +64,7 @@ def test_a_motion_is_written_shown_changed_moved_and_removed(
     assert "tog bort ett yrkande" in office.get(PARAGRAPH_URL, follow_redirects=True).words
 
 
-def test_invalid_motion_shows_a_field_error_and_keeps_the_input(
-    office: HtmlClient,
-) -> None:
+def test_invalid_motion_shows_a_field_error_and_keeps_the_input(office: HtmlClient) -> None:
     page = submit_form(office, "yrkande", text="beloppet halveras")
     assert page.status_code == 422
     assert "Välj vad som yrkas." in page.words
@@ -120,10 +107,7 @@ def test_a_motion_that_somebody_removed_while_it_was_changed_is_not_lost(
 def build_vote_fields(seed_meeting: SeedMeeting, **choices: str) -> dict[str, str]:
     """Return the vote form fields, indexed in the order of the serving members."""
     keys = [service.person.id for service in _list_serving(seed_meeting)]
-    return {
-        f"votes-{keys.index(seed_meeting.attendee(key))}-choice": word
-        for key, word in choices.items()
-    }
+    return {f"votes-{keys.index(seed_meeting.attendee(key))}-choice": word for key, word in choices.items()}
 
 
 def _list_serving(seed_meeting: SeedMeeting) -> Any:
@@ -135,9 +119,7 @@ def test_a_ballot_is_called_with_everybody_and_all_yes_works_without_script(
 ) -> None:
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
     assert form["sides"] == APPROVED
-    page = office.post(
-        f"{PARAGRAPH_URL}/omrostning", data=form | {"do": "all_yes", "no_means": "avslag"}
-    )
+    page = office.post(f"{PARAGRAPH_URL}/omrostning", data=form | {"do": "all_yes", "no_means": "avslag"})
     assert page.value("no_means") == "avslag"
     assert "5 ja, 0 nej, 0 avstår, 0 utan röst" in page.words
     filled = page.form() | build_vote_fields(opened, goran="nej", karin="avstår") | {"do": "save"}
@@ -168,9 +150,7 @@ def test_ballot_conflict_lists_the_votes_by_name(office: HtmlClient, opened: See
 
 def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: SeedMeeting) -> None:
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
-    marked = build_vote_fields(
-        opened, ingrid="ja", karin="ja", goran="nej", anneli="nej", osten="avstår"
-    )
+    marked = build_vote_fields(opened, ingrid="ja", karin="ja", goran="nej", anneli="nej", osten="avstår")
     done = office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked | {"do": "save"})
     row = get_deliberation(opened).ballots[0]
     assert done.location.endswith(f"/omrostning/{row.id}#avgors")
@@ -180,16 +160,12 @@ def test_rule_f14_a_tie_asks_for_the_casting_vote(office: HtmlClient, opened: Se
         "Omröstningen slutade lika. Ange ordförandens utslagsröst."
         in office.get(PARAGRAPH_URL, follow_redirects=True).words
     )
-    done = office.post(
-        f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"casting": "nej"}
-    )
+    done = office.post(f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"casting": "nej"})
     assert done.location.endswith("#hande")
     assert get_deliberation(opened).ballots[0].casting is Choice.NO
 
 
-def test_rule_k1_a_chair_who_abstains_at_a_tie_is_asked_again(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_rule_k1_a_chair_who_abstains_at_a_tie_is_asked_again(office: HtmlClient, opened: SeedMeeting) -> None:
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
     marked = build_vote_fields(opened, ingrid="avstår", karin="ja", goran="nej")
     page = office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked)
@@ -213,9 +189,7 @@ def test_a_secret_ballot_has_counts_only(office: HtmlClient, opened: SeedMeeting
     assert office.get(f"{PARAGRAPH_URL}/omrostning?slag=annat").status_code == 200
 
 
-def test_rule_f14_an_election_asks_whom_the_lot_fell_on(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_rule_f14_an_election_asks_whom_the_lot_fell_on(office: HtmlClient, opened: SeedMeeting) -> None:
     path = f"{PARAGRAPH_URL}/omrostning?slag=val"
     form = office.get(path).form()
     page = office.post(path, data=form | {"do": "add", "candidates-0-name": "Karin Wallmark"})
@@ -228,25 +202,15 @@ def test_rule_f14_an_election_asks_whom_the_lot_fell_on(
     row = get_deliberation(opened).ballots[0]
     page = office.get(f"{PARAGRAPH_URL}/omrostning/{row.id}")
     assert "Rösterna är lika för Karin Wallmark och Göran Lidgren. Lotten avgör." in page.words
-    office.post(
-        f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"}
-    )
-    assert (
-        "genom lottning, som utfaller på Göran Lidgren."
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    office.post(f"{PARAGRAPH_URL}/omrostning/{row.id}", data=page.form() | {"lot_fell_on": "Göran Lidgren"})
+    assert "genom lottning, som utfaller på Göran Lidgren." in office.get(PARAGRAPH_URL, follow_redirects=True).words
     assert "Valet sker genom öppen" not in office.get(PARAGRAPH_URL, follow_redirects=True).words
     open_election_form = office.get(f"{PARAGRAPH_URL}/omrostning?slag=oppet-val").form() | {
         "candidates-0-name": "Karin Wallmark",
         "candidates-0-votes": "3",
     }
-    office.post(
-        f"{PARAGRAPH_URL}/omrostning?slag=oppet-val", data=open_election_form | {"do": "save"}
-    )
-    assert (
-        "Valet sker genom öppen omröstning."
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    office.post(f"{PARAGRAPH_URL}/omrostning?slag=oppet-val", data=open_election_form | {"do": "save"})
+    assert "Valet sker genom öppen omröstning." in office.get(PARAGRAPH_URL, follow_redirects=True).words
 
 
 def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -259,24 +223,17 @@ def test_rule_k2_a_dissent_is_for_ones_own_motion(office: HtmlClient, opened: Se
     assert "reserverar sig mot beslutet till förmån för sitt eget yrkande." in words
     row = get_deliberation(opened).dissents[0]
     submit_form(office, f"reservation/{row.id}", motivation="För dyrt.")
-    assert (
-        "Motivering till reservationen: För dyrt."
-        in office.get(PARAGRAPH_URL, follow_redirects=True).words
-    )
+    assert "Motivering till reservationen: För dyrt." in office.get(PARAGRAPH_URL, follow_redirects=True).words
     page = submit_form(office, "reservation", person=karin, notified_at="10:30")
     assert "Personen har redan reserverat sig" in page.words
     page = submit_form(office, "reservation", person=opened.attendee("helena"), notified_at="10:30")
     assert page.status_code == 422
 
 
-def test_stale_non_participation_form_does_not_overwrite(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_stale_non_participation_form_does_not_overwrite(office: HtmlClient, opened: SeedMeeting) -> None:
     stale_form = office.get(f"{PARAGRAPH_URL}/deltar-inte").form()
     submit_form(office, "deltar-inte", people=[opened.attendee("karin")])
-    response = office.post(
-        f"{PARAGRAPH_URL}/deltar-inte", data=stale_form | {"people": opened.attendee("ingrid")}
-    )
+    response = office.post(f"{PARAGRAPH_URL}/deltar-inte", data=stale_form | {"people": opened.attendee("ingrid")})
     assert response.status_code == 422
     assert set(get_deliberation(opened).not_taking_part) == {opened.attendee("karin")}
 
@@ -292,9 +249,7 @@ def test_duplicate_statement_needs_confirmation(office: HtmlClient, opened: Seed
     assert len(get_deliberation(opened).statements) == 3
 
 
-def test_statements_and_non_participation_are_recorded(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_statements_and_non_participation_are_recorded(office: HtmlClient, opened: SeedMeeting) -> None:
     helena, karin = opened.attendee("helena"), opened.attendee("karin")
     submit_form(office, "yttrande", person=helena, text="Bilaga 7", kind="particular")
     submit_form(office, "yttrande", person=0, text="Frågan återkommer.", kind="note")
@@ -305,9 +260,7 @@ def test_statements_and_non_participation_are_recorded(
     assert "Karin Wallmark deltar inte i beslutet." in words
     row = get_deliberation(opened).statements[1]
     submit_form(office, f"yttrande/{row.id}", text="Frågan kommer åter.")
-    assert (
-        "Deltar inte i beslutet: Karin Wallmark." in office.get(f"{PARAGRAPH_URL}/omrostning").words
-    )
+    assert "Deltar inte i beslutet: Karin Wallmark." in office.get(f"{PARAGRAPH_URL}/omrostning").words
     page = submit_form(office, "reservation", person=karin, notified_at="10:30")
     assert page.status_code == 422
     add_change(opened, "karin", ChangeKind.ABSENT, 62, last=62)
@@ -319,22 +272,15 @@ def test_statements_and_non_participation_are_recorded(
     )
 
 
-def test_member_who_voted_cannot_be_marked_as_not_taking_part(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_member_who_voted_cannot_be_marked_as_not_taking_part(office: HtmlClient, opened: SeedMeeting) -> None:
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
-    office.post(
-        f"{PARAGRAPH_URL}/omrostning",
-        data=form | build_vote_fields(opened, karin="ja") | {"do": "save"},
-    )
+    office.post(f"{PARAGRAPH_URL}/omrostning", data=form | build_vote_fields(opened, karin="ja") | {"do": "save"})
     page = submit_form(office, "deltar-inte", people=[opened.attendee("karin")])
     assert page.status_code == 422
     assert "Karin Wallmark har röstat vid den här paragrafen." in page.words
 
 
-def test_the_form_follows_its_paragraph_when_the_order_has_changed(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_the_form_follows_its_paragraph_when_the_order_has_changed(office: HtmlClient, opened: SeedMeeting) -> None:
     form = office.get(f"{PARAGRAPH_URL}/yrkande").form()
     office.post(f"{PARAGRAPH_URL}/flytta", data={"do": "up"})
     form |= {"movers": [opened.attendee("karin")], "kind": "rejection"}
@@ -343,9 +289,7 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     assert get_deliberation(opened, 5).motions
 
 
-def test_without_anybody_who_serves_the_pages_say_so(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_without_anybody_who_serves_the_pages_say_so(office: HtmlClient, opened: SeedMeeting) -> None:
     for key in ("ingrid", "osten", "karin", "goran", "anneli"):
         add_change(opened, key, ChangeKind.ABSENT, 62, last=62)
     opened.session.commit()
@@ -373,31 +317,19 @@ def test_unknown_urls_are_not_found_and_frozen_minutes_are_refused(
     assert "Protokollet kan inte ändras nu." in page.words
 
 
-def test_a_member_of_the_board_does_not_write(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_a_member_of_the_board_does_not_write(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("karin"))
     assert client.get(f"{PARAGRAPH_URL}/omrostning").status_code in {403, 404}
 
 
-def test_minutes_page_shows_the_deliberation_in_order(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_minutes_page_shows_the_deliberation_in_order(office: HtmlClient, opened: SeedMeeting) -> None:
     karin = opened.attendee("karin")
     submit_form(office, "yrkande", movers=[karin], kind="rejection")
     submit_form(office, "proposition", finding=APPROVED)
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
-    marked = build_vote_fields(
-        opened, ingrid="ja", osten="ja", anneli="ja", karin="nej", goran="avstår"
-    )
+    marked = build_vote_fields(opened, ingrid="ja", osten="ja", anneli="ja", karin="nej", goran="avstår")
     office.post(f"{PARAGRAPH_URL}/omrostning", data=form | marked | {"do": "save"})
-    submit_form(
-        office,
-        "reservation",
-        person=karin,
-        motion=get_deliberation(opened).motions[0].id,
-        notified_at="10:30",
-    )
+    submit_form(office, "reservation", person=karin, motion=get_deliberation(opened).motions[0].id, notified_at="10:30")
     submit_form(office, "yttrande", person=karin, text="Bilaga 9", kind="particular")
     words = office.get("/sammantraden/2016-11-18/protokoll").words
     places = [
@@ -420,10 +352,7 @@ def test_the_page_of_a_ballot_costs_a_fixed_number_of_statements(
     office: HtmlClient, opened: SeedMeeting, counting: Any
 ) -> None:
     form = office.get(f"{PARAGRAPH_URL}/omrostning").form()
-    office.post(
-        f"{PARAGRAPH_URL}/omrostning",
-        data=form | build_vote_fields(opened, karin="ja") | {"do": "save"},
-    )
+    office.post(f"{PARAGRAPH_URL}/omrostning", data=form | build_vote_fields(opened, karin="ja") | {"do": "save"})
     path = f"{PARAGRAPH_URL}/omrostning/{get_deliberation(opened).ballots[0].id}"
     office.get(path)
     with counting() as statements:

@@ -21,9 +21,7 @@ PAGE = f"{DAY}/narvaro/distans"
 def get_field_prefix(form: dict[str, str], attendance_id: int) -> str:
     """Return the name prefix of one attendee's form fields."""
     field_name = next(
-        name
-        for name, value in form.items()
-        if name.endswith("-attendance_id") and value == str(attendance_id)
+        name for name, value in form.items() if name.endswith("-attendance_id") and value == str(attendance_id)
     )
     return field_name.removesuffix("attendance_id")
 
@@ -31,24 +29,13 @@ def get_field_prefix(form: dict[str, str], attendance_id: int) -> str:
 def create_earlier_minutes(seed_meeting: SeedMeeting) -> Minutes:
     """Create an earlier meeting of the same body and return its minutes."""
     current_meeting = seed_meeting.meeting
-    columns = {c.name for c in Meeting.__table__.columns} - {
-        "id",
-        "day",
-        "version_id",
-        "calendar_uid",
-    }
+    columns = {c.name for c in Meeting.__table__.columns} - {"id", "day", "version_id", "calendar_uid"}
     values = {name: getattr(current_meeting, name) for name in columns}
     values["held_on"] = current_meeting.held_on - timedelta(days=60)
     meeting = Meeting(**values, calendar_uid="earlier")
     seed_meeting.session.add(meeting)
     seed_meeting.session.flush()
-    minutes = Minutes(
-        meeting_id=meeting.id,
-        opened_at=None,
-        closed_at=None,
-        attestation_on=None,
-        attestation_time=None,
-    )
+    minutes = Minutes(meeting_id=meeting.id, opened_at=None, closed_at=None, attestation_on=None, attestation_time=None)
     seed_meeting.session.add(minutes)
     return minutes
 
@@ -70,10 +57,7 @@ def test_one_page_records_remote_attendees_reasons_and_basis_rule_f16(
     assert "har ändrats till" in client.post(PAGE, data=form | {f"{karin}mode": "video"}).words
     assert "Med stöd av styrelsens beslut den 12 februari 2016, § 8." in page.words
     facts = opened.facts
-    karin_is_heard = (
-        "Karin Wallmark deltar på distans med enbart ljud med hänvisning till att bilden inte "
-        "fungerade."
-    )
+    karin_is_heard = "Karin Wallmark deltar på distans med enbart ljud med hänvisning till att bilden inte fungerade."
     assert presence_sentences(facts, 1) == [
         karin_is_heard,
         "Göran Lidgren deltar på distans med ljud och bild.",
@@ -86,9 +70,7 @@ def test_freezing_asks_for_the_decision_and_the_reason_with_a_link_there_rule_f1
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     mark = ModeMark(opened.attendee("karin"), Mode.AUDIO)
-    attendance.set_distance(
-        opened.session, actor=opened.actor, meeting=opened.meeting, basis=" ", marks=[mark]
-    )
+    attendance.set_distance(opened.session, actor=opened.actor, meeting=opened.meeting, basis=" ", marks=[mark])
     sign_in(client, opened.user("helena"))
     page = client.get(f"{DAY}/las")
     assert "det framgår inte vilket beslut som tillåter det" in page.words

@@ -15,12 +15,7 @@ from app.meetings.minutes.domain.terms import ChangeKind, Mode, Ruling, SignerRo
 from app.meetings.minutes.services import attendance, changes, freezing, writing
 from app.meetings.minutes.services.attendance import ModeMark
 from app.meetings.minutes.services.session import set_duties
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    seed_minutes_closed,
-    seed_minutes_opened,
-)
+from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed, seed_minutes_opened
 
 
 def seed_meeting_with_duty_changes(session: Session) -> SeedMeeting:
@@ -49,13 +44,9 @@ def seed_meeting_with_duty_changes(session: Session) -> SeedMeeting:
     return seed_meeting
 
 
-def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
-    db_session: Session,
-) -> None:
+def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(db_session: Session) -> None:
     seed_meeting = seed_meeting_with_duty_changes(db_session)
-    version = freezing.freeze_minutes(
-        db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting
-    )
+    version = freezing.freeze_minutes(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
     db_session.commit()
     roles_by_name = {signer.name: signer.role for signer in version.signers}
     assert roles_by_name["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}
@@ -69,10 +60,7 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     for sentence in (
         "Karin Wallmark inträder som ordförande under § 66.",
         "Östen Forsmark för protokollet vid § 67.",
-        (
-            "Fråga om jäv för Karin Wallmark väcks av Östen Forsmark. Styrelsen finner att jäv "
-            "inte föreligger."
-        ),
+        ("Fråga om jäv för Karin Wallmark väcks av Östen Forsmark. Styrelsen finner att jäv inte föreligger."),
         "Karin Wallmark deltar på distans med ljud och bild.",
         "Deltagandet på distans sker med stöd av arbetsordningen, 7 §.",
     ):
@@ -95,9 +83,7 @@ def test_rule_att_stand_in_chairs_or_takes_minutes_for_a_paragraph(opened: SeedM
 
 
 @pytest.mark.parametrize("kind", [ChangeKind.ABSENT, ChangeKind.RECUSED])
-def test_rule_att_nobody_is_set_to_lead_or_write_while_away_or_recused(
-    opened: SeedMeeting, kind: ChangeKind
-) -> None:
+def test_rule_att_nobody_is_set_to_lead_or_write_while_away_or_recused(opened: SeedMeeting, kind: ChangeKind) -> None:
     add_change(opened, "karin", kind, 64, last=65)
     for duty in (ChangeKind.CHAIRING, ChangeKind.WRITING):
         with pytest.raises(DomainError, match=r"attendance\.duty_while_away") as refused:
@@ -105,9 +91,7 @@ def test_rule_att_nobody_is_set_to_lead_or_write_while_away_or_recused(
         assert refused.value.details["span"] == "§§ 64–65"
 
 
-def test_rule_att_two_do_not_lead_the_same_paragraph_and_only_the_board_leads(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_att_two_do_not_lead_the_same_paragraph_and_only_the_board_leads(opened: SeedMeeting) -> None:
     add_change(opened, "karin", ChangeKind.CHAIRING, 64, last=66)
     with pytest.raises(DomainError, match=r"attendance\.duty_taken") as refused:
         add_change(opened, "goran", ChangeKind.CHAIRING, 66, last=68)
@@ -118,9 +102,7 @@ def test_rule_att_two_do_not_lead_the_same_paragraph_and_only_the_board_leads(
         add_change(opened, "helena", ChangeKind.CHAIRING, 63)
 
 
-def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_through(
-    db_session: Session,
-) -> None:
+def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_through(db_session: Session) -> None:
     seed_meeting = seed_minutes_opened(db_session)
     paragraph = seed_meeting.facts.at(4)
     writing.save_paragraph(
@@ -136,11 +118,7 @@ def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_t
     )
     assert not seed_meeting.facts.at(4).from_proposal
 
-    attesters = (
-        ("karin", "Karin Wallmark"),
-        ("goran", "Göran Lidgren"),
-        ("goran", "Göran Lidgren"),
-    )
+    attesters = (("karin", "Karin Wallmark"), ("goran", "Göran Lidgren"), ("goran", "Göran Lidgren"))
     for key, name in attesters:
         set_duties(
             db_session,
@@ -151,8 +129,6 @@ def test_an_attester_who_is_entered_late_is_named_in_a_paragraph_that_was_read_t
             attester_ids=[seed_meeting.attendee(key)],
             attestation_on=date(2016, 11, 28),
         )
-        assert seed_meeting.facts.at(4).clauses == (
-            f"utse {name} att tillsammans med ordföranden justera protokollet",
-        )
+        assert seed_meeting.facts.at(4).clauses == (f"utse {name} att tillsammans med ordföranden justera protokollet",)
     assert seed_meeting.facts.at(4).background == "Rolf har förhinder."
     assert seed_meeting.facts.at(4).version > paragraph.version

@@ -33,9 +33,7 @@ def test_legacy_paragraph_url_redirects_to_the_editor(office: HtmlClient) -> Non
     assert office.get(f"{WRITE}/ny").location == f"{WRITE}#ny-rubrik"
 
 
-def test_save_and_next_stores_the_paragraph_and_opens_the_next(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_save_and_next_stores_the_paragraph_and_opens_the_next(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=5"), 5)
     form |= {
         "background": "Ny text med åäö",
@@ -52,10 +50,7 @@ def test_save_and_next_stores_the_paragraph_and_opens_the_next(
     assert paragraph.clauses == ("godkänna budgeten", "uppdra till kansliet att redigera")
     assert (paragraph.background, paragraph.dispatch_to) == ("Ny text med åäö", "Medlemmarna")
     assert not paragraph.from_proposal
-    last = office.post(
-        f"{WRITE}/14",
-        data={**get_paragraph_form(office.get(f"{WRITE}?oppen=14"), 14), "do": "next"},
-    )
+    last = office.post(f"{WRITE}/14", data={**get_paragraph_form(office.get(f"{WRITE}?oppen=14"), 14), "do": "next"})
     assert last.location.endswith("#rad-14")
 
 
@@ -65,21 +60,12 @@ def test_autosave_answers_with_time_and_version_and_keeps_the_mark_of_the_propos
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     first = office.post(f"{WRITE}/6", data=form | {"notes": "En anteckning"}, headers=JSON)
     assert first.json.keys() == {"saved_at", "version", "parts", "hidden"}
-    assert (first.json["saved_at"], get_version_number(first.json)) == (
-        "12.00",
-        get_version_number(form) + 1,
-    )
+    assert (first.json["saved_at"], get_version_number(first.json)) == ("12.00", get_version_number(form) + 1)
     assert opened.facts.at(6).from_proposal
     again = office.post(
-        f"{WRITE}/6",
-        data=form | {"version": first.json["version"], "clauses-0": "avslå"},
-        headers=JSON,
+        f"{WRITE}/6", data=form | {"version": first.json["version"], "clauses-0": "avslå"}, headers=JSON
     )
-    assert (
-        get_version_number(first.json)
-        < get_version_number(again.json)
-        == opened.facts.at(6).version
-    )
+    assert get_version_number(first.json) < get_version_number(again.json) == opened.facts.at(6).version
     assert not opened.facts.at(6).from_proposal
 
 
@@ -102,17 +88,10 @@ def test_autosave_saves_valid_fields_and_reports_invalid_ones(
     office: HtmlClient, opened: SeedMeeting, db_session: Session
 ) -> None:
     before = opened.facts.at(6).heading
-    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {
-        "heading": "",
-        "background": "Ny text",
-    }
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"heading": "", "background": "Ny text"}
     response = office.post(f"{WRITE}/6", data=form, headers=JSON)
     assert response.status_code == 200
-    expected_error = {
-        "name": "heading",
-        "label": "Rubrik",
-        "text": "Skriv en rubrik för paragrafen.",
-    }
+    expected_error = {"name": "heading", "label": "Rubrik", "text": "Skriv en rubrik för paragrafen."}
     assert response.json["wrong"] == [expected_error]
     assert (opened.facts.at(6).heading, opened.facts.at(6).background) == (before, "Ny text")
     assert [row.text.startswith("Ny text") for row in list_unsaved_texts(db_session)] == [True]
@@ -128,9 +107,7 @@ def test_invalid_manual_save_keeps_the_input(office: HtmlClient) -> None:
     assert page.value("notes") == "kvar"
 
 
-def test_control_characters_are_shown_and_nothing_is_saved(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_control_characters_are_shown_and_nothing_is_saved(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     form |= {"background": "Klocka\x07 här", "clauses-0": "förlänga\x02tiden"}
     page = office.post(f"{WRITE}/6", data=form)
@@ -146,9 +123,7 @@ def test_two_people_who_save_the_same_paragraph_both_see_both_texts(
 ) -> None:
     chair = new_client()
     sign_in(chair, opened.user("ingrid"))
-    office_form, chair_form = (
-        get_paragraph_form(c.get(f"{WRITE}?oppen=6"), 6) for c in (office, chair)
-    )
+    office_form, chair_form = (get_paragraph_form(c.get(f"{WRITE}?oppen=6"), 6) for c in (office, chair))
     first_edit = chair_form | {"background": "Ordförandens text", "clauses-3": "ordförandens sats"}
     assert chair.post(f"{WRITE}/6", data=first_edit).status_code == 303
     conflicting_edit = office_form | {"background": "Kansliets text", "notes": "Bara min"}
@@ -179,9 +154,7 @@ def test_the_same_text_twice_is_no_conflict(office: HtmlClient, opened: SeedMeet
 def test_a_lapsed_login_keeps_what_was_written(
     client: HtmlClient, office: HtmlClient, new_client: Any, opened: SeedMeeting
 ) -> None:
-    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {
-        "background": "Halvvägs genom en mening"
-    }
+    form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Halvvägs genom en mening"}
     stranger = new_client()
     assert stranger.post(f"{WRITE}/6", data=form, headers=JSON).status_code == 401
     page = stranger.post(f"{WRITE}/6", data=form)
@@ -190,9 +163,7 @@ def test_a_lapsed_login_keeps_what_was_written(
     assert f'value="{WRITE}/6"' in page.text
 
 
-def test_rows_are_added_removed_and_moved_without_script(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_rows_are_added_removed_and_moved_without_script(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     page = office.post(f"{WRITE}/6", data=form | {"do": "add", "notes": "inte sparat än"})
     assert page.value("clauses-3") == ""
@@ -206,9 +177,7 @@ def test_rows_are_added_removed_and_moved_without_script(
     assert opened.facts.at(6).clauses == opened.facts.at(6).proposal
 
 
-def test_the_form_follows_its_paragraph_when_the_order_has_changed(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_the_form_follows_its_paragraph_when_the_order_has_changed(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"notes": "om förlängningen"}
     page = office.post(f"{WRITE}/6/flytta", data={"do": "up"})
     assert page.location.endswith("#rad-5")
@@ -218,9 +187,7 @@ def test_the_form_follows_its_paragraph_when_the_order_has_changed(
     assert office.post(f"{WRITE}/6/flytta", data=down).location.endswith("#rad-6")
 
 
-def test_saving_a_removed_paragraph_shows_the_unsaved_text(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_saving_a_removed_paragraph_shows_the_unsaved_text(office: HtmlClient, opened: SeedMeeting) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6) | {"background": "Det jag skrev"}
     removal_form = office.get(f"{WRITE}/6/ta-bort").form()
     assert office.post(f"{WRITE}/6/ta-bort", data=removal_form).location.endswith("#rad-5")
@@ -285,9 +252,7 @@ def test_the_editor_costs_a_fixed_number_of_statements(
     assert len(statements) <= STATEMENT_BUDGET, "\n".join(statements)
 
 
-def test_the_log_has_one_row_per_person_and_sitting(
-    office: HtmlClient, opened: SeedMeeting, clock: Any
-) -> None:
+def test_the_log_has_one_row_per_person_and_sitting(office: HtmlClient, opened: SeedMeeting, clock: Any) -> None:
     form = get_paragraph_form(office.get(f"{WRITE}?oppen=6"), 6)
     for number in range(3):
         answer = office.post(f"{WRITE}/6", data=form | {"notes": f"rad {number}"}, headers=JSON)
@@ -299,9 +264,7 @@ def test_the_log_has_one_row_per_person_and_sitting(
     assert len(audit_log.list_entries(opened.session, row)) == 2
 
 
-def test_frozen_minutes_cannot_be_edited(
-    client: HtmlClient, sign_in: Any, db_session: Session
-) -> None:
+def test_frozen_minutes_cannot_be_edited(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_meeting = seed_minutes_closed(db_session)
     row = seed_meeting.facts.at(6)
     freezing.freeze_minutes(

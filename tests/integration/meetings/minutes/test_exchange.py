@@ -38,9 +38,7 @@ def round_trip(app, session, database, day: date = HELD) -> tuple[bytes, bytes]:
 
 
 @pytest.mark.parametrize("create_meeting", cycle.STAGES)
-def test_meeting_survives_export_and_import_byte_for_byte(
-    app, db_session, shared_database, world, create_meeting
-):
+def test_meeting_survives_export_and_import_byte_for_byte(app, db_session, shared_database, world, create_meeting):
     create_meeting(db_session, world)
 
     first, second = round_trip(app, db_session, shared_database)
@@ -50,14 +48,10 @@ def test_meeting_survives_export_and_import_byte_for_byte(
     document = json.loads(first)
     Draft202012Validator(json.loads(SCHEMA.read_text())).validate(document)
     assert first.endswith(b"\n}\n")
-    assert first == (
-        json.dumps(document, ensure_ascii=False, sort_keys=True, indent=2).encode() + b"\n"
-    )
+    assert first == (json.dumps(document, ensure_ascii=False, sort_keys=True, indent=2).encode() + b"\n")
 
 
-def test_paper_signatures_voided_versions_and_extracts_are_exported(
-    app, db_session, shared_database, world
-):
+def test_paper_signatures_voided_versions_and_extracts_are_exported(app, db_session, shared_database, world):
     actor = cycle.office(world)
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
@@ -82,11 +76,7 @@ def test_paper_signatures_voided_versions_and_extracts_are_exported(
     assert first == second
     voided, current = json.loads(first)["versions"]
     assert voided["void_reason"] == "Fel datum i § 3"
-    assert [signature["scan"] is None for signature in current["attestations"]] == [
-        False,
-        True,
-        True,
-    ]
+    assert [signature["scan"] is None for signature in current["attestations"]] == [False, True, True]
     assurance = [signature["assurance"] for signature in current["attestations"]]
     assert assurance == ["", "password_totp", "password_totp"]
     assert all(signature["evidence"] is None for signature in current["attestations"])
@@ -122,9 +112,7 @@ def load_minutes(session):
     return queries.load_minutes(session, agenda_queries.get_meeting_on(session, HELD).id)
 
 
-def test_rule_num_numbering_continues_after_the_imported_paragraphs(
-    app, db_session, shared_database, world
-):
+def test_rule_num_numbering_continues_after_the_imported_paragraphs(app, db_session, shared_database, world):
     from app.kernel.database import counters
     from app.meetings.minutes.domain.terms import counter_name
 
@@ -152,18 +140,12 @@ def test_import_reuses_existing_people_and_cases(app, db_session, shared_databas
     db_session.commit()
     content = exchange.export_meeting(db_session, HELD)
     session = reset_database(app, db_session, shared_database)
-    existing_person = people.create_person(
-        session, "Bo Almqvist", email="bo.almqvist@alvbygden.example"
-    )
+    existing_person = people.create_person(session, "Bo Almqvist", email="bo.almqvist@alvbygden.example")
     case = json.loads(content)["cases"][0]
     from app.association.register import services as register_services
 
     register_services.adopt_case(
-        session,
-        actor=None,
-        number=case["number"],
-        heading=case["heading"],
-        opened_on=date(2016, 1, 1),
+        session, actor=None, number=case["number"], heading=case["heading"], opened_on=date(2016, 1, 1)
     )
 
     exchange.import_meeting(session, actor=None, content=content)
@@ -174,9 +156,7 @@ def test_import_reuses_existing_people_and_cases(app, db_session, shared_databas
     assert register.get_case_by_number(session, case["number"]).opened_on == date(2016, 1, 1)
 
 
-def test_posted_meeting_is_exported_as_attested_without_its_notice(
-    app, db_session, shared_database, world
-):
+def test_posted_meeting_is_exported_as_attested_without_its_notice(app, db_session, shared_database, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     meeting.state = MeetingState.POSTED
 
@@ -207,14 +187,10 @@ def test_export_refuses_indistinguishable_people(db_session, world):
 
 
 @pytest.mark.parametrize("state", ["attested", "final"])
-def test_pages_of_an_imported_meeting_open(
-    app, db_session, shared_database, world, client, sign_in, state: str
-):
+def test_pages_of_an_imported_meeting_open(app, db_session, shared_database, world, client, sign_in, state: str):
     cycle.create_attested_minutes(db_session, world)
     db_session.commit()
-    content = modify_export(
-        exchange.export_meeting(db_session, HELD), lambda d: d["meeting"].update(state=state)
-    )
+    content = modify_export(exchange.export_meeting(db_session, HELD), lambda d: d["meeting"].update(state=state))
     session = reset_database(app, db_session, shared_database)
     people.create_association(session)
     exchange.import_meeting(session, actor=None, content=content)
@@ -229,9 +205,7 @@ def test_pages_of_an_imported_meeting_open(
     assert client.get("/", follow_redirects=True).status_code == 200
 
 
-def test_immediately_attested_paragraph_verifies_after_import(
-    app, db_session, shared_database, world
-):
+def test_immediately_attested_paragraph_verifies_after_import(app, db_session, shared_database, world):
     immediately.create_attested_paragraph(db_session, world)
 
     round_trip(app, db_session, shared_database)
@@ -241,16 +215,10 @@ def test_immediately_attested_paragraph_verifies_after_import(
 
 @pytest.mark.parametrize(
     ("details", "missed"),
-    [
-        ({"state": "attested"}, 0),
-        ({"state": "frozen"}, 1),
-        ({"state": "attested", "signatures": 3}, 1),
-    ],
+    [({"state": "attested"}, 0), ({"state": "frozen"}, 1), ({"state": "attested", "signatures": 3}, 1)],
     ids=["an older import", "came unsigned", "logged one by one"],
 )
-def test_only_a_legacy_import_of_attested_minutes_excuses_a_missing_log_row(
-    db_session, world, details, missed
-):
+def test_only_a_legacy_import_of_attested_minutes_excuses_a_missing_log_row(db_session, world, details, missed):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     db_session.add(
         attestation.Attestation(
@@ -264,8 +232,6 @@ def test_only_a_legacy_import_of_attested_minutes_excuses_a_missing_log_row(
             registered_by="Klubba",
         )
     )
-    audit_log.Recorder("minutes")(
-        db_session, None, meeting, "import", "läste in", sha256=[version.sha256], **details
-    )
+    audit_log.Recorder("minutes")(db_session, None, meeting, "import", "läste in", sha256=[version.sha256], **details)
 
     assert len(attestation.verify_minutes(db_session)[1].findings) == missed

@@ -25,9 +25,7 @@ def world(db_session, run):
     return people.create_world(db_session, logins=False)
 
 
-def test_exported_file_can_be_imported(
-    app, db_session, shared_database, run, world, tmp_path: Path
-):
+def test_exported_file_can_be_imported(app, db_session, shared_database, run, world, tmp_path: Path):
     cycle.create_frozen_minutes(db_session, world)
     db_session.commit()
     export_run = run("export", "2016-11-18")
@@ -39,14 +37,10 @@ def test_exported_file_can_be_imported(
     import_run = run("import", str(file))
 
     assert (import_run.exit_code, import_run.output) == (0, "Sammanträdet 2016-11-18 är inläst.\n")
-    assert (
-        run("export", "2016-11-18", "--body", "Styrelsen").stdout_bytes == export_run.stdout_bytes
-    )
+    assert run("export", "2016-11-18", "--body", "Styrelsen").stdout_bytes == export_run.stdout_bytes
 
 
-def test_a_bad_file_ends_in_an_error_and_nothing_is_kept(
-    app, db_session, shared_database, run, world
-):
+def test_a_bad_file_ends_in_an_error_and_nothing_is_kept(app, db_session, shared_database, run, world):
     cycle.create_summoned_meeting(db_session, world)
     db_session.commit()
     content = run("export", "2016-11-18").stdout_bytes

@@ -45,9 +45,7 @@ def test_any_meeting_survives_import_and_export(db_session, document: dict[str, 
         first = import_and_reexport(db_session, json.dumps(document).encode(), day)
 
         assert import_and_reexport(db_session, first, day) == first
-        assert extract_comparable_parts(json.loads(first), document) == extract_comparable_parts(
-            document, document
-        )
+        assert extract_comparable_parts(json.loads(first), document) == extract_comparable_parts(document, document)
     finally:
         delete_bodies_and_members(db_session)
 
@@ -61,11 +59,7 @@ def extract_comparable_parts(document: dict[str, Any], original: dict[str, Any])
         "paragraphs": _replace_keys_with_emails(document["paragraphs"], emails),
         **{name: document[name] for name in verbatim_fields},
         "meeting": {k: v for k, v in document["meeting"].items() if k not in fields_with_keys},
-        "people": sorted(
-            p["email"]
-            for p in document["people"]
-            if p["email"] in _list_referenced_emails(original)
-        ),
+        "people": sorted(p["email"] for p in document["people"] if p["email"] in _list_referenced_emails(original)),
         "texts": [attendee["title"] for attendee in document["attendance"]],
         "versions": [version["frozen_at"] for version in document["versions"]],
     }
@@ -77,9 +71,7 @@ def _replace_keys_with_emails(node: Any, emails: dict[str, str]) -> Any:
         return [_replace_keys_with_emails(child, emails) for child in node]
     if isinstance(node, dict):
         return {
-            name: emails.get(child, child)
-            if name == "person"
-            else _replace_keys_with_emails(child, emails)
+            name: emails.get(child, child) if name == "person" else _replace_keys_with_emails(child, emails)
             for name, child in node.items()
         }
     return node

@@ -92,9 +92,7 @@ MALFORMED_FILES = [
 
 @pytest.mark.parametrize(("content", "expected"), MALFORMED_FILES, ids=range(len(MALFORMED_FILES)))
 def test_malformed_file_is_refused(db_session, content: bytes, expected: str):
-    assert any(
-        message.startswith(expected) for message in list_import_problems(db_session, content)
-    )
+    assert any(message.startswith(expected) for message in list_import_problems(db_session, content))
 
 
 INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
@@ -107,10 +105,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
     (set_at("meeting", "place", to=None), "$.meeting.place: väntade text, fann null."),
     (set_at("meeting", "body", to=" "), '$.meeting.body: väntade text, fann " ".'),
     (set_at("people", 0, "key", to=""), "$.people[0].key: väntade text, fann en tom text."),
-    (
-        set_at("meeting", "state", to="posted"),
-        "$.meeting.state: väntade något av planned, drafting",
-    ),
+    (set_at("meeting", "state", to="posted"), "$.meeting.state: väntade något av planned, drafting"),
     (set_at("meeting", "convener", to=7), "$.meeting.convener: väntade text, fann 7."),
     (
         set_at("meeting", "held_on", to="2017-06-31"),
@@ -121,43 +116,25 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         '$.meeting.held_on: väntade ett datum som 2017-02-24, fann "31 juni".',
     ),
     (set_at("meeting", "starts_at", to="25:00"), "$.meeting.starts_at: väntade ett klockslag"),
-    (
-        set_at("versions", 0, "frozen_at", to="i går"),
-        "$.versions[0].frozen_at: väntade en tidpunkt",
-    ),
+    (set_at("versions", 0, "frozen_at", to="i går"), "$.versions[0].frozen_at: väntade en tidpunkt"),
     (
         set_at("versions", 0, "frozen_at", to="2017-02-31T10:00:00Z"),
         "$.versions[0].frozen_at: Datumet 2017-02-31 finns inte.",
     ),
     (set_at("paragraphs", 3, "number", to=0), "$.paragraphs[3].number: väntade minst 1, fann 0."),
-    (
-        set_at("paragraphs", 3, "number", to=2**40),
-        "$.paragraphs[3].number: väntade högst 2147483647",
-    ),
-    (
-        set_at("paragraphs", 3, "item", to=1.0),
-        "$.paragraphs[3].item: väntade ett heltal, fann 1.0.",
-    ),
-    (
-        set_at("paragraphs", 3, "number", to="57"),
-        "$.paragraphs[3].number: väntade ett heltal, fann",
-    ),
+    (set_at("paragraphs", 3, "number", to=2**40), "$.paragraphs[3].number: väntade högst 2147483647"),
+    (set_at("paragraphs", 3, "item", to=1.0), "$.paragraphs[3].item: väntade ett heltal, fann 1.0."),
+    (set_at("paragraphs", 3, "number", to="57"), "$.paragraphs[3].number: väntade ett heltal, fann"),
     (set_at("paragraphs", 3, "kind", to="sång"), "$.paragraphs[3].kind: väntade något av decision"),
     (set_at("documents", 0, "versions", 0, "sha256", to="x"), "väntade 64 hexadecimala siffror"),
-    (
-        set_at("documents", 0, "versions", 0, "data", to=[]),
-        "väntade ett objekt eller null, fann [].",
-    ),
+    (set_at("documents", 0, "versions", 0, "data", to=[]), "väntade ett objekt eller null, fann []."),
     (set_at("minutes", "place", to=["x" * 99]), '$.minutes.place: väntade text, fann ["xxx'),
     (set_at("attendance", 0, "present", to=1), "väntade true eller false, fann 1."),
     # Dangling or duplicate references.
     (duplicate_first("people"), "].key: nyckeln finns redan i listan. Behåll en av dem."),
     (duplicate_first("people"), "]: personen finns redan i listan."),
     (duplicate_first("cases"), "$.cases[2].number: diarienumret finns redan i listan."),
-    (
-        set_at("meeting", "convener", to="ingen"),
-        "$.meeting.convener: väntade en nyckel ur $.people, fann ingen.",
-    ),
+    (set_at("meeting", "convener", to="ingen"), "$.meeting.convener: väntade en nyckel ur $.people, fann ingen."),
     (set_at("meeting", "case", to="9"), "$.meeting.case: väntade ett nummer ur $.cases, fann 9."),
     (set_at("paragraphs", 0, "item", to=99), "$.paragraphs[0].item: väntade högst"),
     (
@@ -165,10 +142,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         "$.summonses[0].file: väntade ett dokument och en version ur $.documents.",
     ),
     # Parts that do not fit together.
-    (
-        set_at("meeting", "ends_at", to="08:00"),
-        "$.meeting.ends_at: väntade ett klockslag efter 09:00, fann 08:00.",
-    ),
+    (set_at("meeting", "ends_at", to="08:00"), "$.meeting.ends_at: väntade ett klockslag efter 09:00, fann 08:00."),
     (duplicate_first("attendance"), "].person: personen finns redan i listan."),
     (duplicate_first("summonses"), "$.summonses[1].version: versionen finns redan i listan."),
     (duplicate_first("summonses", 0, "recipients"), "].person: personen finns redan i listan."),
@@ -179,9 +153,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         "$.attendance[0].replaces: bara en ersättare kan ersätta någon.",
     ),
     (
-        lambda d: d["attendance"][0]["changes"].append(
-            CHANGE | {"kind": "left", "from": 3, "to": 2}
-        ),
+        lambda d: d["attendance"][0]["changes"].append(CHANGE | {"kind": "left", "from": 3, "to": 2}),
         "$.attendance[0].changes[0].to: väntade minst 3.",
     ),
     (
@@ -194,25 +166,17 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
     ),
     (
         lambda d: d["attendance"][0]["changes"].append(
-            CHANGE
-            | {"kind": "recused", "ruling": "recused", "raised_by": d["attendance"][0]["person"]}
+            CHANGE | {"kind": "recused", "ruling": "recused", "raised_by": d["attendance"][0]["person"]}
         ),
         "$.attendance[0].changes[0].raised_by: väntade någon annan",
     ),
     (
-        lambda d: d["minutes"]["adjournments"].append(
-            {"paragraph": 1, "starts_at": "12:00", "ends_at": "12:00"}
-        ),
+        lambda d: d["minutes"]["adjournments"].append({"paragraph": 1, "starts_at": "12:00", "ends_at": "12:00"}),
         "$.minutes.adjournments[0].ends_at: väntade ett klockslag efter 12:00",
     ),
+    (lambda d: d["paragraphs"][0].update(tabled_until="2017-06-16"), "$.paragraphs[0].tabled_until: väntade null"),
     (
-        lambda d: d["paragraphs"][0].update(tabled_until="2017-06-16"),
-        "$.paragraphs[0].tabled_until: väntade null",
-    ),
-    (
-        lambda d: get_first_deliberation(d)["not_taking_part"].extend(
-            [get_first_attendee(d), get_first_attendee(d)]
-        ),
+        lambda d: get_first_deliberation(d)["not_taking_part"].extend([get_first_attendee(d), get_first_attendee(d)]),
         "$.paragraphs[0].deliberation.not_taking_part[1].person: personen finns redan",
     ),
     (
@@ -232,9 +196,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         "$.paragraphs[0].deliberation.ballots[0].secret: bara en sluten",
     ),
     (
-        lambda d: get_first_deliberation(d)["ballots"].append(
-            BALLOT | {"kind": "election", "casting": "yes"}
-        ),
+        lambda d: get_first_deliberation(d)["ballots"].append(BALLOT | {"kind": "election", "casting": "yes"}),
         "$.paragraphs[0].deliberation.ballots[0].casting: väntade yes eller no",
     ),
     (
@@ -253,23 +215,12 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
     ),
     (set_at("versions", 0, "void_reason", to="Fel"), "$.versions[0].void_reason: väntade ett skäl"),
     (
-        lambda d: d["versions"][0].update(
-            voided_at="2016-11-22T09:00:00.000000Z", void_reason="Skrivfel"
-        ),
+        lambda d: d["versions"][0].update(voided_at="2016-11-22T09:00:00.000000Z", void_reason="Skrivfel"),
         "$.versions[0].voided_at: väntade null, eftersom alla har justerat versionen.",
     ),
-    (
-        duplicate_first("versions", 0, "signers"),
-        "$.versions[0].signers[3].person: personen finns redan",
-    ),
-    (
-        duplicate_first("versions", 0, "attestations"),
-        "$.versions[0].attestations[3].person: personen finns redan",
-    ),
-    (
-        lambda d: d["versions"][0]["signers"].pop(),
-        ".person: väntade någon ur $.versions[0].signers.",
-    ),
+    (duplicate_first("versions", 0, "signers"), "$.versions[0].signers[3].person: personen finns redan"),
+    (duplicate_first("versions", 0, "attestations"), "$.versions[0].attestations[3].person: personen finns redan"),
+    (lambda d: d["versions"][0]["signers"].pop(), ".person: väntade någon ur $.versions[0].signers."),
     (
         set_at("versions", 0, "attestations", 0, "method", to="on_paper"),
         "$.versions[0].attestations[0].scan: väntade en inläst sida",
@@ -282,10 +233,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         lambda d: d["versions"][0]["attestations"].pop(),
         "$.meeting.state: statusen attested väntar att ingen återstår att justera.",
     ),
-    (
-        set_at("meeting", "state", to="frozen"),
-        "statusen frozen väntar att någon återstår att justera.",
-    ),
+    (set_at("meeting", "state", to="frozen"), "statusen frozen väntar att någon återstår att justera."),
     (set_at("meeting", "state", to="summoned"), "$.minutes: väntade null"),
     (set_at("meeting", "state", to="summoned"), "$.paragraphs: väntade en tom lista"),
     (set_at("meeting", "state", to="in_session"), "$.versions: väntade ingen gällande version"),
@@ -293,10 +241,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
     (set_at("minutes", to=None), "$.minutes: väntade ett objekt, eftersom statusen är attested."),
     (set_at("paragraphs", 1, "number", to=None), "$.paragraphs[1].number: väntade ett nummer"),
     # Embedded files that do not match their metadata.
-    (
-        set_at("documents", 0, "versions", 0, "sha256", to="0" * 64),
-        ".sha256: väntade ",
-    ),
+    (set_at("documents", 0, "versions", 0, "sha256", to="0" * 64), ".sha256: väntade "),
     (set_at("documents", 0, "versions", 0, "content", to="åäöå"), ".content: väntade base64"),
     (set_at("documents", 0, "versions", 0, "content", to="QR=="), ".content: väntade base64"),
     (
@@ -304,14 +249,8 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
         "$.documents[0].versions[0].filename: väntade x.docx.",
     ),
     (set_at("documents", 0, "versions", 0, "filename", to="x.pdf"), "är inte en PDF-fil"),
-    (
-        set_at("documents", 0, "versions", 0, "media_type", to="text/html"),
-        ".media_type: väntade app",
-    ),
-    (
-        duplicate_first("documents", 0, "versions"),
-        "$.documents[0].versions[1].number: versionen finns",
-    ),
+    (set_at("documents", 0, "versions", 0, "media_type", to="text/html"), ".media_type: väntade app"),
+    (duplicate_first("documents", 0, "versions"), "$.documents[0].versions[1].number: versionen finns"),
     # References to what the importing association lacks.
     (
         set_at("meeting", "body", to="Beredningen"),
@@ -324,9 +263,7 @@ INVALID_CHANGES: list[tuple[Callable[[Document], None], str]] = [
 ]
 
 
-@pytest.mark.parametrize(
-    ("change", "expected"), INVALID_CHANGES, ids=[message for _, message in INVALID_CHANGES]
-)
+@pytest.mark.parametrize(("change", "expected"), INVALID_CHANGES, ids=[message for _, message in INVALID_CHANGES])
 def test_invalid_file_is_refused_with_location_and_expectation(
     db_session, attested, change: Callable[[Document], None], expected: str
 ):
@@ -351,9 +288,7 @@ def test_the_same_meeting_on_another_day_is_refused(db_session, attested):
     exchange.import_meeting(db_session, actor=None, content=attested)
     db_session.commit()
 
-    messages = list_import_problems(
-        db_session, modify_export(attested, set_at("meeting", "held_on", to="2015-11-18"))
-    )
+    messages = list_import_problems(db_session, modify_export(attested, set_at("meeting", "held_on", to="2015-11-18")))
 
     assert messages == ["$.meeting.calendar_uid: samma kallelse hör till sammanträdet 2016-11-18."]
 
@@ -379,9 +314,7 @@ def test_an_association_without_bodies_says_so(db_session, attested):
     db_session.query(Body).delete()
     db_session.commit()
 
-    assert any(
-        "Nu finns: inget." in message for message in list_import_problems(db_session, attested)
-    )
+    assert any("Nu finns: inget." in message for message in list_import_problems(db_session, attested))
 
 
 def test_database_constraint_violation_is_reported(db_session, attested):

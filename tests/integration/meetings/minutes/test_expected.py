@@ -30,13 +30,7 @@ def opened(db_session, world):
         make.send_summons(db_session, world, meeting)
         people = [(world.board_users[number], answer) for number, answer in answers.items()]
         for user, answer in people:
-            replying.give_answer(
-                db_session,
-                actor=None,
-                meeting=meeting,
-                person_id=user.person_id,
-                answer=answer,
-            )
+            replying.give_answer(db_session, actor=None, meeting=meeting, person_id=user.person_id, answer=answer)
         session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
         rows = writing.list_attendances(db_session, meeting.id)
         return {row.person_id: row for row in rows}, meeting
@@ -44,9 +38,7 @@ def opened(db_session, world):
     return open_after_answers
 
 
-def test_rule_sub_declining_member_is_absent_and_the_asked_substitute_serves(
-    db_session, world, opened
-):
+def test_rule_sub_declining_member_is_absent_and_the_asked_substitute_serves(db_session, world, opened):
     rows, meeting = opened({2: NO, 7: YES})
     regular, substitute = (rows[world.board_users[n].person_id] for n in (2, 7))
 

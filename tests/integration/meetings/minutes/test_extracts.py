@@ -49,9 +49,7 @@ def attest_with_late_member(session, world):
 
 def build_extract_context(session, world, meeting, *numbers):
     actor = cycle.office(world)
-    _, extract_context = services.prepare_extract(
-        session, actor=actor, meeting=meeting, numbers=numbers
-    )
+    _, extract_context = services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     return extract_context
 
 
@@ -62,15 +60,9 @@ def list_names(rows):
 def test_extract_lists_the_participants_of_its_paragraph(db_session, world):
     meeting = attest_with_late_member(db_session, world)
 
-    assert "Ann Edvall" not in list_names(
-        build_extract_context(db_session, world, meeting, 4)["beslutande"]
-    )
-    assert "Ann Edvall" in list_names(
-        build_extract_context(db_session, world, meeting, 5)["beslutande"]
-    )
-    assert "Ann Edvall" not in list_names(
-        build_extract_context(db_session, world, meeting, 6)["beslutande"]
-    )
+    assert "Ann Edvall" not in list_names(build_extract_context(db_session, world, meeting, 4)["beslutande"])
+    assert "Ann Edvall" in list_names(build_extract_context(db_session, world, meeting, 5)["beslutande"])
+    assert "Ann Edvall" not in list_names(build_extract_context(db_session, world, meeting, 6)["beslutande"])
 
 
 def test_multi_paragraph_extract_shows_each_participants_paragraphs(db_session, world):
@@ -122,15 +114,12 @@ def test_rule_att_extract_names_the_signers_of_its_paragraphs(db_session, world)
     chair_name, acting_chair_name = world.chair.person.name, "Ann Edvall"
 
     alone, before, both = (
-        build_extract_context(db_session, world, meeting, *numbers)
-        for numbers in ((5,), (4,), (4, 5))
+        build_extract_context(db_session, world, meeting, *numbers) for numbers in ((5,), (4,), (4, 5))
     )
 
     assert chair_name not in list_names(alone["underskrifter"]) + list_names(alone["signatarer"])
     assert acting_chair_name in list_names(alone["underskrifter"])
-    assert acting_chair_name not in list_names(before["underskrifter"]) + list_names(
-        before["signatarer"]
-    )
+    assert acting_chair_name not in list_names(before["underskrifter"]) + list_names(before["signatarer"])
     spans = {row["namn"]: row["paragrafer"] for row in both["underskrifter"]}
     assert (spans[chair_name], spans[acting_chair_name]) == ("§ 4", "§ 5")
 
@@ -144,9 +133,7 @@ def test_an_extract_of_paragraphs_from_several_cases_bears_the_meetings_number(d
 def test_an_extract_is_kept_as_word_and_registered(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
 
-    extract = services.make_extract(
-        db_session, actor=cycle.office(world), meeting=meeting, numbers=[5, 4, 5]
-    )
+    extract = services.make_extract(db_session, actor=cycle.office(world), meeting=meeting, numbers=[5, 4, 5])
     db_session.flush()
 
     file = extract.file_version
@@ -156,16 +143,11 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
     assert "Förlängning av tre insatser" in text
     assert "Förstudie om psykisk hälsa" not in text
     record = db_session.scalars(select(Record).order_by(Record.id.desc()).limit(1)).one()
-    assert (record.content, record.files[0].file_version_id) == (
-        "Protokollsutdrag §§ 4–5",
-        file.id,
-    )
+    assert (record.content, record.files[0].file_version_id) == ("Protokollsutdrag §§ 4–5", file.id)
     assert [row.paragraphs for row in frozen.list_extracts(db_session, meeting.id)] == ["§§ 4–5"]
 
 
-@pytest.mark.parametrize(
-    ("numbers", "code"), [([], "extract.no_paragraphs"), ([99], "extract.unknown")]
-)
+@pytest.mark.parametrize(("numbers", "code"), [([], "extract.no_paragraphs"), ([99], "extract.unknown")])
 def test_an_extract_needs_paragraphs_that_exist(db_session, world, numbers, code):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
 
@@ -232,9 +214,7 @@ def test_an_extract_without_paragraphs_is_refused_on_the_page(db_session, world,
     assert "Välj minst en paragraf." in page.words
 
 
-def test_another_meetings_extract_and_an_unknown_paragraph_are_not_found(
-    db_session, world, client, sign_in
-):
+def test_another_meetings_extract_and_an_unknown_paragraph_are_not_found(db_session, world, client, sign_in):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     cycle.create_attested_minutes(db_session, world, date(2016, 12, 9))
     extract = services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])

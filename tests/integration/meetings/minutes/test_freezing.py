@@ -57,11 +57,7 @@ def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_sessio
     stored_version = queries.find_current_version(db_session, meeting.id)
     content = files.read_content(stored_version.file_version)
     assert stored_version.id == version.id
-    assert (
-        hashlib.sha256(content).hexdigest()
-        == stored_version.sha256
-        == stored_version.file_version.sha256
-    )
+    assert hashlib.sha256(content).hexdigest() == stored_version.sha256 == stored_version.file_version.sha256
     assert stored_version.file_version.data["paragrafspann"] == "§§ 1–8"
     assert [(s.name, s.role) for s in stored_version.signers] == [
         ("Bo Almqvist", SignerRole.CHAIR),
@@ -131,9 +127,7 @@ def test_rule_k6_incomplete_minutes_are_refused_with_all_reasons(db_session, wor
 def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, world):
     meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
-    stale_fingerprint = freezing_services.compute_fingerprint(
-        db_session, cycle.load_minutes_facts(db_session, meeting)
-    )
+    stale_fingerprint = freezing_services.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting))
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
@@ -146,17 +140,13 @@ def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, wo
     )
 
     with pytest.raises(DomainError) as refused:
-        freezing_services.freeze_minutes(
-            db_session, actor=actor, meeting=meeting, version=stale_fingerprint
-        )
+        freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting, version=stale_fingerprint)
     assert refused.value.code == "freeze.changed"
 
     current_fingerprint = freezing_services.compute_fingerprint(
         db_session, cycle.load_minutes_facts(db_session, meeting)
     )
-    frozen = freezing_services.freeze_minutes(
-        db_session, actor=actor, meeting=meeting, version=current_fingerprint
-    )
+    frozen = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting, version=current_fingerprint)
     assert frozen.number == 1
 
 
@@ -170,9 +160,7 @@ def test_minutes_of_a_meeting_that_is_not_closed_cannot_be_frozen(db_session, wo
     assert refused.value.code == "freeze.not_drafting"
 
 
-def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_numbers(
-    db_session, world
-):
+def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_numbers(db_session, world):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     actor = cycle.office(world)
@@ -194,16 +182,12 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert [voided.number for voided in queries.list_voided_versions(db_session, meeting.id)] == [1]
 
 
-def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_number(
-    db_session, world
-):
+def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_number(db_session, world):
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     other, _ = cycle.create_frozen_minutes(db_session, world, date(2016, 12, 9))
     actor = cycle.office(world)
     services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="En paragraf saknas")
-    added = writing.add_paragraph(
-        db_session, actor=actor, meeting=meeting, heading="Ny fråga", after_id=None
-    )
+    added = writing.add_paragraph(db_session, actor=actor, meeting=meeting, heading="Ny fråga", after_id=None)
     writing.save_paragraph(
         db_session,
         actor=actor,
@@ -261,9 +245,7 @@ def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world
     assert refused == ["minutes.not_open"]
 
 
-@pytest.mark.parametrize(
-    ("reason", "code"), [("", "unlock.no_reason"), ("   ", "unlock.no_reason")]
-)
+@pytest.mark.parametrize(("reason", "code"), [("", "unlock.no_reason"), ("   ", "unlock.no_reason")])
 def test_rule_unl_unlocking_needs_a_reason(db_session, world, reason, code):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
 
@@ -309,15 +291,10 @@ def test_the_command_line_gives_the_frozen_bytes(db_session, world):
 
     document = freezing_services.render_minutes(db_session, meeting.held_on, None)
 
-    assert (document.filename, document.rendered.sha256) == (
-        "protokoll-2016-11-18.docx",
-        version.sha256,
-    )
+    assert (document.filename, document.rendered.sha256) == ("protokoll-2016-11-18.docx", version.sha256)
 
 
-def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_proposal(
-    db_session, world
-):
+def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_proposal(db_session, world):
     meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
     rows = cycle.load_minutes_facts(db_session, meeting)
@@ -344,9 +321,7 @@ def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_propo
         dispatch_to="Insatsägarna\nLSG",
     )
 
-    data = freezing_services.freeze_minutes(
-        db_session, actor=actor, meeting=meeting
-    ).file_version.data
+    data = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting).file_version.data
 
     late = next(p for p in data["beslutande"] if p["namn"] == "Ann Edvall")
     assert late["paragrafer"] == "§§ 5–8"
@@ -357,9 +332,7 @@ def test_frozen_data_records_presence_and_a_decision_that_differs_from_the_propo
         {"punkt": "En"},
         {"punkt": "Två"},
     ]
-    assert paragraph_data["forslag"] == [
-        "förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"
-    ]
+    assert paragraph_data["forslag"] == ["förlänga insatsen Aktivitetscoach till och med den 31 mars 2017"]
     assert paragraph_data["forslag_inledning"] == "Samordningsförbundet föreslås besluta"
     assert paragraph_data["expedieras"] == ["Insatsägarna", "LSG"]
     assert data["paragrafer"][3]["forslag"] == []

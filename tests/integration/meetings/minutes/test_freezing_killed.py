@@ -60,9 +60,7 @@ def run_until_killed(settings, meeting_id, sql_prefix, act, *arguments):
 
 
 def run_and_assert_killed(app, meeting, sql_prefix, *act):
-    process = processes.run(
-        run_until_killed, app.extensions["settings"], meeting.id, sql_prefix, *act
-    )
+    process = processes.run(run_until_killed, app.extensions["settings"], meeting.id, sql_prefix, *act)
     assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
 
@@ -75,12 +73,8 @@ def snapshot_counts(session):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "words", ["UPDATE paragraph", "INSERT INTO minutes_version", "UPDATE meeting", "COMMIT"]
-)
-def test_rule_num_kill_during_freezing_leaves_nothing_and_a_retry_succeeds(
-    app, db_session, world, words
-):
+@pytest.mark.parametrize("words", ["UPDATE paragraph", "INSERT INTO minutes_version", "UPDATE meeting", "COMMIT"])
+def test_rule_num_kill_during_freezing_leaves_nothing_and_a_retry_succeeds(app, db_session, world, words):
     meeting = cycle.create_closed_meeting(db_session, world)
     db_session.commit()
     before = snapshot_counts(db_session)
@@ -94,17 +88,13 @@ def test_rule_num_kill_during_freezing_leaves_nothing_and_a_retry_succeeds(
 
     version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
-    assert [row.number for row in cycle.load_minutes_facts(db_session, meeting).paragraphs] == [
-        *range(1, 9)
-    ]
+    assert [row.number for row in cycle.load_minutes_facts(db_session, meeting).paragraphs] == [*range(1, 9)]
     assert (version.number, len(version.signers)) == (1, 3)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("words", ["INSERT INTO attestation", "INSERT INTO posting", "COMMIT"])
-def test_a_kill_during_the_last_signature_leaves_no_signature_no_notice_and_no_decision(
-    app, db_session, world, words
-):
+def test_a_kill_during_the_last_signature_leaves_no_signature_no_notice_and_no_decision(app, db_session, world, words):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     *first, last = cycle.signers(world)
     for user in first:

@@ -43,18 +43,13 @@ def imported(app, db_session, shared_database, clock, file) -> tuple[Session, Mi
     hard.set_board_seats(session)
     exchange.import_meeting(session, actor=None, content=file.read_bytes())
     session.commit()
-    return session, queries.load_minutes(
-        session, agenda_queries.get_meeting_on(session, hard.HELD).id
-    )
+    return session, queries.load_minutes(session, agenda_queries.get_meeting_on(session, hard.HELD).id)
 
 
 def map_lines_by_heading(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
     """Return each §'s lines of text in the minutes, keyed by its heading."""
     context = build_minutes_context(facts, organisation.get_association(session))
-    return {
-        str(paragraph["rubrik"]): list(_iter_lines(paragraph))
-        for paragraph in context["paragrafer"]
-    }
+    return {str(paragraph["rubrik"]): list(_iter_lines(paragraph)) for paragraph in context["paragrafer"]}
 
 
 def _iter_lines(node: Any) -> Any:
@@ -82,12 +77,7 @@ def test_word_document_contains_every_expected_line(db_session, play):
     document = docx.Document(BytesIO(minutes_file.rendered.content))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
     words = {paragraph.text for paragraph in document.paragraphs} | set(cells)
-    missing = [
-        line
-        for lines in EXPECTED_LINES.values()
-        for line in lines
-        if not any(line in text for text in words)
-    ]
+    missing = [line for lines in EXPECTED_LINES.values() for line in lines if not any(line in text for text in words)]
     assert missing == []
     assert {"Ja", "Nej", "Avstår", "2 röster"} <= set(cells)
     assert minutes_file.rendered.gaps == ()
@@ -95,19 +85,14 @@ def test_word_document_contains_every_expected_line(db_session, play):
 
 def test_minutes_are_complete_and_every_chair_and_secretary_signs(db_session, play):
     errors = [
-        problem
-        for problem in freezing.list_freezing_problems(db_session, play.facts)
-        if problem.weight == "error"
+        problem for problem in freezing.list_freezing_problems(db_session, play.facts) if problem.weight == "error"
     ]
     assert errors == []
 
     play.do(freezing.freeze_minutes)
 
     context = build_minutes_context(play.facts, organisation.get_association(db_session))
-    assert [
-        (signer["namn"], signer["roll"], signer["paragrafer"])
-        for signer in context["underskrifter"]
-    ] == [
+    assert [(signer["namn"], signer["roll"], signer["paragrafer"]) for signer in context["underskrifter"]] == [
         ("Bo Almqvist", "ordförande", "§§ 1–8, 10–12"),
         ("Maj Lindell", "sekreterare", ""),
         ("Ann Edvall", "justerare", ""),
@@ -145,12 +130,7 @@ def test_imported_file_exports_identically(imported, file):
 @pytest.mark.parametrize("file", [RELEASE_2], ids=["release 2"])
 def test_legacy_file_without_options_keeps_its_text_and_blocks_freezing(imported):
     printed = map_lines_by_heading(*imported)
-    missing = [
-        line
-        for heading in EXPECTED_LINES
-        for line in EXPECTED_LINES[heading]
-        if line not in printed[heading]
-    ]
+    missing = [line for heading in EXPECTED_LINES for line in EXPECTED_LINES[heading] if line not in printed[heading]]
     application = printed["Ansökan om Växthuset"]
 
     # The winning side of a ballot is quoted, and that rejection was typed by hand.
@@ -163,12 +143,6 @@ def test_legacy_file_without_options_keeps_its_text_and_blocks_freezing(imported
         "Resultat: 2 ja, 1 nej, 1 avstår. Styrelsen har därmed beslutat i enlighet med det "
         "vinnande förslaget: avslag på ansökan."
     ) in application
-    assert (
-        "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
-    ) in application
-    error_codes = [
-        problem.code
-        for problem in freezing.list_freezing_problems(*imported)
-        if problem.weight == "error"
-    ]
+    assert ("avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov") in application
+    error_codes = [problem.code for problem in freezing.list_freezing_problems(*imported) if problem.weight == "error"]
     assert error_codes.count("freeze.question_unknown") == 6

@@ -51,9 +51,7 @@ def summon_and_open(office, session, world, meeting):
 def read_minutes_text(office):
     content = office.get(f"{PAGE}/protokoll.docx").data
     word_document = docx.Document(BytesIO(content))
-    cells = [
-        cell.text for table in word_document.tables for row in table.rows for cell in row.cells
-    ]
+    cells = [cell.text for table in word_document.tables for row in table.rows for cell in row.cells]
     return "\n".join([*cells, *(paragraph.text for paragraph in word_document.paragraphs)])
 
 
@@ -67,14 +65,7 @@ def test_a_meeting_past_midnight(office, db_session, world, outbox, office_at):
     event = next(iter(Calendar.from_ical(outbox()[-1].calendar).walk("VEVENT")))
     assert event["dtend"].dt.isoformat() == "2017-02-25T01:30:00+01:00"
     first = queries.load_minutes(db_session, meeting.id).at(1).id
-    adjourn(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=first,
-        starts_at=time(23, 50),
-        ends_at=time(0, 10),
-    )
+    adjourn(db_session, actor=None, meeting=meeting, paragraph_id=first, starts_at=time(23, 50), ends_at=time(0, 10))
     db_session.commit()
     office = office_at("2017-02-25T01:15")
     office.post(f"{PAGE}/narvaro/avsluta", data={"closed_at": "01.10"})
@@ -85,21 +76,12 @@ def test_a_meeting_past_midnight(office, db_session, world, outbox, office_at):
 
 
 def test_a_meeting_of_two_days(office, db_session, world, office_at):
-    meeting = plan_meeting(
-        office, db_session, starts_at="10.00", ends_at="15.00", ends_on="25 februari 2017"
-    )
+    meeting = plan_meeting(office, db_session, starts_at="10.00", ends_at="15.00", ends_on="25 februari 2017")
     summon_and_open(office, db_session, world, meeting)
     office = office_at("2017-02-25T15:20")
     assert office.get(f"{PAGE}/narvaro/avsluta").form()["closed_on"] == "2017-02-25"
     first = queries.load_minutes(db_session, meeting.id).at(1).id
-    adjourn(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=first,
-        starts_at=time(16),
-        ends_at=time(9),
-    )
+    adjourn(db_session, actor=None, meeting=meeting, paragraph_id=first, starts_at=time(16), ends_at=time(9))
     db_session.commit()
     office.post(f"{PAGE}/narvaro/avsluta", data={"closed_at": "15.10", "closed_on": "2017-02-25"})
 
@@ -138,9 +120,7 @@ def test_meeting_cannot_be_closed_at_a_future_time(office, db_session, world, of
     assert office.post(page, data={"closed_at": "11.30"}).status_code == 303
 
 
-def test_closing_time_defaults_to_the_planned_end_once_it_has_passed(
-    office, db_session, world, office_at
-):
+def test_closing_time_defaults_to_the_planned_end_once_it_has_passed(office, db_session, world, office_at):
     meeting = plan_meeting(office, db_session, starts_at="09.00", ends_at="15.00", ends_on="")
     summon_and_open(office, db_session, world, meeting)
     office = office_at("2017-02-24T15:20")

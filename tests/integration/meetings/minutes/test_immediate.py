@@ -29,11 +29,7 @@ def map_attendance_ids_by_person(session, meeting):
 
 
 def list_record_texts(session, prefix):
-    return [
-        text
-        for text in session.scalars(select(Record.content).order_by(Record.id))
-        if text.startswith(prefix)
-    ]
+    return [text for text in session.scalars(select(Record.content).order_by(Record.id)) if text.startswith(prefix)]
 
 
 def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_session, world):
@@ -49,9 +45,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
     assert meeting.state is MeetingState.MINUTES_DRAFTING
     assert queries.find_current_version(db_session, meeting.id) is None
     assert [v.id for v in queries.list_immediate_versions(db_session, meeting.id)] == [version.id]
-    assert list_record_texts(db_session, "Omedelbart") == [
-        f"Omedelbart justerad {paragraph.label}, låst"
-    ]
+    assert list_record_texts(db_session, "Omedelbart") == [f"Omedelbart justerad {paragraph.label}, låst"]
     content = files.read_content(version.file_version)
     assert content[:2] == b"PK"
     data = version.file_version.data
@@ -63,9 +57,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
 def test_rule_imm_freezing_the_same_paragraph_twice_changes_nothing(db_session, world):
     meeting, version = immediately.create_frozen_paragraph(db_session, world)
 
-    again = freezing.freeze_immediate(
-        db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id
-    )
+    again = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id)
 
     assert again.id == version.id
     assert len(frozen.list_versions(db_session, meeting.id, version.paragraph_id)) == 1
@@ -87,9 +79,7 @@ def test_rule_imm_paragraph_can_be_frozen_during_the_meeting(db_session, world):
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
 
-    version = freezing.freeze_immediate(
-        db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
 
     assert meeting.state is MeetingState.IN_SESSION
     assert version.file_version.data["plats_och_tid"].endswith("öppnat kl. 09.05")
@@ -107,9 +97,7 @@ def test_rule_imm_freezing_requires_an_elected_attester(db_session, world):
     )
 
     with pytest.raises(DomainError) as refusal:
-        freezing.freeze_immediate(
-            db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id
-        )
+        freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
 
     assert refusal.value.code == "immediate.incomplete"
     facts = cycle.load_minutes_facts(db_session, meeting)
@@ -122,9 +110,7 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
     paragraph = immediately.get_case_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
-        freezing.freeze_immediate(
-            db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id
-        )
+        freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
 
     assert refusal.value.code == "immediate.incomplete"
 
@@ -134,13 +120,7 @@ def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_se
     facts = cycle.load_minutes_facts(db_session, meeting)
     context = freezing.build_current_immediate_context(db_session, facts, facts.at(paragraph.place))
     fingerprint = freezing.hash_context(context)
-    services.add_clause(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        clause="be om en rapport",
-    )
+    services.add_clause(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id, clause="be om en rapport")
 
     with pytest.raises(DomainError) as refusal:
         freezing.freeze_immediate(
@@ -156,19 +136,11 @@ def test_rule_imm_decision_is_registered_on_its_case_once(db_session, world):
 
     decision = f"Beslut {paragraph.label}, {world.board.name} {meeting.held_on}"
     assert list_record_texts(db_session, "Beslut") == [decision]
-    assert (
-        list_record_texts(db_session, "Omedelbart")[-1]
-        == f"Omedelbart justerad {paragraph.label}, justerad"
-    )
-    log_messages = [
-        e.sentence
-        for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))
-    ]
+    assert list_record_texts(db_session, "Omedelbart")[-1] == f"Omedelbart justerad {paragraph.label}, justerad"
+    log_messages = [e.sentence for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))]
     assert any("därmed omedelbart justerad" in sentence for sentence in log_messages)
 
-    minutes_version = freezing.freeze_minutes(
-        db_session, actor=cycle.office(world), meeting=meeting
-    )
+    minutes_version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         immediately.sign(db_session, minutes_version, user)
 
@@ -186,9 +158,7 @@ def test_rule_imm_full_minutes_repeat_the_text_and_note_the_attestation(db_sessi
     row = minutes_version.file_version.data["paragrafer"][paragraph.place - 1]
     immediate_row = version.file_version.data["paragrafer"][0]
     attestation_note = row.pop("omedelbart_justerad")
-    immediate_row = {
-        name: value for name, value in immediate_row.items() if name != "omedelbart_justerad"
-    }
+    immediate_row = {name: value for name, value in immediate_row.items() if name != "omedelbart_justerad"}
     assert row == immediate_row
     assert attestation_note.startswith("Paragrafen justeras omedelbart. Den justerades den ")
     assert len(minutes_version.signers) == 3
@@ -207,9 +177,7 @@ def test_rule_imm_the_whole_minutes_wait_until_the_paragraph_is_attested(db_sess
 def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_session, world):
     meeting, version = immediately.create_attested_paragraph(db_session, world)
     db_session.execute(
-        update(Paragraph)
-        .where(Paragraph.id == version.paragraph_id)
-        .values(heading="Ändrad bakom ryggen")
+        update(Paragraph).where(Paragraph.id == version.paragraph_id).values(heading="Ändrad bakom ryggen")
     )
     db_session.expire_all()
 
@@ -222,12 +190,7 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
 def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_session, world):
     meeting, _one = immediately.create_immediate_paragraph(db_session, world)
 
-    codes = [
-        p.code
-        for p in freezing.list_freezing_problems(
-            db_session, cycle.load_minutes_facts(db_session, meeting)
-        )
-    ]
+    codes = [p.code for p in freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))]
 
     assert "freeze.immediate_not_frozen" in codes
 
@@ -245,9 +208,7 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
         until=date(2016, 12, 9),
     )
     freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
-    version = freezing.freeze_immediate(
-        db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
 
@@ -274,10 +235,7 @@ def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_sess
     )
     facts = cycle.load_minutes_facts(db_session, meeting)
 
-    assert [s.role for s in list_paragraph_signers(facts, paragraph.place)] == [
-        SignerRole.CHAIR,
-        SignerRole.SECRETARY,
-    ]
+    assert [s.role for s in list_paragraph_signers(facts, paragraph.place)] == [SignerRole.CHAIR, SignerRole.SECRETARY]
     codes = [problem.code for problem in immediate_problems(facts, facts.at(paragraph.place))]
     assert codes == ["freeze.nobody_to_attest"]
     data = freezing.build_current_immediate_context(db_session, facts, facts.at(paragraph.place))
@@ -293,9 +251,7 @@ def test_rule_att_chair_who_is_also_secretary_signs_once(db_session, world):
     roles = [s.role for s in list_paragraph_signers(changed_facts, paragraph.place)]
 
     assert roles == [SignerRole.CHAIR, SignerRole.ATTESTER]
-    data = freezing.build_current_immediate_context(
-        db_session, changed_facts, changed_facts.at(paragraph.place)
-    )
+    data = freezing.build_current_immediate_context(db_session, changed_facts, changed_facts.at(paragraph.place))
     assert data["underskrifter"][0]["roll"] == "ordförande och sekreterare"
 
 
@@ -308,9 +264,7 @@ def test_rule_imm_a_paragraph_without_a_case_is_attested_at_once_too(db_session,
         if candidate.clauses and candidate.case_id is None
     )
     freezing.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
-    version = freezing.freeze_immediate(
-        db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
 
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
@@ -325,9 +279,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
     with pytest.raises(DomainError) as refusal:
         services.prepare_extract(db_session, **values, numbers=[paragraph.number])
     assert refusal.value.code == "extract.not_attested"
-    version = freezing.freeze_immediate(
-        db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
 
@@ -346,8 +298,6 @@ def test_rule_att_without_anybody_who_led_it_nobody_signs_as_chair(db_session, w
     facts = cycle.load_minutes_facts(db_session, meeting)
     people = tuple(p for p in facts.attendees if p.takes_minutes)
 
-    roles = [
-        s.role for s in list_paragraph_signers(replace(facts, attendees=people), paragraph.place)
-    ]
+    roles = [s.role for s in list_paragraph_signers(replace(facts, attendees=people), paragraph.place)]
 
     assert roles == [SignerRole.SECRETARY]

@@ -40,9 +40,7 @@ def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
     assert [numbered for _, numbered in list_numbers(opened)] == [
         at <= place for at in range(1, len(list_numbers(opened)) + 1)
     ]
-    assert [number for number, _ in list_numbers(opened)] == list(
-        range(1, len(list_numbers(opened)) + 1)
-    )
+    assert [number for number, _ in list_numbers(opened)] == list(range(1, len(list_numbers(opened)) + 1))
     series = opened.facts.series
     assert counters.get_last(opened.session, f"paragraph:{series}") == place
 
@@ -60,25 +58,17 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
         secretary_id=rows[world.director.person_id],
         attester_ids=[rows[world.board_users[2].person_id]],
     )
-    other = HeldMeeting(
-        opened.session, world, cycle.create_closed_meeting(opened.session, world, date(2016, 12, 9))
-    )
+    other = HeldMeeting(opened.session, world, cycle.create_closed_meeting(opened.session, world, date(2016, 12, 9)))
     other.do(freezing.declare_immediate)  # another meeting of the same year takes numbers between
-    session.close_meeting(
-        opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
-    )
+    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14))
     opened.do(freezing.declare_immediate)  # once more changes nothing
     freezing.freeze_minutes(opened.session, actor=opened.actor, meeting=opened.meeting)
 
     place = opened.about("Förlängning").place
     assert list_numbers(opened)[:place] == numbers_before[:place]
-    stored = opened.session.scalars(
-        select(Paragraph.number).where(Paragraph.number.is_not(None))
-    ).all()
+    stored = opened.session.scalars(select(Paragraph.number).where(Paragraph.number.is_not(None))).all()
     assert len(stored) == len(set(stored))
-    assert sorted(number for number, _ in list_numbers(opened)) == [
-        n for n, _ in list_numbers(opened)
-    ]
+    assert sorted(number for number, _ in list_numbers(opened)) == [n for n, _ in list_numbers(opened)]
 
 
 def test_rule_num_a_paragraph_with_a_number_is_neither_moved_nor_removed(opened):
@@ -100,11 +90,7 @@ def test_later_paragraphs_cannot_be_moved_before_a_numbered_one(opened):
     opened.do(writing.move_paragraph, "Förstudie", step=-9)
     assert opened.about("Förstudie").place == place + 1
     writing.add_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        heading="Ny fråga",
-        after_id=opened.facts.at(1).id,
+        opened.session, actor=opened.actor, meeting=opened.meeting, heading="Ny fråga", after_id=opened.facts.at(1).id
     )
     assert opened.about("Ny fråga").place == place + 1
 
@@ -145,9 +131,7 @@ def test_immediate_attestation_requires_a_decision(opened):
 
 def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held_meeting):
     held_meeting.do(freezing.declare_immediate)
-    version = freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
+    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     rows = version.file_version.data["paragrafer"]
     notes_by_heading = {row["rubrik"]: row["omedelbart_justerad"] for row in rows}
     assert notes_by_heading.pop("Förlängning av tre insatser") == "Paragrafen justeras omedelbart."
@@ -157,9 +141,7 @@ def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held_meeting):
 def test_minutes_note_an_item_taken_out_of_order(held_meeting):
     held_meeting.do(writing.move_paragraph, "Förstudie", step=-1)
     paragraph = held_meeting.about("Förstudie")
-    version = freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
+    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     notes = version.file_version.data["paragrafer"][paragraph.place - 1]["narvaro"]
     assert notes == ["Ärende 6 på dagordningen behandlas före ärende 5."]
     assert held_meeting.facts.at(1).standing is StandingPart.OPENING

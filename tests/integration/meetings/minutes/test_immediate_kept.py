@@ -58,22 +58,14 @@ WRITES = {
     "remove a clause": lambda s, m, o: services.remove_clause(
         s, actor=None, meeting=m, paragraph_id=o.id, key=o.draft.clauses[0].key
     ),
-    "declare again": lambda s, m, o: freezing.declare_immediate(
-        s, actor=None, meeting=m, paragraph_id=o.id
-    ),
-    "revoke": lambda s, m, o: freezing.revoke_immediate(
-        s, actor=None, meeting=m, paragraph_id=o.id
-    ),
+    "declare again": lambda s, m, o: freezing.declare_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
+    "revoke": lambda s, m, o: freezing.revoke_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
     "remove": lambda s, m, o: writing.remove_paragraph(s, actor=None, meeting=m, paragraph_id=o.id),
-    "move": lambda s, m, o: writing.move_paragraph(
-        s, actor=None, meeting=m, paragraph_id=o.id, step=1
-    ),
+    "move": lambda s, m, o: writing.move_paragraph(s, actor=None, meeting=m, paragraph_id=o.id, step=1),
     "outcome": lambda s, m, o: outcomes.set_outcome(
         s, actor=None, meeting=m, paragraph_id=o.id, outcome=Outcome.TABLED
     ),
-    "doors": lambda s, m, o: outcomes.set_closed_doors(
-        s, actor=None, meeting=m, paragraph_id=o.id, closed=True
-    ),
+    "doors": lambda s, m, o: outcomes.set_closed_doors(s, actor=None, meeting=m, paragraph_id=o.id, closed=True),
     "adjournment": lambda s, m, o: adjourn(
         s, actor=None, meeting=m, paragraph_id=o.id, starts_at=time(10), ends_at=time(11)
     ),
@@ -107,9 +99,7 @@ def test_rule_imm_the_rest_of_the_minutes_is_written_as_before(db_session, world
     assert cycle.load_minutes_facts(db_session, meeting).paragraphs[-1].heading == "En annan rubrik"
 
 
-def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refused(
-    db_session, world
-):
+def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refused(db_session, world):
     meeting, _version = immediately.create_frozen_paragraph(db_session, world)
     frozen_paragraph = immediately.get_case_paragraph(db_session, meeting)
     rows = map_attendance_ids_by_person(db_session, meeting)
@@ -149,32 +139,17 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     immediately.sign(db_session, version, world.chair)
 
     services.unlock_immediate(
-        db_session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        paragraph_id=version.paragraph_id,
-        reason=" Fel belopp ",
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=version.paragraph_id, reason=" Fel belopp "
     )
 
     assert (version.void_reason, version.voided_at is not None) == ("Fel belopp", True)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     assert paragraph.immediate_version is None
-    services.add_clause(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        clause="be om en rapport",
-    )
-    second = freezing.freeze_immediate(
-        db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id
-    )
+    services.add_clause(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id, clause="be om en rapport")
+    second = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
-    log_messages = [
-        e.sentence
-        for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))
-    ]
+    log_messages = [e.sentence for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))]
     assert any("låste upp" in sentence and "Fel belopp" in sentence for sentence in log_messages)
 
 
@@ -197,11 +172,7 @@ def test_rule_unl_fully_signed_paragraph_cannot_be_unlocked(db_session, world):
 
     with pytest.raises(DomainError) as refusal:
         services.unlock_immediate(
-            db_session,
-            actor=None,
-            meeting=meeting,
-            paragraph_id=version.paragraph_id,
-            reason="Ångrar mig",
+            db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Ångrar mig"
         )
     assert refusal.value.code == "immediate.attested"
 
@@ -229,9 +200,7 @@ def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_sessio
 @pytest.mark.both_databases
 def test_rule_unl_database_refuses_to_restore_a_voided_version(db_session, world):
     meeting, version = immediately.create_frozen_paragraph(db_session, world)
-    services.unlock_immediate(
-        db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Fel"
-    )
+    services.unlock_immediate(db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Fel")
     db_session.flush()
 
     statement = update(MinutesVersion).where(MinutesVersion.id == version.id)
@@ -241,9 +210,7 @@ def test_rule_unl_database_refuses_to_restore_a_voided_version(db_session, world
 @pytest.mark.both_databases
 def test_rule_imm_database_allows_one_current_version_per_paragraph(db_session, world):
     _meeting, version = immediately.create_frozen_paragraph(db_session, world)
-    values = {
-        c.name: getattr(version, c.name) for c in MinutesVersion.__table__.columns if c.name != "id"
-    }
+    values = {c.name: getattr(version, c.name) for c in MinutesVersion.__table__.columns if c.name != "id"}
 
     assert is_refused(db_session, MinutesVersion.__table__.insert().values({**values, "number": 2}))
 
@@ -273,12 +240,10 @@ def _race(app, *acts):
 
 
 @pytest.mark.parametrize("whole", [True, False], ids=["the minutes", "one §"])
-def test_rule_unl_unlock_racing_the_last_signature_refuses_exactly_one(
-    app, db_session, world, whole
-):
-    meeting, version = (
-        cycle.create_frozen_minutes if whole else immediately.create_frozen_paragraph
-    )(db_session, world)
+def test_rule_unl_unlock_racing_the_last_signature_refuses_exactly_one(app, db_session, world, whole):
+    meeting, version = (cycle.create_frozen_minutes if whole else immediately.create_frozen_paragraph)(
+        db_session, world
+    )
     for user in cycle.signers(world)[:-1]:
         immediately.sign(db_session, version, user)
     last = cycle.signers(world)[-1]
@@ -308,10 +273,7 @@ def test_rule_unl_unlock_racing_the_last_signature_refuses_exactly_one(
 
 def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed(db_session, world):
     meeting, paragraph = immediately.create_immediate_paragraph(db_session, world)
-    person, common_args = (
-        world.board_users[3].person,
-        {"actor": cycle.office(world), "meeting": meeting},
-    )
+    person, common_args = (world.board_users[3].person, {"actor": cycle.office(world), "meeting": meeting})
     former_name, row = person.name, map_attendance_ids_by_person(db_session, meeting)[person.id]
     spans = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
     changes.recuse(db_session, **common_args, attendance_id=row, **spans)
@@ -321,26 +283,13 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
     for name in ("Åbreg", "Åberg"):
         facts = accounts.PersonFacts(person.given_name, name, email=person.email)
         accounts.edit_person(
-            db_session,
-            actor=common_args["actor"],
-            person_id=person.id,
-            version=person.version_id,
-            facts=facts,
+            db_session, actor=common_args["actor"], person_id=person.id, version=person.version_id, facts=facts
         )
     later = cycle.load_minutes_facts(db_session, meeting).at(paragraph.place + 1)
 
-    changes.add_change(
-        db_session,
-        **common_args,
-        attendance_id=row,
-        kind=ChangeKind.LEFT,
-        from_paragraph_id=later.id,
-    )
+    changes.add_change(db_session, **common_args, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id)
     minutes_data = freezing.freeze_minutes(db_session, **common_args).data
 
-    assert (
-        minutes_data["paragrafer"][paragraph.place - 1]["jav"]
-        == version.data["paragrafer"][0]["jav"]
-    )
+    assert minutes_data["paragrafer"][paragraph.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
     assert former_name in version.data["paragrafer"][0]["jav"][0]
     assert person.name in [participant["namn"] for participant in minutes_data["beslutande"]]

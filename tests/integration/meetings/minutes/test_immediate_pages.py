@@ -18,9 +18,7 @@ def get_paragraph_url(session, meeting):
     return f"{DAY}/paragraf/{immediately.get_case_paragraph(session, meeting).number}/omedelbar"
 
 
-def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(
-    as_user, db_session, world, counting
-):
+def test_rule_imm_the_office_reads_the_paragraph_and_freezes_it(as_user, db_session, world, counting):
     meeting, paragraph = immediately.create_immediate_paragraph(db_session, world)
     url = get_paragraph_url(db_session, meeting)
     office = as_user(world.director)
@@ -61,15 +59,11 @@ def test_rule_imm_missing_attester_is_shown_with_a_link(as_user, db_session, wor
     paragraph_page = office.get(url)
 
     assert "Ingen justerare är vald" in paragraph_page.text
-    assert (
-        f'href="{DAY}/narvaro/uppgifter"' in paragraph_page.text or "uppdrag" in paragraph_page.text
-    )
+    assert f'href="{DAY}/narvaro/uppgifter"' in paragraph_page.text or "uppdrag" in paragraph_page.text
     assert office.post(url, data={"version": "x"}).status_code == 422
 
 
-def test_rule_unl_office_unlocks_the_paragraph_and_the_old_version_is_marked_void(
-    as_user, db_session, world
-):
+def test_rule_unl_office_unlocks_the_paragraph_and_the_old_version_is_marked_void(as_user, db_session, world):
     meeting, version = immediately.create_frozen_paragraph(db_session, world)
     version_id = version.id
     url = get_paragraph_url(db_session, meeting)
@@ -108,9 +102,7 @@ def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session,
 
 
 @pytest.mark.parametrize("who", ["chair", "auditor"])
-def test_rule_imm_who_reads_the_paragraph_before_and_after_it_is_attested(
-    as_user, db_session, world, who
-):
+def test_rule_imm_who_reads_the_paragraph_before_and_after_it_is_attested(as_user, db_session, world, who):
     meeting, version = immediately.create_frozen_paragraph(db_session, world)
     url = get_paragraph_url(db_session, meeting)
     browser = as_user(getattr(world, who))
@@ -148,9 +140,7 @@ def test_rule_imm_meeting_mode_shows_the_frozen_paragraph_and_goes_on(as_user, d
     assert following.label in office.get(f"{DAY}/motet").text
 
 
-def test_rule_imm_an_extract_is_taken_of_it_before_the_minutes_are_attested(
-    as_user, db_session, world
-):
+def test_rule_imm_an_extract_is_taken_of_it_before_the_minutes_are_attested(as_user, db_session, world):
     meeting, _ = immediately.create_attested_paragraph(db_session, world)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     office = as_user(world.director)

@@ -178,9 +178,7 @@ def test_the_chair_comes_back_from_choosing_attesters(chair):
 def test_another_attester_is_written_into_the_paragraph_beside_its_other_clauses(chair, opened):
     duties = "/sammantraden/2016-11-18/narvaro/uppdrag"
     chair.post(duties, data=chair.get(duties).form() | {"attesters": [opened.attendee("karin")]})
-    (paragraph,) = (
-        paragraph for paragraph in opened.facts.paragraphs if paragraph.standing == "attesters"
-    )
+    (paragraph,) = (paragraph for paragraph in opened.facts.paragraphs if paragraph.standing == "attesters")
     common_args = {"actor": opened.actor, "meeting": opened.meeting, "paragraph_id": paragraph.id}
     add_clause(opened.session, clause="justera digitalt", **common_args)
 
@@ -237,9 +235,7 @@ def test_vote_link_presets_its_question_and_missing_votes_are_flagged(chair, ope
     add_motion(opened, MotionKind.REJECTION)
     links = {a.text: a.get("href") for a in press(chair, "yes").tree.iter("a")}
 
-    assert (
-        chair.get(links["Omröstning om förra frågan"]).form()["sides"] == f"today-{referral.token}"
-    )
+    assert chair.get(links["Omröstning om förra frågan"]).form()["sides"] == f"today-{referral.token}"
     assert chair.get(links["Omröstning"]).form()["sides"] == "proposal-rejection"
     votes = ((opened.attendee("karin"), Choice.YES),)
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
@@ -269,9 +265,7 @@ def test_rule_f11_attendee_whose_seat_has_ended_is_flagged(client, sign_in, open
         assert words.count("står som närvarande, men har inget uppdrag") == 1
 
 
-def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
-    client, sign_in, opened
-):
+def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(client, sign_in, opened):
     page, session = "/sammantraden/2016-11-18/narvaro", opened.session
     sign_in(client, opened.user("helena"))
     assert "Uppdragen har ändrats" not in client.get(page).words
@@ -289,9 +283,7 @@ def test_rule_f11_the_roster_follows_seats_that_are_changed_after_the_opening(
     followed = client.post(f"{page}/ledamoter", follow_redirects=True)
 
     assert "Uppdragen har ändrats" not in followed.words
-    roster = {
-        attendee.name: (attendee.capacity, attendee.present) for attendee in opened.facts.attendees
-    }
+    roster = {attendee.name: (attendee.capacity, attendee.present) for attendee in opened.facts.attendees}
     assert roster["Nils Öst"] == ("regular", False)
     assert roster["Karin Wallmark"] == ("guest", True)
 

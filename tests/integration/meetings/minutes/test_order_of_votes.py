@@ -61,11 +61,7 @@ def add_ballot(seed_meeting: SeedMeeting, question: str) -> int:
 def list_order(seed_meeting: SeedMeeting) -> list[str]:
     """Return short labels of the propositions and ballots in the editor's order."""
     place = seed_meeting.facts.paragraph(seed_meeting.paragraph(PARAGRAPH_NUMBER)).place  # type: ignore[union-attr]
-    entries = [
-        act
-        for act in list_acts(seed_meeting.facts, place)
-        if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
-    ]
+    entries = [act for act in list_acts(seed_meeting.facts, place) if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}]
     return [_short_label(act.word, act.text) for act in entries]
 
 
@@ -73,9 +69,7 @@ def _short_label(word: str, text: str) -> str:
     return f"{word[0]}{1 if 'i dag' in text else 2}"
 
 
-def get_printed_deliberation(
-    seed_meeting: SeedMeeting,
-) -> tuple[Sequence[str], list[dict[str, Any]]]:
+def get_printed_deliberation(seed_meeting: SeedMeeting) -> tuple[Sequence[str], list[dict[str, Any]]]:
     """Return the propositions and ballots as pages and documents receive them."""
     paragraph = seed_meeting.facts.paragraph(seed_meeting.paragraph(PARAGRAPH_NUMBER))
     assert paragraph is not None
@@ -97,18 +91,13 @@ def test_rule_k3_each_ballot_follows_its_proposition(opened: SeedMeeting) -> Non
     assert "\n" not in on_whole["resultat"]
 
 
-def test_ballots_written_after_all_propositions_find_theirs_by_their_options(
-    opened: SeedMeeting,
-) -> None:
+def test_ballots_written_after_all_propositions_find_theirs_by_their_options(opened: SeedMeeting) -> None:
     add_proposition(opened, TODAY)
     add_proposition(opened, WHOLE)
     add_ballot(opened, WHOLE)
     add_ballot(opened, TODAY)
     assert list_order(opened) == ["P1", "O1", "P2", "O2"]
-    assert [each.yes for each in get_deliberation(opened).ballots] == [
-        options.TODAY,
-        options.PROPOSAL,
-    ]
+    assert [each.yes for each in get_deliberation(opened).ballots] == [options.TODAY, options.PROPOSAL]
 
 
 def test_question_settled_without_a_vote_precedes_the_next(opened: SeedMeeting) -> None:
@@ -118,9 +107,7 @@ def test_question_settled_without_a_vote_precedes_the_next(opened: SeedMeeting) 
     assert list_order(opened) == ["P1", "P2", "O2"]
 
 
-def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
-    opened: SeedMeeting,
-) -> None:
+def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(opened: SeedMeeting) -> None:
     first = add_proposition(opened, TODAY)
     add_ballot(opened, TODAY)
     add_proposition(opened, WHOLE)
@@ -130,9 +117,7 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
     assert list_order(opened) == ["P1", "O1", "O2", "P2"]
     call_for_paragraph(opened, deliberating.move_in_paragraph, **{**move, "step": 1})
     assert list_order(opened) == ["P1", "O1", "P2", "O2"]
-    call_for_paragraph(
-        opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first
-    )
+    call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
     assert list_order(opened) == ["O1", "P2", "O2"]
 
 
@@ -142,9 +127,7 @@ def test_ballot_entered_before_its_question_is_listed_after_it(opened: SeedMeeti
     assert list_order(opened) == ["P1", "O1"]
 
 
-def test_legacy_minutes_keep_all_propositions_first_until_one_is_added(
-    opened: SeedMeeting,
-) -> None:
+def test_legacy_minutes_keep_all_propositions_first_until_one_is_added(opened: SeedMeeting) -> None:
     add_proposition(opened, TODAY)
     add_ballot(opened, TODAY)
     add_proposition(opened, WHOLE)

@@ -66,16 +66,12 @@ def test_tabling_until_a_coming_meeting_is_chosen_in_a_list(db_session, world, m
 
 def test_typed_date_overrides_the_meeting_list_and_is_shown_again(db_session, meeting, office):
     place = get_paragraph(db_session, meeting).place
-    submit_form(
-        office, f"{WRITE}/{place}/utfall", outcome="tabled", until="2017-03-01", meeting="skräp"
-    )
+    submit_form(office, f"{WRITE}/{place}/utfall", outcome="tabled", until="2017-03-01", meeting="skräp")
     assert get_paragraph(db_session, meeting).tabled_until == date(2017, 3, 1)
     assert office.get(f"{WRITE}/{place}/utfall").form()["until"] == "2017-03-01"
 
 
-def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(
-    db_session, world, meeting, office
-):
+def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(db_session, world, meeting, office):
     paragraph = get_paragraph(db_session, meeting)
     writing.save_paragraph(
         db_session,
@@ -101,10 +97,7 @@ def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(
         "bordlägga ärendet till den 1 mars 2017 i den del som gäller att anta budgeten",
         after.draft.parts[premises],
     )
-    assert (
-        "En del av ärendet bordläggs till den 1 mars 2017."
-        in office.get(f"{WRITE}?oppen={paragraph.place}").words
-    )
+    assert "En del av ärendet bordläggs till den 1 mars 2017." in office.get(f"{WRITE}?oppen={paragraph.place}").words
 
 
 def test_invalid_outcome_shows_a_field_error(db_session, meeting, office):
@@ -117,9 +110,7 @@ def test_invalid_outcome_shows_a_field_error(db_session, meeting, office):
     assert office.get(f"{WRITE}/99/utfall").status_code == 404
 
 
-def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
-    db_session, world, meeting, office
-):
+def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(db_session, world, meeting, office):
     facts = cycle.load_minutes_facts(db_session, meeting)
     for attendee in facts.attendees:
         if attendee.seated and not attendee.chairs:
@@ -145,14 +136,10 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(
     assert "kan inte justeras omedelbart" in page.words
 
 
-def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(
-    db_session, world, meeting, office
-):
+def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(db_session, world, meeting, office):
     paragraph = get_paragraph(db_session, meeting, "Förstudie")
     form = office.get(f"{WRITE}/{paragraph.place}/utfall").form() | {"outcome": "noted"}
-    writing.move_paragraph(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, step=-1
-    )
+    writing.move_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, step=-1)
     db_session.commit()
     office.post(f"{WRITE}/{paragraph.place}/utfall", data=form)
     assert get_paragraph(db_session, meeting, "Förstudie").outcome is Outcome.NOTED
@@ -218,11 +205,7 @@ def test_rule_imm_confirmation_page_shows_which_numbers_become_fixed(db_session,
 
 def test_an_election_is_composed_and_added_to_the_decision(db_session, world, meeting, office):
     writing.add_paragraph(
-        db_session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        heading="Val av vice ordförande",
-        kind=ItemKind.ELECTION,
+        db_session, actor=cycle.office(world), meeting=meeting, heading="Val av vice ordförande", kind=ItemKind.ELECTION
     )
     db_session.commit()
     place = get_paragraph(db_session, meeting, "Val av vice").place
@@ -257,16 +240,12 @@ def get_agenda_item(session, item_id):
 
 def test_outcome_page_refers_application_rulings_to_the_paragraph(db_session, world, as_user):
     application = board.create_ready_application(db_session, world)
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     db_session.commit()
     rows = cycle.load_minutes_facts(db_session, meeting).paragraphs
     paragraph = next(p for p in rows if p.case_id == application.case_id)
     day = meeting.held_on.isoformat()
-    page = as_user(world.director).get(
-        f"/sammantraden/{day}/protokoll/skriv/{paragraph.place}/utfall"
-    )
+    page = as_user(world.director).get(f"/sammantraden/{day}/protokoll/skriv/{paragraph.place}/utfall")
     assert "Bifall och avslag anger du i paragrafen" in page.words
 
 

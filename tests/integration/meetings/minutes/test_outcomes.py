@@ -46,9 +46,7 @@ def test_tabling_until_a_meeting_writes_its_clause_and_its_day(held_meeting, wor
 
     row = held_meeting.row()
     assert (row.outcome, row.tabled_until, row.outcome_reason) == (Outcome.TABLED, NEXT, "")
-    assert held_meeting.about("Förlängning").clauses == (
-        "bordlägga ärendet till sammanträdet den 24 februari 2017",
-    )
+    assert held_meeting.about("Förlängning").clauses == ("bordlägga ärendet till sammanträdet den 24 februari 2017",)
     assert "bordläggs" in audit_log.list_entries(held_meeting.session, row)[0].sentence
 
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=date(2017, 3, 1))
@@ -61,11 +59,7 @@ def test_deciding_after_all_brings_the_proposal_back_and_forgets_the_rest(held_m
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
     paragraph = held_meeting.about("Förlängning")
     assert paragraph.clauses == paragraph.proposal
-    assert (paragraph.outcome, paragraph.outcome_reason, paragraph.tabled_until) == (
-        Outcome.DECIDED,
-        "",
-        None,
-    )
+    assert (paragraph.outcome, paragraph.outcome_reason, paragraph.tabled_until) == (Outcome.DECIDED, "", None)
 
 
 @pytest.mark.parametrize(
@@ -97,12 +91,8 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held_meeting)
 def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held_meeting):
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
     assert held_meeting.about("Förlängning").clauses == ()
-    version = freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
-    frozen = next(
-        row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
-    )
+    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert frozen["anteckningar"] == ["Ärendet utgår."]
     assert frozen["beslut"] == []
 
@@ -110,9 +100,7 @@ def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held_
 def test_tabled_matter_is_queued_once_when_the_minutes_are_attested(held_meeting):
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held_meeting.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
-    freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
+    freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     assert list_waiting_matters(held_meeting.session) == []
     held_meeting.attested()
 
@@ -144,9 +132,7 @@ def test_matter_referred_back_is_queued_without_a_proposal(held_meeting):
         (DecisionKind.REFER_BACK, {"refer_to": "för ny beredning"}, Outcome.REFERRED_BACK),
     ],
 )
-def test_postponed_application_changes_state_instead_of_being_queued(
-    db_session, world, kind, values, outcome
-):
+def test_postponed_application_changes_state_instead_of_being_queued(db_session, world, kind, values, outcome):
     application = board.create_decided_application(db_session, world, kind, **values)
     query = select(Paragraph).where(Paragraph.case_id == application.case_id)
     row = db_session.scalars(query).one()
@@ -166,9 +152,7 @@ def test_an_application_follows_the_outcome_of_its_paragraph_whatever_was_stated
     db_session, world, outcome, stated, state
 ):
     application = board.create_ready_application(db_session, world)
-    meeting = board.summon_and_open(
-        db_session, world, board.place_on_agenda(db_session, world, application)
-    )
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     if stated:
         board.enter_ruling(db_session, world, application)
     driver = HeldMeeting(db_session, world, meeting)
@@ -189,9 +173,7 @@ def test_a_paragraph_without_a_case_comes_back_too(held_meeting):
 
 def test_a_motion_to_table_that_won_keeps_the_outcome_and_takes_the_day(held_meeting):
     mover = next(each.id for each in held_meeting.facts.attendees if each.chairs)
-    motion = held_meeting.do(
-        deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,))
-    )
+    motion = held_meeting.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,)))
     finding = PropositionFacts(0, winner=build_option(motion), loser=TODAY)
     held_meeting.do(deliberating.save_proposition, proposition=finding)
 
@@ -218,16 +200,10 @@ def test_closed_doors_are_the_first_note_of_the_paragraph(held_meeting):
     for closed in (True, True):
         held_meeting.do(outcomes.set_closed_doors, closed=closed)
     assert held_meeting.row().behind_closed_doors
-    version = freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
-    frozen = next(
-        row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
-    )
+    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert frozen["narvaro"][0] == "Ärendet behandlas inom stängda dörrar."
-    events = [
-        event.sentence for event in audit_log.list_entries(held_meeting.session, held_meeting.row())
-    ]
+    events = [event.sentence for event in audit_log.list_entries(held_meeting.session, held_meeting.row())]
     assert events.count("angav att ärendet behandlas inom stängda dörrar") == 1
 
 
@@ -243,31 +219,18 @@ def test_adjournment_is_noted_at_its_paragraph_and_can_be_removed(held_meeting):
     assert [(b.starts_at, b.place) for b in held_meeting.facts.breaks] == [
         (time(11, 30), held_meeting.about("Förlängning").place)
     ]
-    version = freezing.freeze_minutes(
-        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting
-    )
-    frozen = next(
-        row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
-    )
+    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in frozen["narvaro"]
     with pytest.raises(DomainError):
         remove_adjournment(
-            held_meeting.session,
-            actor=held_meeting.actor,
-            meeting=held_meeting.meeting,
-            adjournment_id=adjournment.id,
+            held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting, adjournment_id=adjournment.id
         )
     services.unlock_minutes(
-        held_meeting.session,
-        actor=held_meeting.actor,
-        meeting=held_meeting.meeting,
-        reason="Fel tid",
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting, reason="Fel tid"
     )
     remove_adjournment(
-        held_meeting.session,
-        actor=held_meeting.actor,
-        meeting=held_meeting.meeting,
-        adjournment_id=adjournment.id,
+        held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting, adjournment_id=adjournment.id
     )
     assert held_meeting.facts.breaks == ()
 
@@ -281,9 +244,7 @@ def test_adjournment_is_noted_at_its_paragraph_and_can_be_removed(held_meeting):
         (time(10), time(10, 30), "break.overlaps", "starts_at"),
     ],
 )
-def test_out_of_hours_backwards_or_overlapping_adjournment_is_refused(
-    held_meeting, start, end, code, field
-):
+def test_out_of_hours_backwards_or_overlapping_adjournment_is_refused(held_meeting, start, end, code, field):
     held_meeting.do(adjourn, starts_at=time(10, 15), ends_at=time(10, 45))
     with pytest.raises(DomainError) as refused:
         held_meeting.do(adjourn, starts_at=start, ends_at=end)
@@ -292,18 +253,13 @@ def test_out_of_hours_backwards_or_overlapping_adjournment_is_refused(
 
 def test_another_meetings_adjournment_is_not_found(held_meeting, world):
     other = HeldMeeting(
-        held_meeting.session,
-        world,
-        cycle.create_closed_meeting(held_meeting.session, world, date(2016, 12, 9)),
+        held_meeting.session, world, cycle.create_closed_meeting(held_meeting.session, world, date(2016, 12, 9))
     )
     adjournment = other.do(adjourn, starts_at=time(10), ends_at=time(11))
     held_meeting.session.flush()
     with pytest.raises(NotFound):
         remove_adjournment(
-            held_meeting.session,
-            actor=held_meeting.actor,
-            meeting=held_meeting.meeting,
-            adjournment_id=adjournment.id,
+            held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting, adjournment_id=adjournment.id
         )
 
 
@@ -318,12 +274,7 @@ def test_a_paragraph_with_an_adjournment_is_not_removed(held_meeting):
 def test_the_database_itself_refuses_an_adjournment_that_takes_no_time(held_meeting):
     paragraph = held_meeting.about("Förlängning")
     held_meeting.session.add(
-        Adjournment(
-            meeting_id=held_meeting.meeting.id,
-            paragraph_id=paragraph.id,
-            starts_at=time(12),
-            ends_at=time(12),
-        )
+        Adjournment(meeting_id=held_meeting.meeting.id, paragraph_id=paragraph.id, starts_at=time(12), ends_at=time(12))
     )
     with pytest.raises(IntegrityError):
         held_meeting.session.flush()

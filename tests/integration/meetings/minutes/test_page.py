@@ -32,8 +32,7 @@ def press_shortcut(office, paragraph, shortcut=Shortcut.AS_PROPOSED):
 
 def map_serving_to_replaced(opened, place):
     return {
-        service.person.id: service.replaces and service.replaces.id
-        for service in opened.facts.table.serving(place)
+        service.person.id: service.replaces and service.replaces.id for service in opened.facts.table.serving(place)
     }
 
 
@@ -140,9 +139,7 @@ def pair(opened, db_session):
 
 
 @pytest.mark.parametrize("substitute_first", [True, False])
-def test_a_substitute_who_is_ticked_serves_for_her_own_absent_member(
-    office, opened, pair, substitute_first
-):
+def test_a_substitute_who_is_ticked_serves_for_her_own_absent_member(office, opened, pair, substitute_first):
     member, substitute = pair
     ticks = [(substitute, True), (member, False)]
     for person, present in ticks if substitute_first else reversed(ticks):
@@ -179,9 +176,7 @@ def test_ticks_from_an_older_page_leave_other_ticks_alone(office, opened, pair):
 
 
 @pytest.mark.parametrize("query", ["", f"?oppen={BUDGET_PLACE}", f"/{BUDGET_PLACE}/yrkande"])
-def test_the_statements_do_not_grow_with_the_paragraphs(
-    office, opened, db_session, counting, query
-):
+def test_the_statements_do_not_grow_with_the_paragraphs(office, opened, db_session, counting, query):
     def count():
         office.get(WRITE + query)
         with counting() as statements:

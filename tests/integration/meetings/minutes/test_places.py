@@ -37,9 +37,7 @@ def build_problem(place, code="freeze.other", **values):
 
 
 @pytest.mark.parametrize("place", list(FixLocation))
-def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
-    app, db_session, world, as_user, place
-):
+def test_rule_k6_every_place_has_a_page_where_something_takes_focus(app, db_session, world, as_user, place):
     meeting = cycle.create_summoned_meeting(db_session, world)
     session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
@@ -54,10 +52,7 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
 
 @pytest.mark.parametrize("code", sorted(problems.ANCHORS))
 def test_rule_k6_every_anchor_of_a_code_is_named_by_a_rule(code):
-    texts = "".join(
-        path.read_text("utf-8")
-        for path in [*DOMAIN.glob("*.py"), *(ROOT / name for name in SERVICES)]
-    )
+    texts = "".join(path.read_text("utf-8") for path in [*DOMAIN.glob("*.py"), *(ROOT / name for name in SERVICES)])
 
     assert f'"{code}"' in texts or f'"freeze.{code}"' in texts
 
@@ -73,17 +68,13 @@ def test_rule_k6_problem_about_an_attendee_links_to_that_attendee(app, db_sessio
     for place in (FixLocation.ATTENDANCE, FixLocation.DISTANCE):
         with app.test_request_context():
             attendee_problem = build_problem(place, attendee_id=attester)
-            url, _, anchor = problems.build_fix_url(meeting.held_on, attendee_problem).partition(
-                "#"
-            )
+            url, _, anchor = problems.build_fix_url(meeting.held_on, attendee_problem).partition("#")
         page = office.get(url)
         assert anchor == f"person-{attester}"
         assert is_focusable(page, anchor)
 
 
-def test_rule_num_the_earlier_minutes_that_should_be_frozen_first_are_a_click_away(
-    db_session, world, as_user
-):
+def test_rule_num_the_earlier_minutes_that_should_be_frozen_first_are_a_click_away(db_session, world, as_user):
     for held_on in (date(2015, 12, 4), date(2016, 9, 8), cycle.HELD, date(2016, 12, 9)):
         meeting = cycle.create_closed_meeting(db_session, world, held_on)
     cycle.create_frozen_minutes(db_session, world, date(2016, 10, 18))  # has its numbers
@@ -114,11 +105,7 @@ def draft_incomplete_minutes(db_session, world):
     meeting = cycle.create_closed_meeting(db_session, world)
     db_session.execute(update(Attendance).values(attests=False))
     db_session.execute(update(Minutes).values(attestation_place=""))
-    paragraph = next(
-        p
-        for p in cycle.load_minutes_facts(db_session, meeting).paragraphs
-        if "Förlängning" in p.heading
-    )
+    paragraph = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
     writing.save_paragraph(
         db_session,
         actor=cycle.office(world),
@@ -135,13 +122,9 @@ def draft_incomplete_minutes(db_session, world):
     return meeting
 
 
-def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
-    app, db_session, world, as_user
-):
+def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(app, db_session, world, as_user):
     meeting = draft_incomplete_minutes(db_session, world)
-    findings = freezing.list_freezing_problems(
-        db_session, queries.load_minutes(db_session, meeting.id)
-    )
+    findings = freezing.list_freezing_problems(db_session, queries.load_minutes(db_session, meeting.id))
     with app.test_request_context():
         links = {problems.build_fix_url(meeting.held_on, finding) for finding in findings}
     db_session.commit()

@@ -26,9 +26,7 @@ def list_findings(office: HtmlClient) -> list[str]:
     return [radio.attrib["value"] for radio in radios]
 
 
-def test_the_usual_questions_are_offered_and_one_choice_is_enough(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_the_usual_questions_are_offered_and_one_choice_is_enough(office: HtmlClient, opened: SeedMeeting) -> None:
     submit_form(office, "proposition", finding=move_referral_and_rejection(office, opened))
     submit_form(office, "proposition", finding=APPROVED)
     words = office.get(PARAGRAPH_URL, follow_redirects=True).words
@@ -52,9 +50,7 @@ def test_the_next_question_is_offered_first_and_a_vote_is_about_the_last_one_put
     assert office.get(f"{PARAGRAPH_URL}/omrostning").form()["sides"] == APPROVED
 
 
-def test_stale_proposition_form_keeps_its_options_after_a_new_motion(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_stale_proposition_form_keeps_its_options_after_a_new_motion(office: HtmlClient, opened: SeedMeeting) -> None:
     karin = opened.attendee("karin")
     submit_form(office, "yrkande", movers=[karin], kind="rejection")
     stale_form = office.get(f"{PARAGRAPH_URL}/proposition").form()

@@ -71,9 +71,7 @@ def test_a_question_belongs_to_one_paragraph(office: HtmlClient, opened: SeedMee
     assert "En fråga hör till en enda paragraf." in office.post(url, data=departure_form).text
 
 
-def test_standing_aside_requires_naming_the_question(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_standing_aside_requires_naming_the_question(office: HtmlClient, opened: SeedMeeting) -> None:
     url = f"{DAY}/narvaro/{opened.attendee('karin')}"
     aside = {"kind": "aside", "from_paragraph": opened.paragraph(64)}
     assert "Skriv vilken fråga det gäller." in office.post(url, data=aside).text
@@ -92,9 +90,7 @@ def test_question_names_are_case_insensitive(office: HtmlClient, opened: SeedMee
     assert opened.facts.table.questions_at(PLACE) == ("", QUESTION)
 
 
-def test_ballot_on_a_question_lists_only_its_participants(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_ballot_on_a_question_lists_only_its_participants(office: HtmlClient, opened: SeedMeeting) -> None:
     office.post(f"{DAY}/narvaro/jav", data=build_recusal_form(opened))
     page = office.get(f"{EDITOR}/{PLACE}/omrostning")
     assert "Paragrafen i övrigt" in page.text
@@ -112,9 +108,7 @@ def test_ballot_on_a_question_lists_only_its_participants(
         "majority": "simple",
     }
     values |= {name.replace("person", "choice"): "ja" for name in values if "person" in name}
-    response = office.post(
-        f"{EDITOR}/{PLACE}/omrostning", query_string={"fraga": QUESTION}, data=values
-    )
+    response = office.post(f"{EDITOR}/{PLACE}/omrostning", query_string={"fraga": QUESTION}, data=values)
     assert response.status_code == 303
     opened.session.expire_all()
     (ballot,) = opened.facts.at(PLACE).deliberation.ballots

@@ -33,13 +33,7 @@ PLAN, BUDGET, STAFF, PREMISES = POINTS = (
 DIFFERING = "Förslaget löd, i den del som skiljer sig från beslutet:"
 PROPOSED = ["Samordningsförbundet föreslås besluta:", *POINTS]
 DECIDES = "Samordningsförbundet beslutar:"
-BO, ANN, KENT, MIA, MATS = MEMBERS = (
-    "Bo Almqvist",
-    "Ann Edvall",
-    "Kent Arvidsson",
-    "Mia Brolin",
-    "Mats Lundvall",
-)
+BO, ANN, KENT, MIA, MATS = MEMBERS = ("Bo Almqvist", "Ann Edvall", "Kent Arvidsson", "Mia Brolin", "Mats Lundvall")
 
 
 @cached_factory
@@ -55,9 +49,7 @@ def summon(session, world):
         place="Älvby",
     )
     where = {"actor": actor, "meeting": meeting}
-    item = agenda.add_item(
-        session, heading=HEADING, kind=ItemKind.DECISION, clauses=POINTS, **where
-    )
+    item = agenda.add_item(session, heading=HEADING, kind=ItemKind.DECISION, clauses=POINTS, **where)
     summoning.send_summons(session, after_version=0, late_accepted=True, **where)
     return meeting, item
 
@@ -71,22 +63,15 @@ def get_choice_value(page, name, label_text):
     """Return the value of the one radio, checkbox or option whose label has these words."""
     labels = {label.get("for"): text_of(label) for label in page.tree.iter("label")}
     choices = {
-        element.get("value"): labels[element.get("id")]
-        for element in page.tree.iterfind(f".//input[@name='{name}']")
-    } | {
-        element.get("value"): text_of(element)
-        for element in page.tree.iterfind(f".//select[@name='{name}']/option")
-    }
+        element.get("value"): labels[element.get("id")] for element in page.tree.iterfind(f".//input[@name='{name}']")
+    } | {element.get("value"): text_of(element) for element in page.tree.iterfind(f".//select[@name='{name}']/option")}
     matching = [value for value, label in choices.items() if label_text in label]
     assert len(matching) == 1, (label_text, choices)
     return matching[0]
 
 
 def list_choice_values(page, name, labels):
-    return [
-        get_choice_value(page, name, label)
-        for label in ([labels] if isinstance(labels, str) else labels)
-    ]
+    return [get_choice_value(page, name, label) for label in ([labels] if isinstance(labels, str) else labels)]
 
 
 class Secretary:
@@ -116,10 +101,7 @@ class Secretary:
         self.submit("yrkande", {"text": text, "reason": reason}, movers=mover, kind=kind, **chosen)
 
     def vote(self, sides, *, yes, **typed):
-        votes = {
-            f"votes-{row}-choice": "ja" if name in yes else "nej"
-            for row, name in enumerate(MEMBERS)
-        }
+        votes = {f"votes-{row}-choice": "ja" if name in yes else "nej" for row, name in enumerate(MEMBERS)}
         self.submit("omrostning", votes | typed, sides=sides)
 
     def dissent(self, name, mover):
@@ -140,11 +122,7 @@ class Secretary:
     def list_problems(self):
         facts = cycle.load_minutes_facts(self.session, self.meeting)
         place = self.paragraph.place
-        return [
-            each.code
-            for each in freezing.list_freezing_problems(self.session, facts)
-            if each.position == place
-        ]
+        return [each.code for each in freezing.list_freezing_problems(self.session, facts) if each.position == place]
 
     def lock(self):
         """Close and lock the minutes, and return the lines of the § in Word."""
@@ -175,10 +153,7 @@ def test_351_a_referral_with_a_list_wins_a_vote_where_yes_means_referral(secreta
     secretary.dissent(KENT, mover=KENT)
     secretary.dissent(BO, mover=KENT)
     for page in (secretary.editor, LEAD, f"{DAY}/motet/vagg"):
-        assert (
-            "återremittera ärendet för att<br>a) räkna"
-            in secretary.browser.get(page, follow_redirects=True).text
-        )
+        assert "återremittera ärendet för att<br>a) räkna" in secretary.browser.get(page, follow_redirects=True).text
 
     lines = secretary.lock()
 
@@ -191,24 +166,15 @@ def test_351_a_referral_with_a_list_wins_a_vote_where_yes_means_referral(secreta
         *points[:2],
         f"{points[2]}.",
         "Propositionsordning",
-        (
-            "Ordföranden ställer proposition på återremiss mot avgörande i dag och finner att "
-            "ärendet ska avgöras i dag."
-        ),
+        ("Ordföranden ställer proposition på återremiss mot avgörande i dag och finner att ärendet ska avgöras i dag."),
         "Omröstning",
-        (
-            "Votering begärs och verkställs. Ja-röst innebär återremiss; nej-röst innebär "
-            "avgörande i dag."
-        ),
+        ("Votering begärs och verkställs. Ja-röst innebär återremiss; nej-röst innebär avgörande i dag."),
         "Resultat: 3 ja, 2 nej. Styrelsen har därmed beslutat att återremittera ärendet.",
         DECIDES,
         "återremittera ärendet för att",
         *points,
         "Reservationer",
-        (
-            "Bo Almqvist och Kent Arvidsson reserverar sig mot beslutet till förmån för Kent "
-            "Arvidssons yrkande."
-        ),
+        ("Bo Almqvist och Kent Arvidsson reserverar sig mot beslutet till förmån för Kent Arvidssons yrkande."),
     ]
     assert secretary.browser.get(f"{DAY}/protokoll").text.count("<br>".join(points)) == 2
     assert secretary.paragraph.outcome is Outcome.REFERRED_BACK
@@ -264,9 +230,7 @@ def test_345_two_counter_proposals_are_put_against_each_other(secretary):
     secretary.move(KENT, "Ändring", text="avstå från en plan", parts=POINTS)
     against_each_other = "mot Kent Arvidssons ändringsyrkande: styrelsen bifaller Ann Edvalls"
     secretary.submit("proposition", finding=against_each_other)
-    secretary.vote(
-        "Ja: att bifalla Ann Edvalls ändringsyrkande. Nej: att bifalla Kent", yes=[BO, ANN]
-    )
+    secretary.vote("Ja: att bifalla Ann Edvalls ändringsyrkande. Nej: att bifalla Kent", yes=[BO, ANN])
 
     anns, kents = "Ann Edvalls ändringsyrkande", "Kent Arvidssons ändringsyrkande"
     assert secretary.lock() == [
@@ -275,15 +239,9 @@ def test_345_two_counter_proposals_are_put_against_each_other(secretary):
         "Ann Edvall yrkar att pröva planen i ett år.",
         "Kent Arvidsson yrkar att avstå från en plan.",
         "Propositionsordning",
-        (
-            f"Ordföranden ställer proposition på {anns} mot {kents} och finner att styrelsen "
-            f"bifaller {anns}."
-        ),
+        (f"Ordföranden ställer proposition på {anns} mot {kents} och finner att styrelsen bifaller {anns}."),
         "Omröstning",
-        (
-            f"Votering begärs och verkställs. Ja-röst innebär bifall till {anns}; nej-röst "
-            f"innebär bifall till {kents}."
-        ),
+        (f"Votering begärs och verkställs. Ja-röst innebär bifall till {anns}; nej-röst innebär bifall till {kents}."),
         f"Resultat: 2 ja, 3 nej. Styrelsen har därmed beslutat att bifalla {kents}.",
         DECIDES,
         "avstå från en plan",
@@ -327,9 +285,7 @@ def test_undoing_a_tabling_restores_the_previous_clauses(secretary, is_moved):
     assert secretary.paragraph.outcome is Outcome.NONE
 
 
-def test_a_proposal_changed_after_the_summons_is_shown_and_printed_as_changed(
-    db_session, world, as_user
-):
+def test_a_proposal_changed_after_the_summons_is_shown_and_printed_as_changed(db_session, world, as_user):
     meeting, item = summon(db_session, world)
     where = {"actor": cycle.office(world), "meeting": meeting, "item_id": item.id}
     agenda.edit_item(db_session, version=item.version_id, clauses=["skrota planen"], **where)
@@ -399,10 +355,7 @@ def test_two_corrections_of_one_ballot_are_not_merged_into_the_opposite_result(s
     by_sides = secretary.fill(path, sides="Ja: att avslå förslaget.")
     by_votes = secretary.fill(path, {"votes-2-choice": "nej"})
 
-    answers = [
-        secretary.browser.post(f"{secretary.editor}/{path}", data=form)
-        for form in (by_sides, by_votes)
-    ]
+    answers = [secretary.browser.post(f"{secretary.editor}/{path}", data=form) for form in (by_sides, by_votes)]
 
     assert [answer.status_code for answer in answers] == [303, 409]
     assert secretary.paragraph.clauses == ("avslå förslaget",)

@@ -21,9 +21,7 @@ PAGE = f"{DAY}/narvaro/jav"
 EDITOR = f"{DAY}/protokoll/skriv"
 
 
-def build_recusal_form(
-    seed_meeting: SeedMeeting, key: str, number: int, **values: Any
-) -> dict[str, Any]:
+def build_recusal_form(seed_meeting: SeedMeeting, key: str, number: int, **values: Any) -> dict[str, Any]:
     """Return the form data for an undisputed recusal at a §."""
     return {
         "person": seed_meeting.attendee(key),
@@ -44,9 +42,7 @@ def test_one_submit_makes_the_recusal_and_lets_the_substitute_serve_rule_k12_sub
     mark_present(opened, "rolf", present=True)
     mark_present(opened, "ulla", present=True)
     sign_in(client, opened.user("helena"))
-    page = client.get(
-        f"{PAGE}?person={opened.attendee('goran')}&paragraf={opened.paragraph(64)}&grund=Egen"
-    )
+    page = client.get(f"{PAGE}?person={opened.attendee('goran')}&paragraf={opened.paragraph(64)}&grund=Egen")
     form = page.form()
     assert form["person"] == str(opened.attendee("goran"))
     assert form["from_paragraph"] == str(opened.paragraph(64))
@@ -73,16 +69,11 @@ def test_member_found_not_recused_keeps_the_seat_and_it_is_printed_rule_k12(
     client: HtmlClient, sign_in: Any, opened: SeedMeeting
 ) -> None:
     sign_in(client, opened.user("helena"))
-    data = build_recusal_form(
-        opened, "goran", 64, ruling="not_recused", raised_by=opened.attendee("karin")
-    )
+    data = build_recusal_form(opened, "goran", 64, ruling="not_recused", raised_by=opened.attendee("karin"))
     client.post(PAGE, data=data)
     facts = opened.facts
     assert list_recusal_notes(facts, 64) == [
-        (
-            "Fråga om jäv för Göran Lidgren väcks av Karin Wallmark. Styrelsen finner att jäv inte "
-            "föreligger."
-        )
+        ("Fråga om jäv för Göran Lidgren väcks av Karin Wallmark. Styrelsen finner att jäv inte föreligger.")
     ]
     assert facts.table.quorum(8).serving == 5
     page = client.get(f"{EDITOR}?oppen=8")
@@ -108,10 +99,7 @@ def test_inconsistent_recusal_shows_an_error_rule_k12_sub(
     mark_present(opened, "anneli", present=False)
     mark_present(opened, "ulla", present=True, replaces_id=opened.attendee("anneli"))
     sign_in(client, opened.user("helena"))
-    fields = {
-        name: opened.attendee(value) if value in opened.cast.people else value
-        for name, value in values.items()
-    }
+    fields = {name: opened.attendee(value) if value in opened.cast.people else value for name, value in values.items()}
     page = client.post(PAGE, data=build_recusal_form(opened, "goran", 64) | fields)
     assert page.status_code in {200, 422}
     if "ulla" in values.values():
@@ -127,16 +115,12 @@ def test_a_second_question_about_the_same_person_and_paragraph_is_refused_rule_k
 ) -> None:
     sign_in(client, opened.user("helena"))
     client.post(PAGE, data=build_recusal_form(opened, "goran", 64))
-    page = client.post(
-        PAGE, data=build_recusal_form(opened, "goran", 63, to_paragraph=opened.paragraph(65))
-    )
+    page = client.post(PAGE, data=build_recusal_form(opened, "goran", 63, to_paragraph=opened.paragraph(65)))
     assert "redan antecknad vid § 64" in page.words
     assert len(list_recusal_notes(opened.facts, 64)) == 1
 
 
-def test_a_recusal_is_taken_away_on_its_own_page(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_a_recusal_is_taken_away_on_its_own_page(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     client.post(PAGE, data=build_recusal_form(opened, "goran", 64))
     page = client.get(f"{PAGE}?paragraf={opened.paragraph(64)}")
@@ -168,13 +152,9 @@ def test_the_substitute_of_a_recused_substitute_serves_in_the_same_seat_rule_sub
     mark_present(opened, "rolf", present=True, replaces_id=opened.attendee("anneli"))
     mark_present(opened, "ulla", present=True)
     sign_in(client, opened.user("helena"))
-    client.post(
-        PAGE, data=build_recusal_form(opened, "rolf", 64, substitute=opened.attendee("ulla"))
-    )
+    client.post(PAGE, data=build_recusal_form(opened, "rolf", 64, substitute=opened.attendee("ulla")))
     served = {
-        service.person.name: service.replaces.name
-        for service in opened.facts.table.serving(8)
-        if service.replaces
+        service.person.name: service.replaces.name for service in opened.facts.table.serving(8) if service.replaces
     }
     assert served == {"Ulla Marklén": "Anneli Nyhlén"}
 
@@ -198,9 +178,7 @@ def test_substitute_who_left_earlier_is_flagged_unless_recused_rule_sub(
     assert "Rolf Hedqvist (Försäkringskassan) " in page.words
 
 
-def test_the_ground_and_who_raised_it_are_kept_rule_k12(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_the_ground_and_who_raised_it_are_kept_rule_k12(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     values = {"ground_kind": "represents", "ground": " firmatecknare ", "ruling": "recused"}
     values["raised_by"] = opened.attendee("goran")
@@ -212,9 +190,7 @@ def test_the_ground_and_who_raised_it_are_kept_rule_k12(
     assert (change.raised_by_id, change.ruling, change.last) == (None, Ruling.RECUSED, None)
 
 
-def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(
-    opened: SeedMeeting, app: Any
-) -> None:
+def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(opened: SeedMeeting, app: Any) -> None:
     facts = opened.facts
     goran = next(p for p in facts.attendees if p.id == opened.attendee("goran"))
     hints = [
@@ -234,9 +210,7 @@ def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(
     assert (noted["state"], noted["link"]) == ("Jäv", "Ändra")
 
 
-def test_recused_secretary_needs_a_replacement_rule_att(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_recused_secretary_needs_a_replacement_rule_att(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     page = client.post(PAGE, data=build_recusal_form(opened, "helena", 64), follow_redirects=True)
     assert "Ingen för protokollet vid § 64" in page.words

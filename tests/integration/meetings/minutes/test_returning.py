@@ -68,8 +68,6 @@ def test_removing_redirects_to_meeting_mode(office: HtmlClient, opened: SeedMeet
         if "/yrkande/" in link.get("href", "")
     )
     page = office.get(f"{motion_link.attrib['href']}?fran=motet")
-    removal = next(
-        f.attrib["action"] for f in page.tree.iter("form") if "ta-bort" in f.get("action", "")
-    )
+    removal = next(f.attrib["action"] for f in page.tree.iter("form") if "ta-bort" in f.get("action", ""))
     assert removal.endswith("?fran=motet")
     assert office.post(removal, data=page.form(removal)).location == ROOM

@@ -8,12 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Role
 from app.meetings.minutes.domain.terms import ChangeKind, Mode
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    mark_present,
-    seed_minutes_summoned,
-)
+from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 from tests.support.html_client import HtmlClient
 
 PAGE = "/sammantraden/2016-11-18/narvaro/upprop"
@@ -27,9 +22,7 @@ def build_roll_call_url(seed_meeting: SeedMeeting, key: str) -> str:
 
 def answer_roll_call(client: HtmlClient, seed_meeting: SeedMeeting, key: str, button: str) -> str:
     """Press a roll call button and return the redirect URL."""
-    return str(
-        client.post(build_roll_call_url(seed_meeting, key), data={"do": button}).headers["Location"]
-    )
+    return str(client.post(build_roll_call_url(seed_meeting, key), data={"do": button}).headers["Location"])
 
 
 def test_the_roll_goes_through_seats_then_substitutes_and_ends_with_the_quorum(
@@ -59,22 +52,15 @@ def test_for_somebody_away_the_substitute_next_in_turn_is_offered_and_serves_rul
     assert after == f"{build_roll_call_url(opened, 'goran')}#ersattare"
     page = client.get(build_roll_call_url(opened, "goran"))
     assert "Vem tjänstgör för Göran Lidgren?" in page.words
-    assert page.words.index("Ulla Marklén (Arbetsförmedlingen), närmast i tur") < page.words.index(
-        "Rolf Hedqvist"
-    )
+    assert page.words.index("Ulla Marklén (Arbetsförmedlingen), närmast i tur") < page.words.index("Rolf Hedqvist")
     assert answer_roll_call(client, opened, "goran", str(opened.attendee("ulla"))) != after
     served = [
-        (service.person.name, service.replaces.name)
-        for service in opened.facts.table.serving(1)
-        if service.replaces
+        (service.person.name, service.replaces.name) for service in opened.facts.table.serving(1) if service.replaces
     ]
     assert served == [("Ulla Marklén", "Göran Lidgren")]
     words = client.get(build_roll_call_url(opened, "goran")).words
     assert "Ulla Marklén tjänstgör" in words
-    assert (
-        "Närvarande, tjänstgör för Göran Lidgren"
-        in client.get(build_roll_call_url(opened, "ulla")).words
-    )
+    assert "Närvarande, tjänstgör för Göran Lidgren" in client.get(build_roll_call_url(opened, "ulla")).words
 
 
 def test_another_substitute_may_be_chosen_or_none_or_the_regular_comes_after_all(
@@ -125,9 +111,7 @@ def test_substitute_button_mentions_an_earlier_departure_rule_sub(
     assert "Ulla Marklén (Arbetsförmedlingen), närmast i tur, gick efter § 58" in words
 
 
-def test_invalid_answer_changes_nothing(
-    client: HtmlClient, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_invalid_answer_changes_nothing(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     before = opened.facts
     answer_roll_call(client, opened, "karin", "kanske")

@@ -12,12 +12,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.models import Room
 from app.meetings.minutes.services import access, freezing, writing
-from tests.factories.minutes import (
-    SeedMeeting,
-    seed_minutes_closed,
-    seed_minutes_opened,
-    seed_minutes_summoned,
-)
+from tests.factories.minutes import SeedMeeting, seed_minutes_closed, seed_minutes_opened, seed_minutes_summoned
 from tests.support.html_client import HtmlClient, get_version_number
 
 PAGE = "/sammantraden/2016-11-18/motet"
@@ -43,10 +38,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 def go_to_paragraph(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
     access.set_current_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        paragraph_id=opened.paragraph(number),
+        opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=opened.paragraph(number)
     )
 
 
@@ -63,9 +55,7 @@ def get_current_form(office: HtmlClient) -> dict[str, Any]:
     return office.get(PAGE).form(PAGE)
 
 
-def test_reselecting_the_current_paragraph_keeps_its_start_time(
-    opened: SeedMeeting, clock: Any
-) -> None:
+def test_reselecting_the_current_paragraph_keeps_its_start_time(opened: SeedMeeting, clock: Any) -> None:
     go_to_paragraph(opened, 60)
     began = clock.move(minutes=0)
     clock.move(minutes=5)
@@ -78,34 +68,25 @@ def test_reselecting_the_current_paragraph_keeps_its_start_time(
 
 def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        access.set_current_paragraph(
-            opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=999_999
-        )
+        access.set_current_paragraph(opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=999_999)
 
 
 def test_the_room_does_not_move_before_the_meeting_is_opened(db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError) as refused:
-        access.set_current_paragraph(
-            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, paragraph_id=1
-        )
+        access.set_current_paragraph(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, paragraph_id=1)
     assert refused.value.code == "minutes.not_open"
 
 
 def test_removing_the_current_paragraph_leaves_none_current(opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 62)
     writing.remove_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        paragraph_id=opened.paragraph(62),
+        opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=opened.paragraph(62)
     )
     assert find_current_number(opened) is None
 
 
-def test_before_any_paragraph_the_first_one_waits_to_be_begun(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_before_any_paragraph_the_first_one_waits_to_be_begun(office: HtmlClient, opened: SeedMeeting) -> None:
     page = office.get(PAGE)
     assert "§ 57" in page.words
     assert "Inte påbörjad" in page.words
@@ -115,9 +96,7 @@ def test_before_any_paragraph_the_first_one_waits_to_be_begun(
     assert "Pågått mindre än en minut" in office.get(PAGE).words
 
 
-def test_looking_at_the_page_does_not_move_the_room(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_looking_at_the_page_does_not_move_the_room(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 60)
     for address in (PAGE, f"{PAGE}/paragrafer.json", WALL, f"{WALL}.json"):
         assert office.get(address).status_code == 200
@@ -125,14 +104,9 @@ def test_looking_at_the_page_does_not_move_the_room(
     assert find_current_number(opened) == 60
 
 
-def test_next_saves_what_is_written_and_takes_up_the_next_paragraph(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_next_saves_what_is_written_and_takes_up_the_next_paragraph(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 61)
-    form = get_current_form(office) | {
-        "clauses-0": "godkänna budgeten",
-        "notes": "Frågor besvarades.",
-    }
+    form = get_current_form(office) | {"clauses-0": "godkänna budgeten", "notes": "Frågor besvarades."}
     office.post(PAGE, data=form | {"do": "next"})
     assert find_current_number(opened) == 62
     paragraph = opened.facts.at(5)
@@ -144,9 +118,7 @@ def test_next_saves_what_is_written_and_takes_up_the_next_paragraph(
     assert opened.facts.at(6).from_proposal  # going back says nothing about having read it
 
 
-def test_any_paragraph_of_the_list_is_one_button_away(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_any_paragraph_of_the_list_is_one_button_away(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 61)
     form = get_current_form(office) | {"notes": "Påbörjat", "do": f"go:{opened.paragraph(68)}"}
     office.post(PAGE, data=form)
@@ -158,9 +130,7 @@ def test_any_paragraph_of_the_list_is_one_button_away(
     assert find_current_number(opened) == 68
 
 
-def test_the_first_and_the_last_paragraph_have_nothing_beyond(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_the_first_and_the_last_paragraph_have_nothing_beyond(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 57)
     office.post(PAGE, data=get_current_form(office) | {"do": "previous"})
     assert find_current_number(opened) == 57
@@ -171,21 +141,15 @@ def test_the_first_and_the_last_paragraph_have_nothing_beyond(
     assert find_current_number(opened) == 70
 
 
-def test_invalid_form_keeps_the_input_and_the_current_paragraph(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_invalid_form_keeps_the_input_and_the_current_paragraph(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 61)
-    page = office.post(
-        PAGE, data=get_current_form(office) | {"heading": "", "notes": "kvar", "do": "next"}
-    )
+    page = office.post(PAGE, data=get_current_form(office) | {"heading": "", "notes": "kvar", "do": "next"})
     assert page.status_code == 422
     assert page.value("notes") == "kvar"
     assert "Skriv en rubrik för paragrafen." in page.words
     assert find_current_number(opened) == 61
     response = office.post(PAGE, data=get_current_form(office) | {"heading": ""}, headers=JSON)
-    assert [error["text"] for error in response.json["wrong"]] == [
-        "Skriv en rubrik för paragrafen."
-    ]
+    assert [error["text"] for error in response.json["wrong"]] == ["Skriv en rubrik för paragrafen."]
 
 
 def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: SeedMeeting) -> None:
@@ -193,10 +157,7 @@ def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: See
     form = get_current_form(office) | {"notes": "Under tiden"}
     answer = office.post(PAGE, data=form | {"do": f"go:{opened.paragraph(65)}"}, headers=JSON)
     assert answer.json.keys() == {"saved_at", "version", "parts", "hidden"}
-    assert (answer.json["saved_at"], get_version_number(answer.json)) == (
-        "09.00",
-        get_version_number(form) + 1,
-    )
+    assert (answer.json["saved_at"], get_version_number(answer.json)) == ("09.00", get_version_number(form) + 1)
     assert opened.facts.at(6).from_proposal
     assert find_current_number(opened) == 62
     form |= {"version": answer.json["version"], "do": "save"}
@@ -206,16 +167,12 @@ def test_autosave_saves_and_never_moves_the_room(office: HtmlClient, opened: See
 
 def test_rows_are_added_without_script(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 62)
-    page = office.post(
-        PAGE, data=get_current_form(office) | {"do": "add", "notes": "inte sparat än"}
-    )
+    page = office.post(PAGE, data=get_current_form(office) | {"do": "add", "notes": "inte sparat än"})
     assert page.value("clauses-3") == ""
     assert page.value("notes") == "inte sparat än"
 
 
-def test_json_request_selects_a_paragraph_and_returns_its_current_form(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_json_request_selects_a_paragraph_and_returns_its_current_form(office: HtmlClient, opened: SeedMeeting) -> None:
     paragraph_id = opened.paragraph(63)
     response = office.post(f"{PAGE}/ga", data={"paragraph": paragraph_id}, headers=JSON)
     assert list(response.json["sheets"]) == [str(paragraph_id)]
@@ -229,18 +186,12 @@ def test_json_request_selects_a_paragraph_and_returns_its_current_form(
     assert office.post(f"{PAGE}/ga", data={"paragraph": 999_999}).status_code == 404
 
 
-def test_json_lists_every_paragraph_for_offline_use(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_json_lists_every_paragraph_for_offline_use(office: HtmlClient, opened: SeedMeeting) -> None:
     response = office.get(f"{PAGE}/paragrafer.json")
-    assert set(response.json["sheets"]) == {
-        str(paragraph.id) for paragraph in opened.facts.paragraphs
-    }
+    assert set(response.json["sheets"]) == {str(paragraph.id) for paragraph in opened.facts.paragraphs}
 
 
-def test_two_secretaries_see_both_texts(
-    office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting
-) -> None:
+def test_two_secretaries_see_both_texts(office: HtmlClient, new_client: Any, sign_in: Any, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 62)
     chair = new_client()
     sign_in(chair, opened.user("ingrid"))
@@ -260,16 +211,11 @@ def test_two_secretaries_see_both_texts(
     assert find_current_number(opened) == 63  # the button that was pressed still holds
 
 
-def test_saving_a_removed_paragraph_shows_the_unsaved_text(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_saving_a_removed_paragraph_shows_the_unsaved_text(office: HtmlClient, opened: SeedMeeting) -> None:
     go_to_paragraph(opened, 62)
     form = get_current_form(office) | {"notes": "Det jag skrev"}
     writing.remove_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        paragraph_id=opened.paragraph(62),
+        opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=opened.paragraph(62)
     )
     opened.session.commit()
     page = office.post(PAGE, data=form)
@@ -337,11 +283,7 @@ def test_meeting_mode_goes_on_while_the_minutes_are_drafted_until_they_are_froze
     assert client.get(PAGE).location.endswith("/justering")
 
 
-def test_a_meeting_without_paragraphs_asks_for_the_first_one(
-    office: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_a_meeting_without_paragraphs_asks_for_the_first_one(office: HtmlClient, opened: SeedMeeting) -> None:
     for row in opened.facts.paragraphs:
-        writing.remove_paragraph(
-            opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=row.id
-        )
+        writing.remove_paragraph(opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=row.id)
     assert office.get(PAGE).location.endswith("/protokoll/skriv/ny")

@@ -30,9 +30,7 @@ from tests.support import releases
 
 NEXT = date(2017, 2, 24)
 TABLE = "Utfallet är **gott**.\nPost\tBudget\nLön\t100"
-LEGACY_TEXT = (
-    "*Lön* till __alla__ i lokal_a_b\n# 5 och #6\n[x](https://x.se)\nLön\t100\nHyra\t200\n1. Ett"
-)
+LEGACY_TEXT = "*Lön* till __alla__ i lokal_a_b\n# 5 och #6\n[x](https://x.se)\nLön\t100\nHyra\t200\n1. Ett"
 LEGACY_BLOCKS = [
     {"stycke": "*Lön* till __alla__ i lokal_a_b"},
     {"mellanrubrik": "5 och #6"},
@@ -51,9 +49,7 @@ def list_backgrounds(session, meeting) -> list[list[dict]]:
 
 
 def get_background(held_meeting, heading="Förlängning"):
-    return list_backgrounds(held_meeting.session, held_meeting.meeting)[
-        held_meeting.about(heading).place - 1
-    ]
+    return list_backgrounds(held_meeting.session, held_meeting.meeting)[held_meeting.about(heading).place - 1]
 
 
 def save_text(held_meeting, background=None, clauses=(), notes=None):
@@ -124,21 +120,13 @@ def test_tabled_text_keeps_its_formatting_at_the_next_meeting(held_meeting, befo
     item = waiting.take_up_matter(
         held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, waiting_id=matter.id
     )
-    copy = waiting.copy_item(
-        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id
-    )
-    agenda.remove_item(
-        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id
-    )
+    copy = waiting.copy_item(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id)
+    agenda.remove_item(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id)
     [entry] = item_queries.list_removal_entries(held_meeting.session, next_meeting.id)
-    restoring.restore_removed(
-        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, entry_id=entry.id
-    )
+    restoring.restore_removed(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, entry_id=entry.id)
 
     rows = [
-        row
-        for row in item_queries.load_agenda(held_meeting.session, next_meeting.id)
-        if row.background == LEGACY_TEXT
+        row for row in item_queries.load_agenda(held_meeting.session, next_meeting.id) if row.background == LEGACY_TEXT
     ]
     assert copy.id in {row.id for row in rows}
     assert [row.blocks for row in rows] == [blocks, blocks]
@@ -161,9 +149,7 @@ def test_release_1_minutes_parse_to_the_blocks_that_were_frozen(app, held_meetin
     session.flush()
     meeting = exchange.import_meeting(session, actor=None, content=json.dumps(document).encode())
     [version] = list_versions(session, meeting.id)
-    frozen = [
-        frozen_paragraph["bakgrund"] for frozen_paragraph in version.file_version.data["paragrafer"]
-    ]
+    frozen = [frozen_paragraph["bakgrund"] for frozen_paragraph in version.file_version.data["paragrafer"]]
 
     paragraphs = queries.load_minutes(session, meeting.id).paragraphs
     blocks = [parse_prose(paragraph.background) for paragraph in paragraphs]
@@ -215,9 +201,7 @@ RICH_TEXT = RichText.from_blocks(BLOCKS)
 
 def test_blocks_follow_the_paragraph_into_the_file_and_must_fit_its_words(held_meeting):
     save_text(held_meeting, RICH_TEXT, notes=RICH_TEXT)
-    document = json.loads(
-        exchange.export_meeting(held_meeting.session, held_meeting.meeting.held_on)
-    )
+    document = json.loads(exchange.export_meeting(held_meeting.session, held_meeting.meeting.held_on))
     paragraph = document["paragraphs"][held_meeting.about("Förlängning").place - 1]
     assert paragraph["background_blocks"] == paragraph["notes_blocks"] == {"blocks": BLOCKS}
     assert list(exchange._check_rich_texts(document)) == []

@@ -16,9 +16,7 @@ ROUNDS = 5
 
 
 @pytest.mark.slow
-def test_simultaneous_saves_give_one_success_and_one_conflict(
-    client, new_client, sign_in, db_session
-):
+def test_simultaneous_saves_give_one_success_and_one_conflict(client, new_client, sign_in, db_session):
     opened = seed_minutes_opened(db_session)
     browsers = {"Kansliets text": client, "Ordförandens text": new_client()}
     for browser, key in zip(browsers.values(), ("helena", "ingrid"), strict=True):
@@ -31,8 +29,7 @@ def test_simultaneous_saves_give_one_success_and_one_conflict(
 
     for number in range(ROUNDS):
         forms = {
-            words: browser.get(WRITE, follow_redirects=True).form(WRITE)
-            | {"background": f"{words} {number}"}
+            words: browser.get(WRITE, follow_redirects=True).form(WRITE) | {"background": f"{words} {number}"}
             for words, browser in browsers.items()
         }
         db_session.commit()

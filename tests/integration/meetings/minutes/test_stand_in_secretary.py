@@ -31,29 +31,17 @@ def meeting(db_session, world):
 @pytest.fixture
 def row(db_session, world, meeting, stand_in):
     return attendance.add_person(
-        db_session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        capacity=Capacity.OFFICIAL,
-        person_id=stand_in.person_id,
+        db_session, actor=cycle.office(world), meeting=meeting, capacity=Capacity.OFFICIAL, person_id=stand_in.person_id
     )
 
 
 def name_secretary(session, world, meeting, row):
     chair = next(p for p in cycle.load_minutes_facts(session, meeting).attendees if p.chairs)
-    set_duties(
-        session,
-        actor=cycle.office(world),
-        meeting=meeting,
-        chair_id=chair.id,
-        secretary_id=row.id,
-    )
+    set_duties(session, actor=cycle.office(world), meeting=meeting, chair_id=chair.id, secretary_id=row.id)
     session.commit()
 
 
-def test_stand_in_secretary_gets_a_task_and_can_edit_the_minutes(
-    db_session, world, meeting, row, stand_in, as_user
-):
+def test_stand_in_secretary_gets_a_task_and_can_edit_the_minutes(db_session, world, meeting, row, stand_in, as_user):
     browser = as_user(stand_in)
     assert browser.get(f"{PAGE}/protokoll/skriv").status_code == 403
     name_secretary(db_session, world, meeting, row)
@@ -88,9 +76,7 @@ def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
     assert browser.get("/sammantraden/2016-12-09/protokoll/skriv?oppen=3").status_code == 403
 
 
-def test_every_minutes_view_refuses_a_user_without_a_duty_at_the_meeting(
-    app, db_session, meeting, stand_in, as_user
-):
+def test_every_minutes_view_refuses_a_user_without_a_duty_at_the_meeting(app, db_session, meeting, stand_in, as_user):
     db_session.commit()
     browser = as_user(stand_in)
     url_values = {"day": meeting.held_on, "place": 1, "number": 1, "path": "yrkande"}
@@ -102,9 +88,7 @@ def test_every_minutes_view_refuses_a_user_without_a_duty_at_the_meeting(
         values = {name: url_values.get(name, 1) for name in rule.arguments}
         with app.test_request_context():
             url = app.url_for(rule.endpoint, **values)
-        for send_request in (
-            getattr(browser, method.lower()) for method in rule.methods & {"GET", "POST"}
-        ):
+        for send_request in (getattr(browser, method.lower()) for method in rule.methods & {"GET", "POST"}):
             assert send_request(url).status_code in {403, 404}, url
             request_count += 1
     assert request_count > 50

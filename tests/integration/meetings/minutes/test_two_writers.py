@@ -21,18 +21,12 @@ def stale_form(office: HtmlClient, opened: SeedMeeting) -> dict[str, Any]:
     return form
 
 
-def test_autosave_keeps_their_text_until_the_page_writes_in_that_field_too(
-    office, opened, stale_form
-):
+def test_autosave_keeps_their_text_until_the_page_writes_in_that_field_too(office, opened, stale_form):
     for notes in ("Min", "Min anteckning", "", "Till sist"):
         stale_form["notes"] = notes
         stale_form["version"] = office.post(PAGE, data=stale_form, headers=JSON).json["version"]
         paragraph = opened.facts.at(6)
-        assert (paragraph.background, paragraph.clauses[0], paragraph.notes) == (
-            "Deras",
-            "avslå",
-            notes,
-        )
+        assert (paragraph.background, paragraph.clauses[0], paragraph.notes) == ("Deras", "avslå", notes)
     assert get_version_number(stale_form) < paragraph.version
     page = office.post(PAGE, data=stale_form | {"background": "Min"})
     assert (page.status_code, "Den andra skrev Deras" in page.words) == (409, True)
@@ -48,35 +42,21 @@ def test_accepting_the_other_text_saves_the_remaining_own_changes(office, opened
     fields = page.tree.find(".//form[@id='deras']").iter("input")
     office.post(PAGE, data={field.get("name"): field.get("value") for field in fields})
     paragraph = opened.facts.at(6)
-    assert (paragraph.background, paragraph.clauses[0], paragraph.notes) == (
-        "Deras",
-        "avslå",
-        "Bara min",
-    )
+    assert (paragraph.background, paragraph.clauses[0], paragraph.notes) == ("Deras", "avslå", "Bara min")
 
 
 def test_edit_made_during_conflict_resolution_is_a_new_conflict(office, opened, stale_form):
     page = office.post(PAGE, data=stale_form | {"background": "Min"})
-    office.post(
-        PAGE,
-        data=get_paragraph_form(office.get(PAGE, follow_redirects=True), 6)
-        | {"background": "Deras nya"},
-    )
+    office.post(PAGE, data=get_paragraph_form(office.get(PAGE, follow_redirects=True), 6) | {"background": "Deras nya"})
     assert "Deras nya" in office.post(PAGE, data=page.form()).words
 
 
 def test_a_refused_page_shows_their_text_and_saves_it_again(office, opened, stale_form):
     page = office.post(PAGE, data=stale_form | {"heading": "", "notes": "Min"})
     assert (page.status_code, page.value("background")) == (422, "Deras")
-    office.post(
-        PAGE, data=get_paragraph_form(page, 6) | {"heading": "Ny", "background": "Deras och min"}
-    )
+    office.post(PAGE, data=get_paragraph_form(page, 6) | {"heading": "Ny", "background": "Deras och min"})
     paragraph = opened.facts.at(6)
-    assert (paragraph.heading, paragraph.background, paragraph.notes) == (
-        "Ny",
-        "Deras och min",
-        "Min",
-    )
+    assert (paragraph.heading, paragraph.background, paragraph.notes) == ("Ny", "Deras och min", "Min")
 
 
 def test_field_skipped_by_autosave_still_conflicts_once_corrected(office, opened, stale_form):

@@ -25,9 +25,7 @@ def save_paragraph(browser, **values):
     return browser.post(f"{DAY}/protokoll/skriv/2", data=data)
 
 
-def test_unsaved_text_needs_confirmation_before_freezing(
-    db_session, world, drafted_meeting, as_user
-):
+def test_unsaved_text_needs_confirmation_before_freezing(db_session, world, drafted_meeting, as_user):
     office = as_user(world.director)
     assert save_paragraph(office, heading="").status_code == 422
 
@@ -68,9 +66,7 @@ def test_meeting_mode_also_keeps_unsaved_text(db_session, world, drafted_meeting
     assert queries.list_unsaved_texts(db_session, drafted_meeting.id) == []
 
 
-def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
-    db_session, world, drafted_meeting, as_user
-):
+def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(db_session, world, drafted_meeting, as_user):
     office = as_user(world.director)
     page = office.get(f"{DAY}/protokoll/skriv?oppen=2")
     freezing.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
@@ -85,20 +81,12 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
     assert UNSAVED_TEXT not in office.get(f"{DAY}/justering").words
 
 
-def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(
-    db_session, world, drafted_meeting
-):
+def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(db_session, world, drafted_meeting):
     actor = cycle.office(world)
-    for paragraph, text in zip(
-        queries.list_paragraphs(db_session, drafted_meeting.id), ("A", " ", "B"), strict=False
-    ):
+    for paragraph, text in zip(queries.list_paragraphs(db_session, drafted_meeting.id), ("A", " ", "B"), strict=False):
         writing.store_unsaved_text(db_session, actor=actor, paragraph_id=paragraph.id, text=text)
     _, second = queries.list_unsaved_texts(db_session, drafted_meeting.id)
 
-    writing.dismiss_unsaved_text(
-        db_session, actor=actor, meeting=drafted_meeting, unsaved_id=second.id
-    )
+    writing.dismiss_unsaved_text(db_session, actor=actor, meeting=drafted_meeting, unsaved_id=second.id)
 
-    assert [
-        unsaved.text for unsaved in queries.list_unsaved_texts(db_session, drafted_meeting.id)
-    ] == ["A"]
+    assert [unsaved.text for unsaved in queries.list_unsaved_texts(db_session, drafted_meeting.id)] == ["A"]

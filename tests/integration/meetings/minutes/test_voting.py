@@ -11,27 +11,12 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
-from app.meetings.minutes.domain.facts import (
-    ActKind,
-    BallotFacts,
-    CandidateFacts,
-    StatementFacts,
-)
+from app.meetings.minutes.domain.facts import ActKind, BallotFacts, CandidateFacts, StatementFacts
 from app.meetings.minutes.domain.options import POINT_OF_ORDER
-from app.meetings.minutes.domain.terms import (
-    BallotKind,
-    ChangeKind,
-    Choice,
-    Majority,
-    StatementKind,
-)
+from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority, StatementKind
 from app.meetings.minutes.models import Ballot, Candidate, Paragraph, Statement, Vote
 from app.meetings.minutes.services import deliberating, freezing
-from tests.factories.minutes import (
-    SeedMeeting,
-    add_change,
-    seed_minutes_closed,
-)
+from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed
 from tests.integration.meetings.minutes.deliberating_help import (
     ABSTAINS,
     NO,
@@ -57,9 +42,7 @@ ON_ORDER = {
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:
     row = save_ballot(opened, {"ingrid": YES})
-    call_for_paragraph(
-        opened, deliberating.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id
-    )
+    call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
     assert get_deliberation(opened).ballots == ()
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 0
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(PARAGRAPH_NUMBER))
@@ -81,17 +64,12 @@ def test_saving_a_ballot_is_idempotent_and_replaces_all_votes(opened: SeedMeetin
         version=get_content_version(opened, ActKind.BALLOT),
     )
     (stored,) = get_deliberation(opened).ballots
-    assert dict(stored.votes) == {
-        opened.attendee("ingrid"): NO,
-        opened.attendee("karin"): ABSTAINS,
-    }
+    assert dict(stored.votes) == {opened.attendee("ingrid"): NO, opened.attendee("karin"): ABSTAINS}
     assert stored.majority is Majority.TWO_THIRDS
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 2
 
 
-def test_rule_f15_a_qualified_majority_needs_its_place_in_the_charter(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_f15_a_qualified_majority_needs_its_place_in_the_charter(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"ballot\.majority_not_in_charter"):
         save_ballot(opened, {"ingrid": YES}, majority=Majority.UNANIMOUS)
     allow_qualified_majority(opened)
@@ -122,10 +100,7 @@ def test_concurrent_ballot_edit_raises_a_conflict_with_both_counts(opened: SeedM
         ({}, {"kind": BallotKind.ELECTION}, "candidate_missing"),
         (
             {},
-            {
-                "kind": BallotKind.ELECTION,
-                "candidates": (CandidateFacts("Bo Ek", 1), CandidateFacts("bo ek ", 1)),
-            },
+            {"kind": BallotKind.ELECTION, "candidates": (CandidateFacts("Bo Ek", 1), CandidateFacts("bo ek ", 1))},
             "candidate_twice",
         ),
         (
@@ -148,9 +123,7 @@ def test_rule_k1_invalid_ballot_is_refused(
 
 def test_ballot_without_options_is_refused(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"question\.unknown"):
-        save_ballot(
-            opened, {"ingrid": YES}, yes=None, no=None, yes_means="bifall", no_means="avslag"
-        )
+        save_ballot(opened, {"ingrid": YES}, yes=None, no=None, yes_means="bifall", no_means="avslag")
 
 
 def test_rule_k10_votes_from_another_meeting_are_refused(opened: SeedMeeting) -> None:
@@ -173,18 +146,10 @@ def test_rule_f14_a_casting_vote_is_kept_only_at_a_tie(opened: SeedMeeting) -> N
     assert tied.casting is YES
 
 
-def test_rule_f14_an_election_keeps_candidates_blank_slips_and_the_lot(
-    opened: SeedMeeting,
-) -> None:
+def test_rule_f14_an_election_keeps_candidates_blank_slips_and_the_lot(opened: SeedMeeting) -> None:
     values = {"kind": BallotKind.ELECTION, "secret": True, "abstain_count": 1, "casting": YES}
-    tied_candidates = (
-        CandidateFacts("Bo Ek", 2),
-        CandidateFacts(" ", 0),
-        CandidateFacts("Siv Ås", 2),
-    )
-    row = save_ballot(
-        opened, {"ingrid": YES}, candidates=tied_candidates, lot_fell_on="Siv Ås", **values
-    )
+    tied_candidates = (CandidateFacts("Bo Ek", 2), CandidateFacts(" ", 0), CandidateFacts("Siv Ås", 2))
+    row = save_ballot(opened, {"ingrid": YES}, candidates=tied_candidates, lot_fell_on="Siv Ås", **values)
     (stored,) = get_deliberation(opened).ballots
     assert [candidate.name for candidate in stored.candidates] == ["Bo Ek", "Siv Ås"]
     assert (stored.votes, stored.casting, stored.yes_means) == ((), None, "")
@@ -239,9 +204,7 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     everybody = tuple((key, YES) for key in serving)
     fact = BallotFacts(0, votes=everybody, **SIDES)
     call_for_paragraph(seed_meeting, deliberating.save_ballot, number, ballot=fact)
-    version = freezing.freeze_minutes(
-        db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting
-    )
+    version = freezing.freeze_minutes(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
     frozen = version.file_version.data or {}  # what the document and every extract are made from
     (paragraph_data,) = [row for row in frozen["paragrafer"] if row["tal"] == number]
     (ballot_data,) = paragraph_data["omrostningar"]
@@ -262,9 +225,7 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     ],
     ids=str,
 )
-def test_rules_k1_and_f14_hold_in_the_database_beside_the_service(
-    opened: SeedMeeting, values: dict[str, Any]
-) -> None:
+def test_rules_k1_and_f14_hold_in_the_database_beside_the_service(opened: SeedMeeting, values: dict[str, Any]) -> None:
     session = opened.session
     row = ballot_values(opened, **values)
     with pytest.raises(IntegrityError), session.begin_nested():

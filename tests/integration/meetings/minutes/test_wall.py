@@ -39,10 +39,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 def go_to_paragraph(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
     access.set_current_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        paragraph_id=opened.paragraph(number),
+        opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=opened.paragraph(number)
     )
 
 
@@ -57,15 +54,11 @@ def test_the_wall_follows_the_room_from_opening_to_close(
     assert "Samordningsförbundet föreslås besluta" in page.words
     assert opened.facts.at(5).proposal[0] in page.words
     assert '<meta http-equiv="refresh"' in page.text
-    session.close_meeting(
-        opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(12, 15)
-    )
+    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(12, 15))
     assert "Sammanträdet avslutades kl. 12.15" in member.get(WALL).words
 
 
-def test_the_wall_never_shows_what_is_being_written(
-    member: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_the_wall_never_shows_what_is_being_written(member: HtmlClient, opened: SeedMeeting) -> None:
     row = opened.session.get_one(Paragraph, opened.paragraph(61))
     row.background, row.notes = "Hemligt underlag", "Hemlig anteckning"
     row.clauses[0].text = "hemligt utkast till beslut"
@@ -74,9 +67,7 @@ def test_the_wall_never_shows_what_is_being_written(
         assert "emlig" not in text
 
 
-def test_behind_closed_doors_the_wall_says_only_that(
-    member: HtmlClient, opened: SeedMeeting
-) -> None:
+def test_behind_closed_doors_the_wall_says_only_that(member: HtmlClient, opened: SeedMeeting) -> None:
     row = opened.session.get_one(Paragraph, opened.paragraph(61))
     row.behind_closed_doors = True
     go_to_paragraph(opened, 61)
@@ -91,30 +82,14 @@ def test_the_wall_shows_recusal_motions_and_the_result_of_a_ballot(
 ) -> None:
     go_to_paragraph(opened, 61)
     changes.recuse(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        **build_recusal_args(opened, "anneli", 61),
+        opened.session, actor=opened.actor, meeting=opened.meeting, **build_recusal_args(opened, "anneli", 61)
     )
     paragraph_id = opened.paragraph(61)
-    voters = opened.session.scalars(
-        select(Attendance).where(Attendance.id == opened.attendee("ingrid"))
-    ).all()
+    voters = opened.session.scalars(select(Attendance).where(Attendance.id == opened.attendee("ingrid"))).all()
     opened.session.add_all(
         [
-            Motion(
-                paragraph_id=paragraph_id,
-                position=1,
-                kind=MotionKind.REJECTION,
-                movers=list(voters),
-            ),
-            Motion(
-                paragraph_id=paragraph_id,
-                position=2,
-                kind=MotionKind.TABLING,
-                withdrawn=True,
-                movers=list(voters),
-            ),
+            Motion(paragraph_id=paragraph_id, position=1, kind=MotionKind.REJECTION, movers=list(voters)),
+            Motion(paragraph_id=paragraph_id, position=2, kind=MotionKind.TABLING, withdrawn=True, movers=list(voters)),
             Ballot(
                 paragraph_id=paragraph_id,
                 position=1,
@@ -165,16 +140,11 @@ def test_wall_poll_is_cheap_and_returns_304_until_something_changes(
     assert opened.facts.at(6).heading in moved.json["html"]
 
 
-def test_the_wall_notices_recusals_headings_and_time(
-    member: HtmlClient, opened: SeedMeeting, clock: Any
-) -> None:
+def test_the_wall_notices_recusals_headings_and_time(member: HtmlClient, opened: SeedMeeting, clock: Any) -> None:
     go_to_paragraph(opened, 61)
     tags = [member.get(f"{WALL}.json").headers["ETag"]]
     changes.recuse(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        **build_recusal_args(opened, "anneli", 61),
+        opened.session, actor=opened.actor, meeting=opened.meeting, **build_recusal_args(opened, "anneli", 61)
     )
     tags.append(member.get(f"{WALL}.json").headers["ETag"])
     opened.session.get_one(Paragraph, opened.paragraph(61)).heading = "En annan rubrik"
@@ -184,17 +154,13 @@ def test_the_wall_notices_recusals_headings_and_time(
     assert len(set(tags)) == 4
 
 
-def test_wall_says_when_the_meeting_has_not_been_opened(
-    client: HtmlClient, sign_in: Any, db_session: Session
-) -> None:
+def test_wall_says_when_the_meeting_has_not_been_opened(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     sign_in(client, seed_meeting.user("anneli"))
     assert "Sammanträdet har inte öppnats" in client.get(WALL).words
 
 
-def test_the_wall_says_that_a_meeting_is_cancelled(
-    client: HtmlClient, sign_in: Any, db_session: Session
-) -> None:
+def test_the_wall_says_that_a_meeting_is_cancelled(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     seed_meeting.meeting.state = MeetingState.CANCELLED
     sign_in(client, seed_meeting.user("anneli"))

@@ -123,11 +123,7 @@ def test_numbered_paragraphs_stay_and_new_ones_come_last_num(opened: SeedMeeting
     with pytest.raises(DomainError, match=r"minutes\.numbered"):
         remove_paragraph(opened, 62)
     new_paragraph = writing.add_paragraph(
-        opened.session,
-        actor=opened.actor,
-        meeting=opened.meeting,
-        heading="Tillägg",
-        after_id=opened.paragraph(60),
+        opened.session, actor=opened.actor, meeting=opened.meeting, heading="Tillägg", after_id=opened.paragraph(60)
     )
     assert new_paragraph.position == 15
     assert all(p.numbered for p in opened.facts.paragraphs[:14])
@@ -150,9 +146,7 @@ def test_a_new_paragraph_follows_the_one_that_was_chosen(opened: SeedMeeting) ->
 
 def test_a_heading_is_needed(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"minutes\.heading_missing"):
-        writing.add_paragraph(
-            opened.session, actor=opened.actor, meeting=opened.meeting, heading="  "
-        )
+        writing.add_paragraph(opened.session, actor=opened.actor, meeting=opened.meeting, heading="  ")
     with pytest.raises(DomainError, match=r"minutes\.heading_missing"):
         writing.save_paragraph(
             opened.session,
@@ -167,12 +161,7 @@ def test_a_heading_is_needed(opened: SeedMeeting) -> None:
 def test_a_paragraph_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
         writing.save_paragraph(
-            opened.session,
-            actor=opened.actor,
-            meeting=opened.meeting,
-            paragraph_id=99999,
-            version=1,
-            heading="Rubrik",
+            opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=99999, version=1, heading="Rubrik"
         )
 
 
@@ -183,9 +172,7 @@ def test_additions_need_an_agenda_and_something_added(db_session: Session) -> No
     open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
 
     def name() -> None:
-        writing.write_additions_to_agenda_decision(
-            db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting
-        )
+        writing.write_additions_to_agenda_decision(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
 
     with pytest.raises(DomainError, match=r"minutes\.no_additions"):
         name()
@@ -196,12 +183,7 @@ def test_additions_need_an_agenda_and_something_added(db_session: Session) -> No
 
 def close_at(seed_meeting: SeedMeeting, closed_at: time) -> None:
     """Close the meeting."""
-    close_meeting(
-        seed_meeting.session,
-        actor=seed_meeting.actor,
-        meeting=seed_meeting.meeting,
-        closed_at=closed_at,
-    )
+    close_meeting(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, closed_at=closed_at)
 
 
 def test_the_closing_time_comes_after_the_opening(opened: SeedMeeting) -> None:
@@ -228,9 +210,7 @@ def test_a_meeting_without_paragraphs_or_opening_time_can_be_closed(opened: Seed
     assert opened.facts.span == ""
 
 
-def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
-    opened: SeedMeeting,
-) -> None:
+def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(opened: SeedMeeting) -> None:
     session, common_args = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
     paragraph = writing.add_paragraph(session, heading="Lokalen", **common_args)
     writing.remove_paragraph(session, paragraph_id=paragraph.id, **common_args)

@@ -26,12 +26,7 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
         ("rapport.pdf", one_page_pdf("Rapport")),
     ):
         annexes.add_annex(
-            db_session,
-            actor=make.director(world),
-            meeting=meeting,
-            item_id=item.id,
-            filename=name,
-            content=content,
+            db_session, actor=make.director(world), meeting=meeting, item_id=item.id, filename=name, content=content
         )
     db_session.commit()
     making.convert_next_annex()

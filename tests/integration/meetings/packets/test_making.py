@@ -27,10 +27,7 @@ from tests.integration.meetings.packets.conftest import build_word_file
 from tests.unit.documents.pdf.test_shown import layer, layered, make_form_pdf
 from tests.unit.meetings.packets.test_joining import build_pdf
 
-pytestmark = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+pytestmark = [pytest.mark.libreoffice, pytest.mark.slow]
 
 
 def list_page_texts(packet: Packet) -> list[str]:
@@ -77,9 +74,7 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
     add("Siffror.csv", "År;Antal\n2016;12\n".encode())
     make.send_summons(db_session, world, meeting)
 
-    packet = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert (packet.state, packet.done_papers, packet.total_papers) == (JobState.DONE, 5, 5)
     assert (packet.tries, packet.left_out, packet.of_draft) == (1, 0, False)
@@ -107,9 +102,7 @@ def test_annexes_look_as_in_their_own_files(db_session, director, meeting, add):
     add("Blankett.pdf", make_form_pdf(undrawn=True))
     add("Karta.pdf", layered(layer("Karta", "Gata") + layer("Namn", "Boende")))
 
-    packet = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     *_, filled_in, map_of_streets = list_page_texts(packet)
     assert "Åsa Öberg" in filled_in
@@ -117,17 +110,13 @@ def test_annexes_look_as_in_their_own_files(db_session, director, meeting, add):
     assert "Boende" not in map_of_streets
 
 
-def test_unreadable_annex_gets_a_placeholder_page_with_its_url(
-    db_session, director, meeting, add, app
-):
+def test_unreadable_annex_gets_a_placeholder_page_with_its_url(db_session, director, meeting, add, app):
     add("Trasig.pdf", make.PDF)
     add("Låst.pdf", build_encrypted_pdf())
     add("Trasig.docx", build_broken_word_file())
     add("Trasig.png", b"\x89PNG\r\n\x1a\n" + b"x" * 40)
 
-    packet = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert (packet.state, packet.left_out, packet.of_draft) == (JobState.DONE, 4, True)
     front, _, broken, closed, odd, image = list_page_texts(packet)
@@ -143,9 +132,7 @@ def test_unreadable_annex_gets_a_placeholder_page_with_its_url(
     assert "Bilden är skadad" in image
 
 
-def test_unknown_type_and_missing_file_get_placeholder_pages(
-    db_session, director, meeting, add, app
-):
+def test_unknown_type_and_missing_file_get_placeholder_pages(db_session, director, meeting, add, app):
     add("Ansökan.pdf")
     add("Annan.pdf")
     first, second = services.build_contents(db_session, meeting).papers
@@ -183,19 +170,13 @@ def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monke
     assert progress == [(JobState.RUNNING, done, 4) for done in (1, 2, 3)]
 
 
-def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
-    db_session, director, meeting, add, monkeypatch
-):
+def test_an_office_file_is_made_once_and_kept_for_the_next_packet(db_session, director, meeting, add, monkeypatch):
     add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
-    first = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    first = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 2
 
     monkeypatch.setenv("PATH", "/finns/inte")
-    second = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    second = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert second.state is JobState.DONE
     assert list_page_texts(first) == list_page_texts(second)
@@ -212,15 +193,11 @@ def test_duplicate_pdf_copies_are_stored_once(db_session, app):
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 1
 
 
-def test_packet_stays_queued_until_libreoffice_is_available(
-    db_session, director, meeting, add, monkeypatch, clock
-):
+def test_packet_stays_queued_until_libreoffice_is_available(db_session, director, meeting, add, monkeypatch, clock):
     add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     with monkeypatch.context() as without:
         without.setenv("PATH", "/finns/inte")
-        packet = run_packet_job(
-            db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-        )
+        packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     assert packet.state is JobState.QUEUED
     assert "LibreOffice inte är installerat" in packet.trouble
 
@@ -228,21 +205,15 @@ def test_packet_stays_queued_until_libreoffice_is_available(
     assert run_packet_job(db_session, packet).state is JobState.DONE
 
 
-def test_an_annex_in_word_needs_libreoffice_too(
-    db_session, world, director, meeting, add, monkeypatch
-):
+def test_an_annex_in_word_needs_libreoffice_too(db_session, world, director, meeting, add, monkeypatch):
     make.send_summons(db_session, world, meeting)
     run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
-    db_session.add(
-        PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(build_pdf("Kallelse")))
-    )
+    db_session.add(PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(build_pdf("Kallelse"))))
     monkeypatch.setenv("PATH", "/finns/inte")
 
-    packet = run_packet_job(
-        db_session, services.request_packet(db_session, actor=director, meeting=meeting)
-    )
+    packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert packet.state is JobState.QUEUED
 
@@ -266,9 +237,7 @@ def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, a
     assert (packet.state, packet.tries) == (JobState.DONE, 2)
 
 
-def test_failing_job_is_retried_and_finally_marked_failed(
-    db_session, director, meeting, add, clock, monkeypatch
-):
+def test_failing_job_is_retried_and_finally_marked_failed(db_session, director, meeting, add, clock, monkeypatch):
     packet = services.request_packet(db_session, actor=director, meeting=meeting)
     db_session.commit()
 
@@ -309,7 +278,4 @@ def test_worker_round_builds_the_packet(app, db_session, director, meeting, add,
 
     db_session.expire_all()
     assert packet.state is JobState.DONE
-    assert (
-        queries.find_newest_packet(db_session, meeting.id, drafts=False, states={JobState.DONE})
-        is None
-    )
+    assert queries.find_newest_packet(db_session, meeting.id, drafts=False, states={JobState.DONE}) is None

@@ -18,10 +18,7 @@ from tests.factories import meetings as make
 DAY = "/sammantraden/2017-02-24"
 PACKET = f"{DAY}/handlingspaket"
 
-needs_libreoffice = [
-    pytest.mark.libreoffice,
-    pytest.mark.slow,
-]
+needs_libreoffice = [pytest.mark.libreoffice, pytest.mark.slow]
 
 
 @pytest.fixture
@@ -86,9 +83,7 @@ class TestMaking:
         assert "Handlingarna har ändrats" in office.get(PACKET).words
 
 
-def test_failed_packet_shows_the_reason_and_can_be_requested_again(
-    office, db_session, director, meeting
-):
+def test_failed_packet_shows_the_reason_and_can_be_requested_again(office, db_session, director, meeting):
     packet = services.request_packet(db_session, actor=director, meeting=meeting)
     packet.state = JobState.FAILED
     packet.failed_because = "Något gick fel."

@@ -115,9 +115,7 @@ def test_too_long_note_shows_an_error_and_keeps_the_input(member, note_url):
 
 
 @pytest.mark.both_databases
-def test_a_note_stays_when_its_item_is_taken_off_the_agenda(
-    member, db_session, world, meeting, item, note_url
-):
+def test_a_note_stays_when_its_item_is_taken_off_the_agenda(member, db_session, world, meeting, item, note_url):
     autosave_note(member, note_url, "Kom ihåg detta")
     agenda.remove_item(db_session, actor=make.director(world), meeting=meeting, item_id=item.id)
 
@@ -134,9 +132,7 @@ def test_a_note_stays_when_its_item_is_taken_off_the_agenda(
     assert item.heading in words
 
 
-def test_offline_note_on_a_removed_item_is_stored_once(
-    member, db_session, world, meeting, item, note_url
-):
+def test_offline_note_on_a_removed_item_is_stored_once(member, db_session, world, meeting, item, note_url):
     agenda.remove_item(db_session, actor=make.director(world), meeting=meeting, item_id=item.id)
     for _ in range(2):
         assert autosave_note(member, note_url, "Skrivet på tåget")[0] == 200
@@ -145,9 +141,7 @@ def test_offline_note_on_a_removed_item_is_stored_once(
     assert "Skrivet på tåget" in member.get(PAGE).words
 
 
-def test_note_on_another_meetings_item_is_stored_without_an_item(
-    member, db_session, world, meeting
-):
+def test_note_on_another_meetings_item_is_stored_without_an_item(member, db_session, world, meeting):
     from datetime import date
 
     other = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))

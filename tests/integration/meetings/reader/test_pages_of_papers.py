@@ -26,12 +26,7 @@ def annex(db_session, world, meeting):
     def add_and_send(filename, content):
         item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Rapporten")
         added = annexes.add_annex(
-            db_session,
-            actor=make.director(world),
-            meeting=meeting,
-            item_id=item.id,
-            filename=filename,
-            content=content,
+            db_session, actor=make.director(world), meeting=meeting, item_id=item.id, filename=filename, content=content
         )
         make.send_summons(db_session, world, meeting)
         return added

@@ -61,9 +61,7 @@ class TestContents:
         assert len(links) == 8
         assert all(member.get(link).status_code == 200 for link in links)
 
-    def test_an_election_says_what_how_many_and_for_what_term(
-        self, member, db_session, director, meeting, send
-    ):
+    def test_an_election_says_what_how_many_and_for_what_term(self, member, db_session, director, meeting, send):
         details = ItemDetails(election_of="revisorer", election_count=2, election_term="för 2018")
         add_item(
             db_session,
@@ -81,9 +79,7 @@ class TestContents:
         page = member.get(PAGE)
         (contents,) = [n for n in page.tree.iter("nav") if n.get("aria-label") == "Innehåll"]
 
-        expected_hrefs = [
-            f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)
-        ]
+        expected_hrefs = [f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)]
         assert [a.get("href") for a in contents.iter("a")] == expected_hrefs
 
     def test_pictures_and_texts_open_in_the_browser_and_others_are_saved(self, member, add, send):
@@ -178,9 +174,7 @@ class TestChangeMarks:
         assert "Allt är markerat som läst" in member.get(PAGE).words
         assert "sedan du läste" not in member.get(PAGE).words
 
-    def test_reading_the_papers_counts_as_opening_the_summons(
-        self, member, db_session, world, meeting
-    ):
+    def test_reading_the_papers_counts_as_opening_the_summons(self, member, db_session, world, meeting):
         sent = agenda_queries.find_last_summons_with_document(db_session, meeting.id)
         person_id = world.board_users[2].person_id
         get_opened_at = partial(sending.find_opened_at, db_session, person_id=person_id)
@@ -204,9 +198,7 @@ class TestAccess:
         assert as_user(world.director).get(PAGE).status_code == 200
         assert as_user(world.auditor).get(PAGE).status_code == 200
 
-    def test_rule_o5_a_draft_is_neither_linked_nor_there_for_members(
-        self, as_user, db_session, world
-    ):
+    def test_rule_o5_a_draft_is_neither_linked_nor_there_for_members(self, as_user, db_session, world):
         make.create_meeting(db_session, world)
         member = as_user(world.board_users[2])
 
@@ -217,9 +209,7 @@ class TestAccess:
             assert member.post(path, data={"text": "x"}).status_code in {303, 404}
         assert as_user(world.chair).get(PAGE).status_code == 200
 
-    def test_other_roles_and_anonymous_users_are_refused(
-        self, as_user, client, sign_in, world, meeting
-    ):
+    def test_other_roles_and_anonymous_users_are_refused(self, as_user, client, sign_in, world, meeting):
         assert client.get(PAGE).status_code == 303
         assert client.post(f"{PAGE}/anteckning/1", data={"text": "x"}).status_code == 401
         sign_in(client, Role.APPLICANT)
@@ -272,9 +262,7 @@ class TestWithoutNetwork:
 
         assert answer.headers["Service-Worker-Allowed"] == "/"
 
-    def test_members_are_reminded_of_offline_reading_the_day_before(
-        self, as_user, world, meeting, clock
-    ):
+    def test_members_are_reminded_of_offline_reading_the_day_before(self, as_user, world, meeting, clock):
         reminded = []
         for now in ("2017-02-22T09:00", "2017-02-23T09:00", "2017-02-24T08:00"):
             clock.stop(now)
@@ -299,9 +287,7 @@ class TestWithoutNetwork:
 
 
 @pytest.mark.slow
-def test_25_items_and_60_annexes_take_as_many_statements_as_one(
-    as_user, db_session, world, director, counting
-):
+def test_25_items_and_60_annexes_take_as_many_statements_as_one(as_user, db_session, world, director, counting):
     meeting = make.create_meeting(db_session, world)
     make.send_summons(db_session, world, meeting)
     member = as_user(world.board_users[2])

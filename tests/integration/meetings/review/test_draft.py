@@ -45,10 +45,7 @@ def test_the_chair_gets_the_draft_and_the_secretary_gets_the_comments(
     secretary = world.director.person.email
     assert [mail.recipient for mail in mails] == [world.chair.person.email, secretary, secretary]
     assert PAGE in mails[0].body
-    assert map_open_comments(db_session, meeting) == {
-        paragraph.id: ["Insatsen heter Coachen."],
-        None: ["Fel lokal."],
-    }
+    assert map_open_comments(db_session, meeting) == {paragraph.id: ["Insatsen heter Coachen."], None: ["Fel lokal."]}
     [task] = queries.list_meetings_with_open_comments(db_session)
     assert (task.comments, task.version_id, task.is_locked) == (2, None, False)
     assert office.get("/oversikt").tree.find(f".//a[@href='{PAGE}']") is not None
@@ -71,15 +68,11 @@ def test_the_draft_does_not_exist_for_other_members(world, meeting, office, as_u
         assert client.post(f"{PAGE}/skicka").status_code in {403, 404}
 
 
-def test_a_comment_outlives_its_paragraph_and_a_late_one_keeps_its_text(
-    db_session, world, meeting, as_user
-):
+def test_a_comment_outlives_its_paragraph_and_a_late_one_keeps_its_text(db_session, world, meeting, as_user):
     paragraph, chair = cycle.load_minutes_facts(db_session, meeting).at(5), as_user(world.chair)
     post_comment(chair, paragraph.id)
 
-    writing.remove_paragraph(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
-    )
+    writing.remove_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
     late = post_comment(chair, paragraph.id, "En sak till.")
 
     [row] = queries.open_comments_by_paragraph(db_session, meeting.id)[None]

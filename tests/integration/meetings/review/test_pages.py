@@ -9,12 +9,7 @@ import pytest
 from app.meetings.minutes.services import freezing
 from app.meetings.review import queries
 from tests.factories import cycle
-from tests.integration.meetings.review.test_round import (
-    add_comment,
-    build_actor,
-    change_background,
-    send_back,
-)
+from tests.integration.meetings.review.test_round import add_comment, build_actor, change_background, send_back
 
 PAGE = "/sammantraden/2016-11-18/granskning"
 
@@ -25,9 +20,7 @@ def freeze_minutes(db_session, world):
     return meeting, version, f"{PAGE}/{version.id}"
 
 
-def test_a_signer_reads_the_text_with_both_dates_and_is_noted_as_a_reader(
-    db_session, world, as_user
-):
+def test_a_signer_reads_the_text_with_both_dates_and_is_noted_as_a_reader(db_session, world, as_user):
     _meeting, version, page = freeze_minutes(db_session, world)
 
     text = as_user(world.chair).get(page).text
@@ -86,9 +79,7 @@ def test_a_version_of_another_meeting_is_not_found(db_session, world, as_user):
 def test_a_comment_is_written_at_a_paragraph_and_seen_by_the_others(db_session, world, as_user):
     _meeting, _version, page = freeze_minutes(db_session, world)
 
-    response = as_user(world.chair).post(
-        f"{page}/kommentera", data={"place": "5", "text": "Insatsen heter Coachen."}
-    )
+    response = as_user(world.chair).post(f"{page}/kommentera", data={"place": "5", "text": "Insatsen heter Coachen."})
 
     assert response.status_code == 303
     assert response.headers["Location"].endswith("#granska-5")
@@ -125,9 +116,7 @@ def test_comment_on_an_unknown_paragraph_is_not_found(db_session, world, as_user
     assert answer.status_code == 404
 
 
-def test_a_comment_on_a_version_that_is_unlocked_meanwhile_is_kept_on_the_page(
-    db_session, world, as_user
-):
+def test_a_comment_on_a_version_that_is_unlocked_meanwhile_is_kept_on_the_page(db_session, world, as_user):
     _meeting, version, page = freeze_minutes(db_session, world)
     send_back(db_session, version, world.board_users[2])
     db_session.commit()
@@ -160,16 +149,9 @@ def test_ready_mark_on_an_unlocked_version_is_refused(db_session, world, as_user
     assert "Den här lydelsen granskas inte längre." in answer.text
 
 
-def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
-    db_session, world, as_user
-):
+def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(db_session, world, as_user):
     _meeting, version, page = freeze_minutes(db_session, world)
-    add_comment(
-        db_session,
-        world,
-        version,
-        paragraph_id=queries.map_paragraph_ids(db_session, version.meeting_id)[5],
-    )
+    add_comment(db_session, world, version, paragraph_id=queries.map_paragraph_ids(db_session, version.meeting_id)[5])
     db_session.commit()
     attester = as_user(world.board_users[2])
 
@@ -209,19 +191,13 @@ def test_secretary_resolves_a_comment_from_the_editor(db_session, world, as_user
 def test_office_resolves_a_comment_while_the_minutes_are_frozen(db_session, world, as_user):
     _meeting, version, _page = freeze_minutes(db_session, world)
     place = queries.map_paragraph_ids(db_session, version.meeting_id)[5]
-    rows = [
-        add_comment(db_session, world, version, paragraph_id=paragraph_id)
-        for paragraph_id in (place, None)
-    ]
+    rows = [add_comment(db_session, world, version, paragraph_id=paragraph_id) for paragraph_id in (place, None)]
     db_session.commit()
     office = as_user(world.director)
 
     responses = [office.post(f"{PAGE}/kommentar/{row.id}/atgardad") for row in rows]
 
-    assert [response.headers["Location"].rpartition("#")[2] for response in responses] == [
-        "granska-5",
-        "granska-0",
-    ]
+    assert [response.headers["Location"].rpartition("#")[2] for response in responses] == ["granska-5", "granska-0"]
     signer = as_user(world.board_users[2])
     assert signer.post(f"{PAGE}/kommentar/{rows[0].id}/oppna").status_code in {403, 404}
 
@@ -239,18 +215,14 @@ def test_signing_page_shows_the_status_of_the_signers_comments(db_session, world
 
     words = chair.get(sign).words
 
-    comment_text = (
-        "Din kommentar om § 5 Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
-    )
+    comment_text = "Din kommentar om § 5 Du: ”Beloppet är fel.” Maj Lindell: ”Det står så i beslutet.” "
     assert comment_text + "Inte avslutad" in words
     assert "Din kommentar om första sidan Du: ”Vi började kl. 10.” Avslutad" in words
     assert "Justerar du nu gäller den som den står." in words
     assert "Dina kommentarer" not in as_user(world.board_users[2]).get(sign).text
 
 
-def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(
-    db_session, world, as_user
-):
+def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(db_session, world, as_user):
     meeting, version, page = freeze_minutes(db_session, world)
     chair = as_user(world.chair)
     chair.get(page)
@@ -292,9 +264,7 @@ def test_office_sees_which_signer_has_no_email(db_session, world, as_user):
     assert "Har ingen e-postadress" not in as_user(world.board_users[2]).get(page).text
 
 
-def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(
-    db_session, world, as_user, clock
-):
+def test_rule_k7_overdue_attestation_is_flagged_on_the_page_and_to_the_office(db_session, world, as_user, clock):
     meeting, version, page = freeze_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.director)
     db_session.commit()
@@ -325,9 +295,7 @@ def test_review_stays_readable_for_signers_after_attestation(db_session, world, 
     assert "Granskning" not in as_user(world.chair).get("/sammantraden/2016-11-18").text
 
 
-def test_the_statements_of_the_page_do_not_grow_with_the_paragraphs(
-    db_session, world, as_user, counting
-):
+def test_the_statements_of_the_page_do_not_grow_with_the_paragraphs(db_session, world, as_user, counting):
     _meeting, version, page = freeze_minutes(db_session, world)
     for place in queries.map_paragraph_ids(db_session, version.meeting_id).values():
         add_comment(db_session, world, version, paragraph_id=place)
@@ -344,15 +312,9 @@ def test_the_statements_of_the_page_do_not_grow_with_the_paragraphs(
 def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     office = cycle.office(world)
-    paragraph = next(
-        p
-        for p in cycle.load_minutes_facts(db_session, meeting).paragraphs
-        if "Förlängning" in p.heading
-    )
+    paragraph = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
     freezing.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
-    version = freezing.freeze_immediate(
-        db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id
-    )
+    version = freezing.freeze_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
     db_session.commit()
     chair, page = as_user(world.chair), f"{PAGE}/{version.id}"
 

@@ -18,13 +18,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.review import queries, services
-from app.meetings.review.models import (
-    ReviewComment,
-    ReviewMark,
-    ReviewReading,
-    ReviewRefusal,
-    ReviewReminder,
-)
+from app.meetings.review.models import ReviewComment, ReviewMark, ReviewReading, ReviewRefusal, ReviewReminder
 from tests.factories import cycle
 from tests.factories.people import create_person
 
@@ -35,9 +29,7 @@ def build_actor(user, *seats):
 
 def list_review_emails(session, heading=""):
     rows = session.scalars(
-        select(OutboxMessage)
-        .where(OutboxMessage.subject_type == "minutes_version")
-        .order_by(OutboxMessage.id)
+        select(OutboxMessage).where(OutboxMessage.subject_type == "minutes_version").order_by(OutboxMessage.id)
     )
     return [row for row in rows if heading in row.heading]
 
@@ -46,30 +38,18 @@ def first_paragraph(session, meeting):
     return next(iter(queries.map_paragraph_ids(session, meeting.id).values()))
 
 
-def add_comment(
-    session, world, version, text="Klockslaget stämmer inte.", user=None, paragraph_id=None
-):
+def add_comment(session, world, version, text="Klockslaget stämmer inte.", user=None, paragraph_id=None):
     return services.add_comment(
-        session,
-        actor=build_actor(user or world.chair),
-        version_id=version.id,
-        paragraph_id=paragraph_id,
-        text=text,
+        session, actor=build_actor(user or world.chair), version_id=version.id, paragraph_id=paragraph_id, text=text
     )
 
 
 def send_back(session, version, user, reason="Namnet på insatsen är fel."):
-    return services.send_back(
-        session, actor=build_actor(user), version_id=version.id, reason=reason
-    )
+    return services.send_back(session, actor=build_actor(user), version_id=version.id, reason=reason)
 
 
 def change_background(session, world, meeting, background):
-    paragraph = next(
-        p
-        for p in cycle.load_minutes_facts(session, meeting).paragraphs
-        if "Förlängning" in p.heading
-    )
+    paragraph = next(p for p in cycle.load_minutes_facts(session, meeting).paragraphs if "Förlängning" in p.heading)
     writing.save_paragraph(
         session,
         actor=cycle.office(world),
@@ -90,9 +70,7 @@ def test_rule_k7_every_signer_gets_an_email_with_the_first_and_last_day(db_sessi
 
     emails = list_review_emails(db_session)
 
-    assert {email.recipient for email in emails} == {
-        user.person.email for user in cycle.signers(world)
-    }
+    assert {email.recipient for email in emails} == {user.person.email for user in cycle.signers(world)}
     assert "låstes den 21 november 2016" in emails[0].body
     assert "senast den 2 december 2016" in emails[0].body
     assert "/sammantraden/2016-11-18/justering\n" in emails[0].body
@@ -107,10 +85,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
     send_urgent_reminders(db_session)
 
     assert len(list_review_emails(db_session)) == 3
-    assert (
-        "Sista dagen var 2 december 2016. Justera så snart du kan."
-        in list_review_emails(db_session)[0].body
-    )
+    assert "Sista dagen var 2 december 2016. Justera så snart du kan." in list_review_emails(db_session)[0].body
     assert "Justera senast" not in list_review_emails(db_session)[0].body
     clock.stop(datetime(2016, 12, 9, 11, 0, tzinfo=UTC))
     send_urgent_reminders(db_session)
@@ -146,12 +121,9 @@ def test_a_signer_and_the_office_comment_and_it_is_in_the_log(db_session, world)
 
 
 @pytest.mark.parametrize(
-    ("place", "words", "code"),
-    [(None, "  ", "review.no_text"), (999_999, "Hej", "review.no_such_paragraph")],
+    ("place", "words", "code"), [(None, "  ", "review.no_text"), (999_999, "Hej", "review.no_such_paragraph")]
 )
-def test_an_empty_comment_or_one_on_another_paragraph_is_refused(
-    db_session, world, place, words, code
-):
+def test_an_empty_comment_or_one_on_another_paragraph_is_refused(db_session, world, place, words, code):
     _meeting, version = cycle.create_frozen_minutes(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
@@ -214,14 +186,9 @@ def test_rule_unl_sending_back_voids_the_signatures_and_notifies_the_office(db_s
 
     db_session.refresh(meeting)
     assert meeting.state is MeetingState.MINUTES_DRAFTING
-    assert version.void_reason == (
-        "Kent Arvidsson skickade tillbaka texten: Namnet på insatsen är fel."
-    )
+    assert version.void_reason == ("Kent Arvidsson skickade tillbaka texten: Namnet på insatsen är fel.")
     emails = list_review_emails(db_session, "skickat tillbaka")
-    assert {email.recipient for email in emails} == {
-        world.director.person.email,
-        world.administrator.person.email,
-    }
+    assert {email.recipient for email in emails} == {world.director.person.email, world.administrator.person.email}
     assert "Skäl: Namnet på insatsen är fel." in emails[0].body
     assert [row.name for row in queries.list_sent_back(db_session)] == ["Kent Arvidsson"]
 
@@ -231,9 +198,7 @@ def test_rule_unl_earlier_signers_are_notified_of_their_voided_signature(db_sess
     for user in (world.chair, world.director):
         cycle.sign(db_session, meeting, version, user)
 
-    minutes_services.unlock_minutes(
-        db_session, actor=cycle.office(world), meeting=meeting, reason="Fel belopp i § 57."
-    )
+    minutes_services.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Fel belopp i § 57.")
 
     (email,) = list_review_emails(db_session, "gäller inte längre")
     assert email.recipient == world.chair.person.email  # the director unlocked it herself
@@ -258,9 +223,7 @@ def test_rule_unl_unlocked_or_attested_version_is_closed_for_review(db_session, 
         add_comment(db_session, world, version)
     assert refusal.value.code == "review.not_open"
 
-    _other, attested_version = cycle.create_attested_minutes(
-        db_session, world, cycle.date(2016, 12, 9)
-    )
+    _other, attested_version = cycle.create_attested_minutes(db_session, world, cycle.date(2016, 12, 9))
     with pytest.raises(DomainError) as refusal:
         send_back(db_session, attested_version, world.chair)
     assert refusal.value.code == "review.not_open"
@@ -272,9 +235,7 @@ def test_reading_is_recorded_once_per_version_with_fingerprints(db_session, worl
     for _ in range(2):
         services.record_reading(db_session, version=version, person_id=chair)
     send_back(db_session, version, world.chair)
-    paragraph = change_background(
-        db_session, world, meeting, "Tre insatser förlängs till sommaren."
-    )
+    paragraph = change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
 
     second_version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     services.record_reading(db_session, version=second_version, person_id=chair)
@@ -287,9 +248,7 @@ def test_reading_is_recorded_once_per_version_with_fingerprints(db_session, worl
     assert queries.list_sent_back(db_session) == []
 
 
-def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
-    db_session, world, clock
-):
+def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(db_session, world, clock):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     world.director.person.email = ""
@@ -311,9 +270,7 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
     assert reminded_on(11, 29) == [attester]
     assert reminded_on(12, 2) == [attester] * 2
     assert reminded_on(12, 3) == [attester] * 3
-    assert (
-        "Sista dagen var 2 december 2016." in list_review_emails(db_session, "Påminnelse")[-1].body
-    )
+    assert "Sista dagen var 2 december 2016." in list_review_emails(db_session, "Påminnelse")[-1].body
     assert "/2016-11-18/justering\n" in list_review_emails(db_session, "Påminnelse")[-1].body
     assert reminded_on(12, 8) == [attester] * 3
     assert reminded_on(12, 9) == [attester] * 4
@@ -356,19 +313,11 @@ def test_rule_att_the_database_lets_only_signers_and_the_office_comment(db_sessi
     other = create_person(db_session, "Ylva Främling")
 
     assert_database_refuses(db_session, build_comment_insert(version, other.id))
-    assert_database_refuses(
-        db_session, build_comment_insert(version, other.id, signer_id=world.chair.person_id)
-    )
+    assert_database_refuses(db_session, build_comment_insert(version, other.id, signer_id=world.chair.person_id))
     assert_database_refuses(db_session, build_comment_insert(version, other.id, signer_id=None))
-    assert_database_refuses(
-        db_session, build_comment_insert(version, world.chair.person_id, by_office=True)
-    )
-    assert_database_refuses(
-        db_session, build_comment_insert(version, world.chair.person_id, text="")
-    )
-    assert_database_refuses(
-        db_session, build_comment_insert(version, world.chair.person_id, resolved_by="Maj")
-    )
+    assert_database_refuses(db_session, build_comment_insert(version, world.chair.person_id, by_office=True))
+    assert_database_refuses(db_session, build_comment_insert(version, world.chair.person_id, text=""))
+    assert_database_refuses(db_session, build_comment_insert(version, world.chair.person_id, resolved_by="Maj"))
 
 
 def test_rule_att_the_database_lets_only_signers_mark_send_back_and_read(db_session, world):
@@ -378,20 +327,13 @@ def test_rule_att_the_database_lets_only_signers_mark_send_back_and_read(db_sess
     refusal = {"name": "Ylva", "reason": "Fel", "refused_at": now}
 
     assert_database_refuses(db_session, build_insert(ReviewMark, version, other.id, marked_at=now))
-    assert_database_refuses(
-        db_session, build_insert(ReviewMark, version, world.chair.person_id, marked_at=now)
-    )
+    assert_database_refuses(db_session, build_insert(ReviewMark, version, world.chair.person_id, marked_at=now))
     assert_database_refuses(db_session, build_insert(ReviewRefusal, version, other.id, **refusal))
     assert_database_refuses(
-        db_session,
-        build_insert(ReviewRefusal, version, world.chair.person_id, **{**refusal, "reason": ""}),
+        db_session, build_insert(ReviewRefusal, version, world.chair.person_id, **{**refusal, "reason": ""})
     )
-    assert_database_refuses(
-        db_session, build_insert(ReviewReading, version, other.id, read_at=now, fingerprints={})
-    )
-    assert_database_refuses(
-        db_session, build_insert(ReviewReminder, version, other.id, sent_on=now.date())
-    )
+    assert_database_refuses(db_session, build_insert(ReviewReading, version, other.id, read_at=now, fingerprints={}))
+    assert_database_refuses(db_session, build_insert(ReviewReminder, version, other.id, sent_on=now.date()))
 
 
 def test_rule_o4_comments_refusals_and_readings_are_immutable(db_session, world):

@@ -12,14 +12,7 @@ from app.documents.sealing import queries as sealing
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.state_machine import JobState
 from tests.integration.after_the_meeting import world
-from tests.support.signing_services import (
-    Authority,
-    RemoteService,
-    UploadService,
-    serving,
-    small_pdf,
-    write_pem,
-)
+from tests.support.signing_services import Authority, RemoteService, UploadService, serving, small_pdf, write_pem
 
 __all__ = ["world"]
 

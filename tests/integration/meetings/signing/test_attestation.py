@@ -57,16 +57,12 @@ def test_rule_att_one_signature_is_not_enough(db_session, world):
     cycle.sign(db_session, meeting, version, world.chair)
 
     stored_version = queries.find_current_version(db_session, meeting.id)
-    assert [attestation.method for attestation in stored_version.attestations] == [
-        AttestationMethod.IN_TOOL
-    ]
+    assert [attestation.method for attestation in stored_version.attestations] == [AttestationMethod.IN_TOOL]
     assert stored_version.attestations[0].sha256 == version.sha256
     assert meeting.state is MeetingState.FROZEN
 
 
-def test_rule_att_the_minutes_are_attested_when_everybody_has_signed_the_same_bytes(
-    db_session, world
-):
+def test_rule_att_the_minutes_are_attested_when_everybody_has_signed_the_same_bytes(db_session, world):
     meeting, version = cycle.create_attested_minutes(db_session, world)
 
     stored_version = queries.find_current_version(db_session, meeting.id)
@@ -167,26 +163,16 @@ def test_rule_att_attested_minutes_are_not_signed_again(db_session, world):
     assert late.value.code == "attest.done"
 
 
-def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_registered(
-    db_session, world, clock
-):
+def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_registered(db_session, world, clock):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     clock.move(days=3)
 
     attestation = sign_on_paper(
-        db_session,
-        meeting,
-        version,
-        world.chair,
-        actor=cycle.office(world),
-        attested_on=date(2016, 11, 22),
+        db_session, meeting, version, world.chair, actor=cycle.office(world), attested_on=date(2016, 11, 22)
     )
     db_session.flush()
 
-    assert (attestation.method, attestation.attested_on) == (
-        AttestationMethod.ON_PAPER,
-        date(2016, 11, 22),
-    )
+    assert (attestation.method, attestation.attested_on) == (AttestationMethod.ON_PAPER, date(2016, 11, 22))
     assert attestation.registered_by == "Maj Lindell"
     scan_id = queries.find_current_version(db_session, meeting.id).attestations[0].scan_id
     from app.documents.files.queries import get_file_version
@@ -199,15 +185,9 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
 
 
 @pytest.mark.parametrize(
-    ("day", "code"),
-    [
-        (date(2016, 11, 20), "attest.before_freezing"),
-        (date(2016, 11, 25), "attest.in_future"),
-    ],
+    ("day", "code"), [(date(2016, 11, 20), "attest.before_freezing"), (date(2016, 11, 25), "attest.in_future")]
 )
-def test_rule_att_the_day_on_paper_is_not_before_the_freezing_nor_in_the_future(
-    db_session, world, clock, day, code
-):
+def test_rule_att_the_day_on_paper_is_not_before_the_freezing_nor_in_the_future(db_session, world, clock, day, code):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     clock.move(days=3)
 
@@ -240,17 +220,11 @@ def test_attested_version_summary_lists_paragraphs_date_and_signers(db_session, 
     summary = services.build_attested_minutes(db_session, version)
 
     assert (summary.paragraphs, summary.attested_on) == ("§§ 1–8", date(2016, 11, 21))
-    assert summary.signers == (
-        "Bo Almqvist, ordförande",
-        "Maj Lindell, sekreterare",
-        "Kent Arvidsson, justerare",
-    )
+    assert summary.signers == ("Bo Almqvist, ordförande", "Maj Lindell, sekreterare", "Kent Arvidsson, justerare")
 
 
 @pytest.mark.both_databases
-def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
-    app, db_session, world
-):
+def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(app, db_session, world):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.director)
     last = [build_actor(world.chair), build_actor(world.board_users[2])]
@@ -322,31 +296,22 @@ def build_signature_insert(version, person_id, **values):
 
 
 @pytest.mark.both_databases
-def test_rule_att_the_database_refuses_a_second_signature_strangers_and_other_bytes(
-    db_session, world
-):
+def test_rule_att_the_database_refuses_a_second_signature_strangers_and_other_bytes(db_session, world):
     _, version = cycle.create_frozen_minutes(db_session, world)
     chair, stranger = world.chair.person_id, world.vice_chair.person_id
     db_session.execute(build_signature_insert(version, chair))
 
     assert is_refused(db_session, build_signature_insert(version, chair))
     assert is_refused(db_session, build_signature_insert(version, stranger))
+    assert is_refused(db_session, build_signature_insert(version, world.director.person_id, sha256="0" * 64))
     assert is_refused(
-        db_session, build_signature_insert(version, world.director.person_id, sha256="0" * 64)
-    )
-    assert is_refused(
-        db_session,
-        build_signature_insert(
-            version, world.director.person_id, method=AttestationMethod.ON_PAPER
-        ),
+        db_session, build_signature_insert(version, world.director.person_id, method=AttestationMethod.ON_PAPER)
     )
     assert not is_refused(db_session, build_signature_insert(version, world.director.person_id))
 
 
 @pytest.mark.both_databases
-def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versions(
-    db_session, world
-):
+def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versions(db_session, world):
     meeting, version = cycle.create_attested_minutes(db_session, world)
     services.make_extract(db_session, actor=None, meeting=meeting, numbers=[1])
     db_session.flush()

@@ -28,9 +28,7 @@ def get_current_version(session, meeting):
     return queries.find_current_version(session, meeting.id)
 
 
-def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(
-    db_session, world, as_user
-):
+def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     office = as_user(world.director)
 
@@ -49,30 +47,21 @@ def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     writing.save_paragraph(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=fifth.id,
-        version=fifth.version,
-        heading=fifth.heading,
+        db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, version=fifth.version, heading=fifth.heading
     )
     office = as_user(world.director)
 
     page = office.get(f"{DAY}/las")
     links = {a.get("href").split("#")[0]: "".join(a.itertext()) for a in page.tree.iter("a")}
 
-    assert links[f"{DAY}/protokoll/skriv?oppen=5"] == (
-        "§ 5: beslutet saknas. Skriv minst en att-sats."
-    )
+    assert links[f"{DAY}/protokoll/skriv?oppen=5"] == ("§ 5: beslutet saknas. Skriv minst en att-sats.")
     assert "Lås protokollet och numrera" not in page.words
     refused = office.post(f"{DAY}/las", data={"version": "whatever"})
     assert refused.status_code == 422
     assert "§ 5: beslutet saknas." in refused.words
 
 
-def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(
-    db_session, world, as_user
-):
+def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(db_session, world, as_user):
     meeting = cycle.create_summoned_meeting(db_session, world)
     open_meeting(db_session, actor=None, meeting=meeting)
 
@@ -85,20 +74,13 @@ def test_the_checklist_of_an_open_meeting_leads_to_duties_and_attendance(
     assert as_user(world.director).get(f"{DAY}/narvaro/uppdrag").status_code == 200
 
 
-def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(
-    db_session, world, as_user
-):
+def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     office = as_user(world.director)
     form = office.get(f"{DAY}/las").form()
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=first.id,
-        version=first.version,
-        heading="En annan rubrik",
+        db_session, actor=None, meeting=meeting, paragraph_id=first.id, version=first.version, heading="En annan rubrik"
     )
 
     refused = office.post(f"{DAY}/las", data=form)
@@ -109,16 +91,12 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(
     assert again.status_code == 303
 
 
-def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
-    db_session, world, as_user, clock
-):
+def test_a_signer_finds_the_task_reads_and_signs_with_the_password(db_session, world, as_user, clock):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     signer = as_user(world.board_users[2])
     actor = cycle.Actor(world.board_users[2].id, world.board_users[2].person_id, "Kent Arvidsson")
     with signer.application.test_request_context():
-        signer_tasks = [
-            t for task_list in tasks(db_session, actor, date(2016, 11, 21)) for t in task_list
-        ]
+        signer_tasks = [t for task_list in tasks(db_session, actor, date(2016, 11, 21)) for t in task_list]
 
     page_without_totp = signer.get(f"{DAY}/justering")
     enrol(db_session, world.board_users[2])
@@ -128,18 +106,11 @@ def test_a_signer_finds_the_task_reads_and_signs_with_the_password(
     response = signer.post(f"{DAY}/justering", data=form)
 
     assert set(page_without_totp.form(f"{DAY}/justering/forsta")) >= {"code", "sha256"}
-    assert "Förlängning av tre insatser" in page_without_totp.words, (
-        "the minutes are read where they are signed"
-    )
+    assert "Förlängning av tre insatser" in page_without_totp.words, "the minutes are read where they are signed"
     assert "Det är inte en avancerad elektronisk underskrift av dig som person." in page.words
 
     assert [(t.text, t.href, t.due, t.mine) for t in signer_tasks] == [
-        (
-            "Justera protokollet från den 18 november 2016",
-            f"{DAY}/justering",
-            date(2016, 12, 2),
-            True,
-        )
+        ("Justera protokollet från den 18 november 2016", f"{DAY}/justering", date(2016, 12, 2), True)
     ]
     assert form["sha256"] == version.sha256
     assert wrong.status_code == 422
@@ -176,9 +147,7 @@ def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, w
     assert f"{DAY}/justering" in list_meeting_links(signer.get(DAY))
     page = signer.get(f"{DAY}/justering")
     opened = {link: signer.get(link).status_code for link in list_meeting_links(page)}
-    done = signer.post(
-        f"{DAY}/justering", data=page.form() | build_signing_credentials(db_session, user, PASSWORD)
-    )
+    done = signer.post(f"{DAY}/justering", data=page.form() | build_signing_credentials(db_session, user, PASSWORD))
 
     assert opened
     assert set(opened.values()) <= {200, 303}
@@ -211,12 +180,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
-        db_session,
-        actor=None,
-        meeting=meeting,
-        paragraph_id=first.id,
-        version=first.version,
-        heading="En annan rubrik",
+        db_session, actor=None, meeting=meeting, paragraph_id=first.id, version=first.version, heading="En annan rubrik"
     )
     freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
@@ -249,16 +213,11 @@ def test_rule_k7_the_page_says_when_the_time_is_out(db_session, world, as_user, 
     assert "Tiden har gått ut" in late
 
 
-def test_the_office_registers_a_signature_on_paper_and_the_scan_can_be_read(
-    db_session, world, as_user
-):
+def test_the_office_registers_a_signature_on_paper_and_the_scan_can_be_read(db_session, world, as_user):
     cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
-    form |= {
-        "papper-person_ids": str(world.chair.person_id),
-        "papper-file": (BytesIO(PDF), "Sida 1, åäö.pdf"),
-    }
+    form |= {"papper-person_ids": str(world.chair.person_id), "papper-file": (BytesIO(PDF), "Sida 1, åäö.pdf")}
 
     done = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
 
@@ -281,13 +240,9 @@ def test_invalid_paper_signature_shows_a_field_error(db_session, world, as_user)
         "papper-file": (BytesIO(b"inget"), "sida.pdf"),
     }
 
-    wrong_day = office.post(
-        f"{DAY}/justering/papper", data=form, content_type="multipart/form-data"
-    )
+    wrong_day = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
     form |= {"papper-attested_on": "2016-11-21", "papper-file": (BytesIO(b"inget"), "sida.pdf")}
-    wrong_file = office.post(
-        f"{DAY}/justering/papper", data=form, content_type="multipart/form-data"
-    )
+    wrong_file = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
 
     assert wrong_day.status_code == wrong_file.status_code == 422
     assert "Datumet 2016-11-31 finns inte." in wrong_day.words
@@ -355,9 +310,7 @@ def test_the_page_shows_the_frozen_text_whatever_is_written_afterwards(db_sessio
     assert "Nynamn" not in page.words
 
 
-def test_the_meetings_page_says_what_waits_and_links_to_the_minutes(
-    db_session, world, as_user, clock
-):
+def test_the_meetings_page_says_what_waits_and_links_to_the_minutes(db_session, world, as_user, clock):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
 
@@ -374,12 +327,8 @@ def test_the_meetings_page_says_what_waits_and_links_to_the_minutes(
     assert not any(a.get("href") == f"{DAY}/justering" for a in auditor.tree.iter("a"))
 
 
-@pytest.mark.parametrize(
-    ("path", "budget"), [("/protokoll", 11), ("/justering", 19), ("/las", 28), ("", 13)]
-)
-def test_pages_stay_within_their_statement_budgets(
-    db_session, world, as_user, counting, path, budget
-):
+@pytest.mark.parametrize(("path", "budget"), [("/protokoll", 11), ("/justering", 19), ("/las", 28), ("", 13)])
+def test_pages_stay_within_their_statement_budgets(db_session, world, as_user, counting, path, budget):
     if path == "/las":
         cycle.create_closed_meeting(db_session, world)
     else:

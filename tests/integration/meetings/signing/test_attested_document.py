@@ -61,9 +61,7 @@ def test_sealed_pdf_is_requested_once(db_session, world):
     assert db_session.scalar(select(func.count(AttestedDocument.id))) == 1
 
 
-def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_signed(
-    db_session, world
-):
+def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_signed(db_session, world):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     cycle.sign(db_session, meeting, version, world.chair)
     row = {"minutes_version_id": version.id, "file_version_id": version.file_version_id}
@@ -75,9 +73,7 @@ def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_
     assert find_attested_document(db_session, version.id) is None
 
 
-def test_the_register_hands_out_the_minutes_with_the_signatures_in(
-    client, sign_in, db_session, world
-):
+def test_the_register_hands_out_the_minutes_with_the_signatures_in(client, sign_in, db_session, world):
     meeting, version = cycle.create_attested_minutes(db_session, world)
     attested_file = find_attested_document(db_session, version.id)
     sign_in(client, world.director)

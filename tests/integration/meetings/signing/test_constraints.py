@@ -71,11 +71,7 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
     meeting = cycle.create_closed_meeting(db_session, world)
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     recused = world.vice_chair
-    row = next(
-        p
-        for p in cycle.load_minutes_facts(db_session, meeting).attendees
-        if p.person_id == recused.person_id
-    )
+    row = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.person_id == recused.person_id)
     changes.recuse(
         db_session,
         actor=cycle.office(world),
@@ -85,9 +81,7 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         to_paragraph_id=paragraph.id,
         ground_kind=RecusalGround.PARTY,
     )
-    freezing.declare_immediate(
-        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
-    )
+    freezing.declare_immediate(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
     version = freezing.freeze_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
@@ -106,9 +100,7 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         {"sha256": "0" * 64},
     ],
 )
-def test_rule_att_signature_needs_evidence_assurance_and_the_right_digest(
-    db_session, world, values
-):
+def test_rule_att_signature_needs_evidence_assurance_and_the_right_digest(db_session, world, values):
     _, version = cycle.create_frozen_minutes(db_session, world)
     assert is_refused(db_session, build_signature_insert(version, world.chair.person_id, **values))
 
@@ -145,9 +137,7 @@ def test_only_one_open_request_per_person_and_one_for_all_signers(db_session, wo
     assert is_refused(db_session, build_request_insert(version, **chair, reference="c"))
     assert is_refused(db_session, build_request_insert(version, **for_all, reference="d"))
     closed = {"state": SigningState.CANCELLED, "finished_at": kernel_clock.now()}
-    assert not is_refused(
-        db_session, build_request_insert(version, **chair, **closed, reference="e")
-    )
+    assert not is_refused(db_session, build_request_insert(version, **chair, **closed, reference="e"))
     director = {"person_id": world.director.person_id}
     assert is_refused(db_session, build_request_insert(version, **director, reference="a"))
 

@@ -16,11 +16,7 @@ from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import Attestation
 from app.meetings.signing.domain import Order, SigningState, ToSign, Unreadable
 from app.meetings.signing.services import cms, outside
-from app.meetings.signing.services.methods import (
-    ServiceDown,
-    UploadSigningClient,
-    get_signing_config,
-)
+from app.meetings.signing.services.methods import ServiceDown, UploadSigningClient, get_signing_config
 from tests.factories import asked, cycle
 from tests.integration.meetings.signing.test_upload import NAMES, request_signatures, run_worker
 from tests.support.signing_services import create_detached_signature, small_pdf, write_pem
@@ -43,14 +39,10 @@ def test_two_people_sign_at_the_service_at_the_same_time_and_neither_closes_the_
     assert (first.state, second.state) == (SigningState.CANCELLED, SigningState.WAITING)
 
 
-def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
-    db_session, world, remote
-):
+def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(db_session, world, remote):
     _, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = asked.create_digest_request(db_session, version, world.chair)
-    form = outside.build_remote_form(
-        db_session, signing_request, return_to="https://klubba.example/x"
-    ).form
+    form = outside.build_remote_form(db_session, signing_request, return_to="https://klubba.example/x").form
     proof = minutes_services.Proof(AttestationMethod.IN_TOOL, kernel_clock.today(), "password_totp")
     minutes_services.sign_version(
         db_session,
@@ -62,17 +54,13 @@ def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
     )
 
     answer = remote.answer(form, kernel_clock.now())
-    late = outside.handle_remote_response(
-        db_session, reference=signing_request.reference, response=answer
-    )
+    late = outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer)
 
     assert late.state is SigningState.FAILED
     assert db_session.scalar(select(func.count(Attestation.id))) == 1
 
 
-def test_unexpected_error_is_recorded_and_retried(
-    db_session, world, upload, printed, clock, offering, tmp_path
-):
+def test_unexpected_error_is_recorded_and_retried(db_session, world, upload, printed, clock, offering, tmp_path):
     _, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = request_signatures(db_session, version)
     printed(version)
@@ -103,18 +91,13 @@ def test_signing_link_that_is_not_a_web_url_is_refused(db_session, world, upload
     assert "går inte att läsa" in signing_request.failed_because
 
 
-def test_a_signed_file_that_is_damaged_after_its_beginning_is_refused(
-    db_session, world, upload, printed, clock
-):
+def test_a_signed_file_that_is_damaged_after_its_beginning_is_refused(db_session, world, upload, printed, clock):
     _, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = request_signatures(db_session, version)
     printed(version)
     run_worker(db_session, clock, signing_request)
     remote_document = upload.documents[signing_request.reference]
-    remote_document["signed"], remote_document["status"] = (
-        small_pdf() + b"\nstartxref\n99999999\n%%EOF\n",
-        "signed",
-    )
+    remote_document["signed"], remote_document["status"] = (small_pdf() + b"\nstartxref\n99999999\n%%EOF\n", "signed")
 
     run_worker(db_session, clock, signing_request)
 
@@ -150,15 +133,7 @@ def test_private_keys_in_the_trust_file_are_ignored(tmp_path, world, people_auth
     key, _ = write_pem(tmp_path, "Någon", people_authority)
     (tmp_path / "trust.pem").write_bytes(key.read_bytes() + people_authority.pem())
 
-    signature = create_detached_signature(
-        people_authority.signer("Bo Almqvist"), hashlib.sha256(b"x").digest()
-    )
-    verification = cms.check_detached(
-        b"x", signature, trust=tmp_path / "trust.pem", moment=kernel_clock.now()
-    )
+    signature = create_detached_signature(people_authority.signer("Bo Almqvist"), hashlib.sha256(b"x").digest())
+    verification = cms.check_detached(b"x", signature, trust=tmp_path / "trust.pem", moment=kernel_clock.now())
 
-    assert (verification.trusted, verification.whole, verification.name) == (
-        True,
-        True,
-        "Bo Almqvist",
-    )
+    assert (verification.trusted, verification.whole, verification.name) == (True, True, "Bo Almqvist")

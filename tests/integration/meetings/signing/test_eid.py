@@ -56,9 +56,7 @@ def confirm_without_signing(provider, browser):
 
 
 @pytest.mark.both_databases
-def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
-    provider, chair, db_session, version, clock
-):
+def test_the_chair_signs_and_the_evidence_holds_without_the_provider(provider, chair, db_session, version, clock):
     page = provider.visit(chair, PAGE, read_form(chair))
 
     (signature,) = list_signatures(db_session)
@@ -149,9 +147,7 @@ def test_a_cancelled_signature_gives_its_reason_once_where_the_focus_is(provider
     assert (page.words.count("avbröts"), "Försök igen" in page.words) == (1, False)
 
 
-def test_minutes_refrozen_during_confirmation_are_not_signed(
-    provider, chair, db_session, world, version, clock
-):
+def test_minutes_refrozen_during_confirmation_are_not_signed(provider, chair, db_session, world, version, clock):
     form = confirm_without_signing(provider, chair)
     office = {"actor": cycle.office(world), "meeting": version.meeting}
     freezing.unlock_minutes(db_session, reason="Fel namn", **office)
@@ -188,9 +184,7 @@ def test_confirmation_is_personal_single_use_and_expires_in_ten_minutes(
     refuse(world.chair, second, "other_person")
 
 
-def test_an_outside_login_is_not_taken_for_a_fresh_password(
-    provider, version, db_session, world, client
-):
+def test_an_outside_login_is_not_taken_for_a_fresh_password(provider, version, db_session, world, client):
     bind(db_session, world.chair, "a", "kommun")
     provider.visit(client, "/logga-in/extern/kommun", claims={"oid": "a"})
     assert "password" in client.get(PAGE).form(f"{PAGE}/forsta")

@@ -53,9 +53,7 @@ def choose_password(client, link, password=PASSWORD):
 
 def sign(client, page, **changes):
     secret = page.tree.find(".//p[@class='secret-key']/code").text.replace(" ", "")
-    data = page.form(f"{PAGE}/forsta") | {
-        "code": compute_totp_code(secret, compute_totp_counter(now()))
-    }
+    data = page.form(f"{PAGE}/forsta") | {"code": compute_totp_code(secret, compute_totp_counter(now()))}
     return client.post(f"{PAGE}/forsta", data=data | changes)
 
 
@@ -65,9 +63,7 @@ def get_signature(db_session, person_id):
     return version.signature_of(person_id)
 
 
-def test_three_pages_and_one_password_lead_from_the_email_to_a_signature(
-    db_session, client, chair_id, newest_link
-):
+def test_three_pages_and_one_password_lead_from_the_email_to_a_signature(db_session, client, chair_id, newest_link):
     link = newest_link(chair_id)
 
     pages = [client.get(link)]
@@ -81,9 +77,7 @@ def test_three_pages_and_one_password_lead_from_the_email_to_a_signature(
     assert get_signature(db_session, chair_id).assurance == "login_totp"
 
 
-def test_the_link_and_a_password_sign_nothing_without_the_right_code(
-    db_session, client, chair_id, newest_link
-):
+def test_the_link_and_a_password_sign_nothing_without_the_right_code(db_session, client, chair_id, newest_link):
     page = choose_password(client, newest_link(chair_id))
 
     refused = sign(client, page, code="abcdef")

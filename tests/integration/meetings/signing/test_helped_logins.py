@@ -9,9 +9,7 @@ from tests.support.second_factor import build_signing_credentials, enrol
 DAY = "/sammantraden/2016-11-18"
 
 
-def test_signature_notes_recent_login_changes_made_by_the_office(
-    db_session, world, as_user, outbox, clock
-):
+def test_signature_notes_recent_login_changes_made_by_the_office(db_session, world, as_user, outbox, clock):
     cycle.create_frozen_minutes(db_session, world)
     chair, person_url = world.chair, f"/forbundet/personer/{world.chair.person_id}"
     enrol(db_session, chair)
@@ -26,9 +24,7 @@ def test_signature_notes_recent_login_changes_made_by_the_office(
     office = as_user(world.director)
     invited = office.post(f"{person_url}/bjud-in", data={"email": "annan@norrsele.example"})
 
-    notice = next(
-        email for email in outbox() if email.recipient == old_email and director_name in email.body
-    )
+    notice = next(email for email in outbox() if email.recipient == old_email and director_name in email.body)
     assert "annan@norrsele.example" in notice.body
     assert "http" not in notice.body
     assert invited.status_code in {200, 303}
@@ -36,10 +32,7 @@ def test_signature_notes_recent_login_changes_made_by_the_office(
     signer = as_user(chair)
     enrol(db_session, chair)
     page = signer.get(f"{DAY}/justering")
-    signer.post(
-        f"{DAY}/justering",
-        data=page.form() | build_signing_credentials(db_session, chair, PASSWORD),
-    )
+    signer.post(f"{DAY}/justering", data=page.form() | build_signing_credentials(db_session, chair, PASSWORD))
 
     signed = as_user(world.board_users[2]).get(f"{DAY}/justering").words
     assert (
@@ -50,9 +43,7 @@ def test_signature_notes_recent_login_changes_made_by_the_office(
     assert name in signed
 
 
-def test_a_signature_says_nothing_of_what_was_done_more_than_a_year_ago(
-    db_session, world, as_user, clock
-):
+def test_a_signature_says_nothing_of_what_was_done_more_than_a_year_ago(db_session, world, as_user, clock):
     register = f"/forbundet/personer/{world.chair.person_id}"
     clock.stop("2015-11-20 09:00")
     as_user(world.director).post(f"{register}/bjud-in", data={"email": world.chair.email})
@@ -61,9 +52,7 @@ def test_a_signature_says_nothing_of_what_was_done_more_than_a_year_ago(
     signer = as_user(world.chair)
     enrol(db_session, world.chair)
 
-    form = signer.get(f"{DAY}/justering").form() | build_signing_credentials(
-        db_session, world.chair, PASSWORD
-    )
+    form = signer.get(f"{DAY}/justering").form() | build_signing_credentials(db_session, world.chair, PASSWORD)
     signer.post(f"{DAY}/justering", data=form)
 
     assert "skickades" not in signer.get(f"{DAY}/justering").words

@@ -28,10 +28,7 @@ def test_rule_imm_a_signer_signs_the_paragraph_on_its_own_page(db_session, world
 
     assert page.heading.startswith("Justering av § ")
     assert "Lås upp" not in page.words
-    assert (response.status_code, response.location) == (
-        303,
-        f"{url.replace('justering/', '')}/omedelbar",
-    )
+    assert (response.status_code, response.location) == (303, f"{url.replace('justering/', '')}/omedelbar")
     assert "1 av 3 har justerat paragrafen." in signer.get(url).words
 
 
@@ -49,12 +46,9 @@ def test_rule_imm_the_signed_paragraph_has_a_document_of_its_own(db_session, wor
 
 
 @pytest.mark.parametrize(
-    ("who", "status"),
-    [("director", 200), ("chair", 200), ("member", 200), ("auditor", 403), ("group", 403)],
+    ("who", "status"), [("director", 200), ("chair", 200), ("member", 200), ("auditor", 403), ("group", 403)]
 )
-def test_rule_o5_only_board_and_signers_read_it_before_all_have_signed(
-    db_session, world, as_user, who, status
-):
+def test_rule_o5_only_board_and_signers_read_it_before_all_have_signed(db_session, world, as_user, who, status):
     _, version = immediately.create_frozen_paragraph(db_session, world)
     users = {
         "director": world.director,

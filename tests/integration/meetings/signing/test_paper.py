@@ -60,9 +60,7 @@ def test_rule_att_nothing_is_registered_if_a_chosen_person_is_not_a_signer(db_se
     assert minutes.find_current_version(db_session, meeting.id).attestations == []
 
 
-def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
-    db_session, world, as_user
-):
+def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(db_session, world, as_user):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     page = office.get(f"{DAY}/justering")
@@ -71,9 +69,7 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     form = office.get(f"{DAY}/justering").form(f"{DAY}/justering/papper")
     people = [str(user.person_id) for user in cycle.signers(world)[:2]]
     form |= {"papper-person_ids": people, "papper-file": (BytesIO(PDF), "sidor.pdf")}
-    paper_response = office.post(
-        f"{DAY}/justering/papper", data=form, content_type="multipart/form-data"
-    )
+    paper_response = office.post(f"{DAY}/justering/papper", data=form, content_type="multipart/form-data")
 
     assert pdf_response.location == f"{DAY}/justering#papper"
     export = sealing.find_export(db_session, version.file_version_id, sealed=False)
@@ -88,9 +84,7 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     assert len(minutes.find_current_version(db_session, meeting.id).attestations) == 2
 
 
-def test_last_paper_signatures_need_confirmation_and_a_wrong_scan_is_replaceable(
-    db_session, world, as_user
-):
+def test_last_paper_signatures_need_confirmation_and_a_wrong_scan_is_replaceable(db_session, world, as_user):
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     page = f"{DAY}/justering"
@@ -115,9 +109,7 @@ def test_last_paper_signatures_need_confirmation_and_a_wrong_scan_is_replaceable
     response = office.post(f"{scan}/byt", data=form, content_type="multipart/form-data")
 
     assert response.status_code == 303
-    assert [office.get(f"{page}/underskrift/{person_id}").data for person_id in people] == [
-        right
-    ] * 3
+    assert [office.get(f"{page}/underskrift/{person_id}").data for person_id in people] == [right] * 3
     assert office.get(f"{scan}?fil=1").data == PDF
     assert "fel.pdf" in office.get(f"{scan}/byt").words
     assert "Fel fil valdes." in office.get(f"{DAY}/handelser").words
@@ -146,9 +138,7 @@ def test_replacing_a_scan_needs_a_reason_and_an_existing_scan(db_session, world)
         services.replace_scan(db_session, reason="Fel sida", **scan)
 
 
-def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
-    db_session, world, office, clock
-):
+def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(db_session, world, office, clock):
     create_member_boards(db_session, world)
     meeting = cycle.create_summoned_meeting(db_session, world)
     cycle.open_with_duties(db_session, world, meeting)
@@ -170,10 +160,7 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     notices = press(signing, f"{DAY}/justering/papper", **scan)
     press(notices, f"{DAY}/anslag/alla")
 
-    assert [page.request.path for page in (signing, notices)] == [
-        f"{DAY}/justering",
-        f"{DAY}/anslag",
-    ]
+    assert [page.request.path for page in (signing, notices)] == [f"{DAY}/justering", f"{DAY}/anslag"]
     db_session.expire_all()
     version = minutes.find_current_version(db_session, meeting.id)
     assert version.data["plats_och_tid"].endswith("14.00")
@@ -181,6 +168,4 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     postings = notice_queries.list_postings_about(db_session, meeting.id)
     by_members = [row for row in postings if not row.notice_board.digital]
     assert len(by_members) > 1
-    assert {row.proof.data["overklagande_sista_dag"] for row in by_members} == {
-        by_members[0].last_day.isoformat()
-    }
+    assert {row.proof.data["overklagande_sista_dag"] for row in by_members} == {by_members[0].last_day.isoformat()}

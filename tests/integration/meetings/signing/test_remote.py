@@ -41,9 +41,7 @@ def count_attestations(session):
     return session.scalar(select(func.count(Attestation.id)))
 
 
-def test_the_service_is_sent_the_digest_and_the_name_signed_by_us_and_never_the_document(
-    pending, tmp_path
-):
+def test_the_service_is_sent_the_digest_and_the_name_signed_by_us_and_never_the_document(pending, tmp_path):
     _, version, signing_request, form = pending
 
     content = b64decode(form["request"])
@@ -65,23 +63,14 @@ def test_rule_att_a_signature_over_the_digest_is_kept_with_its_file(db_session, 
     meeting, version, signing_request, form = pending
 
     answer = remote.answer(form, kernel_clock.now())
-    done = outside.handle_remote_response(
-        db_session, reference=signing_request.reference, response=answer
-    )
-    again = outside.handle_remote_response(
-        db_session, reference=signing_request.reference, response=answer
-    )
+    done = outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer)
+    again = outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer)
 
     assert (done.state, again.state) == (SigningState.DONE, SigningState.DONE)
     [attestation] = minutes.find_current_version(db_session, meeting.id).attestations
     assert (attestation.method, attestation.sha256) == (AttestationMethod.REMOTE, version.sha256)
-    assert (attestation.assurance, attestation.evidence_id) == (
-        "certificate",
-        signing_request.evidence_id,
-    )
-    evidence = file_services.read_content(
-        files.get_file_version(db_session, attestation.evidence_id)
-    )
+    assert (attestation.assurance, attestation.evidence_id) == ("certificate", signing_request.evidence_id)
+    evidence = file_services.read_content(files.get_file_version(db_session, attestation.evidence_id))
     assert cms.signed_digest(evidence) == version.sha256
 
 
@@ -89,16 +78,14 @@ def test_several_given_names_in_the_certificate_are_the_same_person(db_session, 
     _, _, signing_request, form = pending
     answer = remote.answer(form, kernel_clock.now(), name="Bo Erik Almqvist")
 
-    assert outside.handle_remote_response(
-        db_session, reference=signing_request.reference, response=answer
-    ).state is (SigningState.DONE)
+    assert outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer).state is (
+        SigningState.DONE
+    )
 
 
 def submit_refused_answer(session, pending_signing, answer):
     _, _, signing_request, _ = pending_signing
-    answered = outside.handle_remote_response(
-        session, reference=signing_request.reference, response=answer
-    )
+    answered = outside.handle_remote_response(session, reference=signing_request.reference, response=answer)
     assert answered.state is SigningState.FAILED
     assert count_attestations(session) == 0
     return answered.failed_because
@@ -113,17 +100,13 @@ def test_rule_att_another_persons_signature_is_refused(db_session, remote, pendi
 
 def test_rule_att_a_signature_over_other_bytes_is_refused(db_session, remote, pending):
     answer = remote.answer(pending[3], kernel_clock.now(), sign_digest="ab" * 32)
-    assert "gäller en annan fil än protokollet" in submit_refused_answer(
-        db_session, pending, answer
-    )
+    assert "gäller en annan fil än protokollet" in submit_refused_answer(db_session, pending, answer)
 
 
 def test_an_answer_about_another_digest_is_refused(db_session, remote, pending):
     other = {"algorithm": "SHA-256", "value": "ab" * 32}
     answer = remote.answer(pending[3], kernel_clock.now(), digest=other)
-    assert "gäller en annan fil än protokollet" in submit_refused_answer(
-        db_session, pending, answer
-    )
+    assert "gäller en annan fil än protokollet" in submit_refused_answer(db_session, pending, answer)
 
 
 def test_an_answer_to_another_request_is_refused(db_session, remote, pending):
@@ -140,9 +123,7 @@ def test_an_issuer_that_nobody_trusts_is_refused(db_session, remote, pending):
 def test_a_certificate_that_has_run_out_is_refused(db_session, remote, pending):
     old = remote.people.signer("Bo Almqvist", until=datetime(2016, 1, 1, tzinfo=UTC))
     answer = remote.answer(pending[3], kernel_clock.now(), signer=old)
-    assert "gällde inte när underskriften gjordes" in submit_refused_answer(
-        db_session, pending, answer
-    )
+    assert "gällde inte när underskriften gjordes" in submit_refused_answer(db_session, pending, answer)
 
 
 def test_an_answer_that_somebody_else_has_made_is_refused(db_session, remote, pending):
@@ -166,9 +147,7 @@ def test_an_old_answer_is_refused(db_session, remote, pending, minutes):
 
 def test_cancellation_at_the_service_is_reported_with_its_reason(db_session, remote, pending):
     answer = remote.answer(pending[3], kernel_clock.now(), status="cancelled", message="Avbrutet.")
-    assert "avbröts hos Provtjänsten: Avbrutet." in submit_refused_answer(
-        db_session, pending, answer
-    )
+    assert "avbröts hos Provtjänsten: Avbrutet." in submit_refused_answer(db_session, pending, answer)
 
 
 @pytest.mark.parametrize("field", ["response", "signature"])
@@ -188,16 +167,12 @@ def test_answer_with_an_unknown_reference_is_not_found(db_session, world, remote
         outside.handle_remote_response(db_session, reference="påhittat", response={})
 
 
-def test_rule_unl_unlocking_cancels_the_request_and_a_late_answer_signs_nothing(
-    db_session, remote, pending
-):
+def test_rule_unl_unlocking_cancels_the_request_and_a_late_answer_signs_nothing(db_session, remote, pending):
     meeting, _, signing_request, form = pending
     minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
 
     late = outside.handle_remote_response(
-        db_session,
-        reference=signing_request.reference,
-        response=remote.answer(form, kernel_clock.now()),
+        db_session, reference=signing_request.reference, response=remote.answer(form, kernel_clock.now())
     )
 
     assert late.state is SigningState.CANCELLED
@@ -224,9 +199,7 @@ def test_request_is_refused_when_the_service_is_no_longer_configured(db_session,
     assert off.value.code == "signing.not_offered"
 
 
-def test_a_signer_goes_to_the_service_and_comes_back_with_a_signature(
-    db_session, world, as_user, remote, new_client
-):
+def test_a_signer_goes_to_the_service_and_comes_back_with_a_signature(db_session, world, as_user, remote, new_client):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = begun.create_digest_request(db_session, version, world.chair)
     signer = as_user(world.chair)
@@ -242,9 +215,7 @@ def test_a_signer_goes_to_the_service_and_comes_back_with_a_signature(
     callback = new_client().post(f"/sammantraden/underskrift/svar/{reference}", data=answer)
 
     assert "Protokollet lämnar inte Klubba." in page.words
-    assert (
-        "form-action 'self' https://prov.example" in handoff_page.headers["Content-Security-Policy"]
-    )
+    assert "form-action 'self' https://prov.example" in handoff_page.headers["Content-Security-Policy"]
     assert (callback.status_code, callback.location) == (303, f"{DAY}/justering")
     after = signer.get(f"{DAY}/justering")
     assert "Undertecknat hos en e-underskriftstjänst 2016-11-21" in after.words

@@ -64,14 +64,10 @@ def test_rule_att_a_signed_pdf_is_compared_read_and_registered(sent, world, as_u
     assert unread.status_code == 422
     assert "Läs filen och kryssa i rutan." in unread.words
     assert office.post(uploaded.location, data=form | {"checked": "y"}).status_code == 303
-    assert {attestation.method for attestation in version.attestations} == {
-        AttestationMethod.UPLOADED
-    }
+    assert {attestation.method for attestation in version.attestations} == {AttestationMethod.UPLOADED}
     assert meeting.state.value == "attested"
     after = office.get(PAGE)
-    assert (
-        "Undertecknat hos en extern e-underskriftstjänst 2016-11-21, registrerat av" in after.words
-    )
+    assert "Undertecknat hos en extern e-underskriftstjänst 2016-11-21, registrerat av" in after.words
     assert uploaded.location in [link.get("href") for link in after.tree.iter("a")]
     reader = as_user(world.chair)
     assert "Registrera underskrifterna" not in reader.get(uploaded.location).words
@@ -97,18 +93,14 @@ def test_a_file_that_is_not_the_frozen_one_is_refused_with_its_pages(sent, conte
     assert version.attestations == []
 
 
-def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(
-    db_session, world, sent, as_user
-):
+def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(db_session, world, sent, as_user):
     _, version, office = sent
     png = b"\x89PNG\r\n\x1a\n" + b"\x00" * 24
     assert "Välj den PDF som ni fick tillbaka" in upload_signed_pdf(office, png, "bild.png").words
     meeting = cycle.create_frozen_minutes(db_session, world, held_on=cycle.HELD.replace(day=11))[0]
     form = {"undertecknad-file": (BytesIO(small_pdf()), "a.pdf")}
     early = office.post(
-        f"/sammantraden/{meeting.held_on}/justering/undertecknad",
-        data=form,
-        content_type="multipart/form-data",
+        f"/sammantraden/{meeting.held_on}/justering/undertecknad", data=form, content_type="multipart/form-data"
     )
     assert "Skapa först den PDF som skickas" in early.words
     assert version.attestations == []
@@ -116,9 +108,7 @@ def test_a_picture_is_no_signed_pdf_and_without_a_pdf_nothing_can_be_compared(
 
 def test_only_chosen_signers_are_registered_and_other_files_are_not_found(db_session, world, sent):
     _, version, office = sent
-    uploaded = upload_signed_pdf(
-        office, build_returned_pdf("Protokoll", "Undertecknat av Bo Almqvist")
-    )
+    uploaded = upload_signed_pdf(office, build_returned_pdf("Protokoll", "Undertecknat av Bo Almqvist"))
     form = office.get(uploaded.location).form() | {"checked": "y"}
 
     assert form["person_ids"] == str(world.chair.person_id)
@@ -133,9 +123,7 @@ def test_only_chosen_signers_are_registered_and_other_files_are_not_found(db_ses
             sha256=version.sha256,
         )
     assert office.post(uploaded.location, data=form).status_code == 303
-    assert [attestation.person_id for attestation in version.attestations] == [
-        world.chair.person_id
-    ]
+    assert [attestation.person_id for attestation in version.attestations] == [world.chair.person_id]
     assert office.get(f"{PAGE}/undertecknad/{version.file_version_id}").status_code == 404
     current = minutes.find_current_version(db_session, version.meeting_id)
     assert current.waiting

@@ -91,10 +91,7 @@ def test_failed_pdf_export_fails_the_request_with_the_reason(db_session, world, 
 
     run_worker(db_session, clock, signing_request)
 
-    assert (signing_request.state, signing_request.failed_because) == (
-        SigningState.FAILED,
-        "LibreOffice saknas.",
-    )
+    assert (signing_request.state, signing_request.failed_because) == (SigningState.FAILED, "LibreOffice saknas.")
 
 
 def test_the_service_is_sent_the_pdf_and_the_signers_and_gives_each_a_link(world, upload, sent):
@@ -108,9 +105,7 @@ def test_the_service_is_sent_the_pdf_and_the_signers_and_gives_each_a_link(world
     assert all(link.startswith(upload.address) for link in signing_request.links.values())
 
 
-def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
-    db_session, upload, sent, clock
-):
+def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(db_session, upload, sent, clock):
     meeting, version, signing_request = sent
     run_worker(db_session, clock, signing_request)
     assert (signing_request.state, count_attestations(db_session)) == (SigningState.WAITING, 0)
@@ -121,13 +116,9 @@ def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
     assert (signing_request.state, signing_request.failed_because) == (SigningState.DONE, "")
     attestations = minutes.get_version(db_session, version.id).attestations
     assert {attestation.method for attestation in attestations} == {AttestationMethod.UPLOADED}
-    assert {attestation.evidence_id for attestation in attestations} == {
-        signing_request.evidence_id
-    }
+    assert {attestation.evidence_id for attestation in attestations} == {signing_request.evidence_id}
     assert {attestation.sha256 for attestation in attestations} == {version.sha256}
-    evidence = file_services.read_content(
-        files.get_file_version(db_session, signing_request.evidence_id)
-    )
+    evidence = file_services.read_content(files.get_file_version(db_session, signing_request.evidence_id))
     assert evidence == upload.documents[signing_request.reference]["signed"]
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.ATTESTED
     assert is_worker_idle(db_session)
@@ -148,9 +139,7 @@ def run_to_failure(session, clock, signing_request):
         ((NAMES[0], NAMES[0], NAMES[1]), "Underskriften av Bo Almqvist saknas"),
     ],
 )
-def test_rule_att_exactly_the_right_people_have_signed(
-    db_session, upload, sent, clock, names, words
-):
+def test_rule_att_exactly_the_right_people_have_signed(db_session, upload, sent, clock, names, words):
     upload.sign(sent[2].reference, *names)
     assert words in run_to_failure(db_session, clock, sent[2])
 
@@ -179,9 +168,7 @@ def test_a_file_that_was_changed_after_it_was_signed_is_refused(db_session, uplo
     assert "ändrats efter det att den undertecknades" in run_to_failure(db_session, clock, sent[2])
 
 
-def test_declining_at_the_service_fails_the_request_with_the_reason(
-    db_session, upload, sent, clock
-):
+def test_declining_at_the_service_fails_the_request_with_the_reason(db_session, upload, sent, clock):
     upload.documents[sent[2].reference] |= {"status": "refused", "message": "Fel i § 5."}
     assert "avbröts hos Signeringen: Fel i § 5." in run_to_failure(db_session, clock, sent[2])
 
@@ -206,9 +193,7 @@ def test_unavailable_service_is_retried_with_backoff(db_session, upload, sent, c
 
 
 @pytest.mark.parametrize(("status", "down"), [(401, False), (404, False), (429, True), (500, True)])
-def test_permanent_http_errors_fail_and_temporary_ones_are_retried(
-    db_session, upload, sent, clock, status, down
-):
+def test_permanent_http_errors_fail_and_temporary_ones_are_retried(db_session, upload, sent, clock, status, down):
     upload.status = status
     run_worker(db_session, clock, sent[2])
 
@@ -216,9 +201,7 @@ def test_permanent_http_errors_fail_and_temporary_ones_are_retried(
     assert down or f"svarskod {status}" in sent[2].failed_because
 
 
-def test_refused_connection_counts_as_the_service_being_down(
-    db_session, upload, offering, sent, clock
-):
+def test_refused_connection_counts_as_the_service_being_down(db_session, upload, offering, sent, clock):
     with socket.socket() as gone:
         gone.bind(("127.0.0.1", 0))  # and does not listen
         offering(f"""
@@ -233,12 +216,7 @@ trust = "trust.pem"
 
 @pytest.mark.parametrize(
     "answer",
-    [
-        b"inte json",
-        b"[]",
-        b'{"signers": [{"id": "1"}]}',
-        b'{"signers": [{"id": "1", "link": "javascript:x"}]}',
-    ],
+    [b"inte json", b"[]", b'{"signers": [{"id": "1"}]}', b'{"signers": [{"id": "1", "link": "javascript:x"}]}'],
 )
 def test_unreadable_answer_fails_the_request(db_session, world, upload, printed, clock, answer):
     _, version = cycle.create_frozen_minutes(db_session, world)
@@ -252,9 +230,7 @@ def test_unreadable_answer_fails_the_request(db_session, world, upload, printed,
     assert "går inte att läsa" in signing_request.failed_because
 
 
-def test_a_worker_that_is_killed_halfway_leaves_it_to_the_next_one(
-    db_session, world, upload, printed, clock
-):
+def test_a_worker_that_is_killed_halfway_leaves_it_to_the_next_one(db_session, world, upload, printed, clock):
     _, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = request_signatures(db_session, version)
     printed(version)
@@ -269,9 +245,7 @@ def test_a_worker_that_is_killed_halfway_leaves_it_to_the_next_one(
     assert list(upload.documents) == [signing_request.reference]
 
 
-def test_a_worker_that_was_slow_changes_nothing_when_another_has_taken_over(
-    db_session, upload, sent, clock
-):
+def test_a_worker_that_was_slow_changes_nothing_when_another_has_taken_over(db_session, upload, sent, clock):
     _, _, signing_request = sent
     upload.sign(signing_request.reference, *NAMES)
     upload.during = lambda: _claim_as_another_worker(db_session, signing_request)
@@ -292,17 +266,11 @@ def test_open_request_blocks_other_methods_until_the_office_cancels_it(db_sessio
         cycle.sign(db_session, meeting, version, world.chair)
     office = cycle.office(world)
 
-    services.cancel_request(
-        db_session, actor=office, version_id=version.id, request_id=signing_request.id
-    )
+    services.cancel_request(db_session, actor=office, version_id=version.id, request_id=signing_request.id)
     with pytest.raises(DomainError) as again:
-        services.cancel_request(
-            db_session, actor=office, version_id=version.id, request_id=signing_request.id
-        )
+        services.cancel_request(db_session, actor=office, version_id=version.id, request_id=signing_request.id)
     with pytest.raises(NotFound):
-        services.cancel_request(
-            db_session, actor=office, version_id=version.id + 1, request_id=signing_request.id
-        )
+        services.cancel_request(db_session, actor=office, version_id=version.id + 1, request_id=signing_request.id)
     cycle.sign(db_session, meeting, version, world.chair)
 
     assert (refused.value.code, again.value.code) == ("signing.sent_to_service", "signing.not_open")
@@ -332,16 +300,12 @@ def test_only_pending_signers_are_sent_to_the_service(db_session, world, upload,
     assert [signer["name"] for signer in remote_signers] == list(NAMES[1:])
 
 
-def test_open_request_fails_when_the_service_is_no_longer_configured(
-    db_session, upload, offering, sent, clock
-):
+def test_open_request_fails_when_the_service_is_no_longer_configured(db_session, upload, offering, sent, clock):
     offering("")
     assert "inte aktiverat" in run_to_failure(db_session, clock, sent[2])
 
 
-def test_signer_gets_the_link_and_the_office_can_cancel_the_request(
-    db_session, world, as_user, upload, printed
-):
+def test_signer_gets_the_link_and_the_office_can_cancel_the_request(db_session, world, as_user, upload, printed):
     _, version = cycle.create_frozen_minutes(db_session, world)
     office = as_user(world.administrator)
     request_signatures(db_session, version)
@@ -350,9 +314,7 @@ def test_signer_gets_the_link_and_the_office_can_cancel_the_request(
     outside.process_next_request()
     signer = as_user(world.chair).get(f"{DAY}/justering")
     listed = office.get(f"{DAY}/justering")
-    [cancel_url] = [
-        f.get("action") for f in listed.tree.iter("form") if "ta-tillbaka" in f.get("action")
-    ]
+    [cancel_url] = [f.get("action") for f in listed.tree.iter("form") if "ta-tillbaka" in f.get("action")]
     cancelled, again = office.post(cancel_url), office.post(cancel_url)
 
     assert cancelled.status_code == again.status_code == 303

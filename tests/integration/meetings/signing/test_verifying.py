@@ -21,11 +21,7 @@ from tests.support.tampering import change_a_byte
 
 
 def list_findings(session):
-    return [
-        (f.place, f.sentence)
-        for check in returned.verify_signed_files(session)
-        for f in check.findings
-    ]
+    return [(f.place, f.sentence) for check in returned.verify_signed_files(session) for f in check.findings]
 
 
 def test_when_nothing_is_changed_nothing_is_found(db_session, world):
@@ -50,10 +46,7 @@ def test_changed_byte_in_the_frozen_or_attested_file_is_reported(db_session, wor
 
     assert list_findings(db_session) == [
         (f"minutes_version {version.id}", "Filen protokoll-2016-11-18.docx är ändrad eller borta."),
-        (
-            "attested_document 1",
-            "Filen protokoll-2016-11-18-justerat.docx är ändrad eller borta.",
-        ),
+        ("attested_document 1", "Filen protokoll-2016-11-18-justerat.docx är ändrad eller borta."),
     ]
 
 
@@ -66,9 +59,7 @@ def test_frozen_version_pointing_at_another_file_is_reported(db_session, world):
 
     from app.meetings.signing.services.returned import _check_frozen_file
 
-    assert [f.sentence for f in _check_frozen_file(row)] == [
-        "Kontrollsumman är en annan än den låsta filens."
-    ]
+    assert [f.sentence for f in _check_frozen_file(row)] == ["Kontrollsumman är en annan än den låsta filens."]
     assert [f.sentence for f in _check_versions(db_session, [row], row.attestations)] == [
         "Protokollet från 2016-11-18, version 1, avser en annan fil än den som låstes."
     ]
@@ -79,17 +70,13 @@ def remote_signature(db_session, world, remote):
     """The chair's signature over the digest, made by a service."""
     _, version = cycle.create_frozen_minutes(db_session, world)
     signing_request = asked.create_digest_request(db_session, version, world.chair)
-    form = outside.build_remote_form(
-        db_session, signing_request, return_to="https://klubba.example/x"
-    ).form
+    form = outside.build_remote_form(db_session, signing_request, return_to="https://klubba.example/x").form
     answer = remote.answer(form, kernel_clock.now())
     outside.handle_remote_response(db_session, reference=signing_request.reference, response=answer)
     return version, signing_request
 
 
-def test_signature_over_other_bytes_or_tampered_evidence_is_reported(
-    db_session, remote, remote_signature
-):
+def test_signature_over_other_bytes_or_tampered_evidence_is_reported(db_session, remote, remote_signature):
     from dataclasses import replace
 
     from app.meetings.signing.services.returned import _check_evidence
@@ -101,16 +88,11 @@ def test_signature_over_other_bytes_or_tampered_evidence_is_reported(
     ]
     change_a_byte(evidence.file.sha256)
     assert list_findings(db_session) == [
-        (
-            f"attestation {evidence.attestation_id}",
-            f"Filen {evidence.file.filename} är ändrad eller borta.",
-        )
+        (f"attestation {evidence.attestation_id}", f"Filen {evidence.file.filename} är ändrad eller borta.")
     ]
 
 
-def test_signed_pdf_not_starting_with_the_sent_file_is_reported(
-    db_session, world, upload, printed, clock
-):
+def test_signed_pdf_not_starting_with_the_sent_file_is_reported(db_session, world, upload, printed, clock):
     from app.meetings.signing.services.returned import _check_evidence
 
     _, version = cycle.create_frozen_minutes(db_session, world)

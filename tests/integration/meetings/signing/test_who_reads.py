@@ -25,9 +25,7 @@ ROUTES = ("/protokoll", "/protokoll.docx", "/justering", "/las")
         ("group", (403, 403, 403, 403), (403, 403, 403, 403)),
     ],
 )
-def test_rule_o5_draft_is_hidden_from_users_who_cannot_edit_it(
-    db_session, world, as_user, who, draft, frozen
-):
+def test_rule_o5_draft_is_hidden_from_users_who_cannot_edit_it(db_session, world, as_user, who, draft, frozen):
     meeting = cycle.create_closed_meeting(db_session, world)
     users = {
         "director": world.director,

@@ -35,9 +35,7 @@ def test_rule_unl_signing_from_a_stale_page_shows_the_unlock_reason(db_session, 
     assert f"{DAY}/granskning/{again.id}" in old.text
 
 
-def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
-    db_session, world, as_user
-):
+def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     chair = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.chairs)

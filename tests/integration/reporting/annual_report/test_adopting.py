@@ -41,9 +41,7 @@ def proposal(db_session, world):
 
 def list_annex_file_ids(session, document):
     (meeting,) = agenda_queries.list_meetings_about_case(session, document.case_id)
-    item = agenda_queries.find_item_about_case(
-        session, meeting_id=meeting.id, case_id=document.case_id
-    )
+    item = agenda_queries.find_item_about_case(session, meeting_id=meeting.id, case_id=document.case_id)
     return [paper.file_version_id for paper in list_item_annexes(session, item)]
 
 
@@ -61,11 +59,7 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
     assert document.state is DocumentState.PROPOSED
     cycle.freeze_and_sign.__wrapped__(db_session, world, meeting)
     assert (document.state, document.adopted_on) == (DocumentState.ADOPTED, date(2017, 2, 24))
-    signing_emails = [
-        email
-        for email in outbox()
-        if email.heading == "Underteckna inom en vecka: Årsredovisning 2016"
-    ]
+    signing_emails = [email for email in outbox() if email.heading == "Underteckna inom en vecka: Årsredovisning 2016"]
     assert len(signing_emails) == 5
     assert f"{REPORT}/skriv-under" in signing_emails[0].body
     make.decide(db_session, document, Verdict.REFER_BACK)
@@ -93,9 +87,7 @@ def test_a_referral_back_reopens_it(office, browser_of, db_session, world, propo
 
 def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, director, proposal):
     decide_at_meeting(db_session, world, office, proposal, ruling_verdict="table")
-    assert [matter.heading for matter in adopting.list_waiting_matters(db_session)] == [
-        "Årsredovisning 2016"
-    ]
+    assert [matter.heading for matter in adopting.list_waiting_matters(db_session)] == ["Årsredovisning 2016"]
     later = make_meetings.create_meeting(db_session, world)
     assert lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
     assert not lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
@@ -104,18 +96,13 @@ def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, dire
     assert (proposal.state, proposal.meeting_on) == (DocumentState.PROPOSED, later.held_on)
 
 
-def test_document_follows_agenda_item_and_item_gets_newest_file(
-    db_session, director, proposal, refusal
-):
+def test_document_follows_agenda_item_and_item_gets_newest_file(db_session, director, proposal, refusal):
     kwargs = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     adopting.reopen_document(db_session, **kwargs)
     adopting.freeze_document(db_session, **kwargs)
     adopting.place_on_agenda(db_session, **kwargs, meeting_id=meeting.id)
-    assert (proposal.frozen.number, list_annex_file_ids(db_session, proposal)) == (
-        2,
-        [proposal.frozen_id],
-    )
+    assert (proposal.frozen.number, list_annex_file_ids(db_session, proposal)) == (2, [proposal.frozen_id])
     planning.edit_meeting(
         db_session,
         actor=director,
@@ -127,9 +114,7 @@ def test_document_follows_agenda_item_and_item_gets_newest_file(
         place=meeting.place,
     )
     assert proposal.meeting_on == date(2017, 3, 1)
-    item = agenda_queries.find_item_about_case(
-        db_session, meeting_id=meeting.id, case_id=proposal.case_id
-    )
+    item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     register.treatment_changed(db_session, director, proposal.case_id)
     assert proposal.meeting_on is None
@@ -137,8 +122,7 @@ def test_document_follows_agenda_item_and_item_gets_newest_file(
 
 
 @pytest.mark.parametrize(
-    ("verdict", "state"),
-    [(Verdict.ADOPT, DocumentState.ADOPTED), (Verdict.REJECT, DocumentState.DRAFTING)],
+    ("verdict", "state"), [(Verdict.ADOPT, DocumentState.ADOPTED), (Verdict.REJECT, DocumentState.DRAFTING)]
 )
 def test_rule_dec_a_paragraph_that_was_signed_as_text_is_read_by_two_people(
     office, db_session, world, proposal, verdict, state
@@ -169,9 +153,7 @@ def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
     assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
 
 
-def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
-    office, db_session, world, director
-):
+def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(office, db_session, world, director):
     row = drafting.create_draft(db_session, actor=director, year=2018)
     amounts = {BudgetItem(STATE): (100_000_000,) * 3}
     version = drafting.lock_budget_year(db_session, 2018).version_id
@@ -195,9 +177,7 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     assert "Skicka till medlemmarna" in page
 
 
-def test_a_delarsrapport_is_frozen_adopted_and_sent(
-    office, db_session, world, director, outbox, clock, sign_in
-):
+def test_a_delarsrapport_is_frozen_adopted_and_sent(office, db_session, world, director, outbox, clock, sign_in):
     make.import_books(db_session, world, 2016)
     make.import_books(db_session, world, 2017, month=1, equity=300_000)
     document = make.create_written_document(db_session, world, PaperKind.INTERIM, 2017)
@@ -213,33 +193,22 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
     make.place_on_agenda(db_session, world, document)
     make.decide(db_session, document)
     assert document.final.data["underrubrik"] == "1 januari–31 januari 2017"
-    assert (
-        document.final.data["underskrifter"],
-        queries.list_awaited_signers(db_session, document),
-    ) == ([], [])
+    assert (document.final.data["underskrifter"], queries.list_awaited_signers(db_session, document)) == ([], [])
     recipients = [sending.Recipient("Revisorn", "revisor@example.org")]
-    sending.send_document(
-        db_session, actor=director, document_id=document.id, recipients=recipients
-    )
+    sending.send_document(db_session, actor=director, document_id=document.id, recipients=recipients)
     assert "Dokumentet är fastställt och skickat." in office.get(document.path).words
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
 
 
-def test_file_replaced_after_summons_is_labelled_and_board_is_notified(
-    db_session, world, director, proposal, outbox
-):
+def test_file_replaced_after_summons_is_labelled_and_board_is_notified(db_session, world, director, proposal, outbox):
     kwargs = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
     adopting.reopen_document(db_session, **kwargs)
     adopting.freeze_document(db_session, **kwargs)
-    item = agenda_queries.find_item_about_case(
-        db_session, meeting_id=meeting.id, case_id=proposal.case_id
-    )
+    item = agenda_queries.find_item_about_case(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
     title = agenda_queries.find_annex_of_document(db_session, **ask).title
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
-    recipients = {
-        email.recipient for email in outbox() if email.heading == "Ny version: Årsredovisning 2016"
-    }
+    recipients = {email.recipient for email in outbox() if email.heading == "Ny version: Årsredovisning 2016"}
     assert world.chair.email in recipients

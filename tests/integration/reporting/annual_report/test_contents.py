@@ -58,17 +58,13 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     office.post(last, data=office.get(last).form() | {"caption": "Foto: Bo"})
     office.post(last, data={"do": "up"})
     office.post(f"{REPORT}/bilagor/ordning", data={"do": "up:annex-1"})
-    assert [office.get(path).status_code for path in (REPORT, annex, f"{REPORT}/omslag")] == [
-        200
-    ] * 3
+    assert [office.get(path).status_code for path in (REPORT, annex, f"{REPORT}/omslag")] == [200] * 3
     db_session.expire_all()
     at = {"actor": director, "document_id": document.id}
     assert refusal(contents.order_annexes, document, order=["annex-1"]) == "other_order"
 
     adopting.freeze_document(db_session, **at)
-    assert (
-        refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
-    )
+    assert refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
     make.place_on_agenda(db_session, world, document)
     make.decide(db_session, document)
     make.sign_on_paper(db_session, world, document, slice(None))
@@ -76,11 +72,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     paper = queries.load_frozen_paper(document)
     assert document.annexes == ["annex-1", "initiatives"]
     assert paper.annexes[0].parts[1].caption == "Foto: Bo"
-    assert list_alt_texts(office.get(f"{REPORT}/dokument.docx").data) == [
-        "Omslag",
-        "Talaren",
-        "Salen",
-    ]
+    assert list_alt_texts(office.get(f"{REPORT}/dokument.docx").data) == ["Omslag", "Talaren", "Salen"]
     assert office.get(paper.cover.href).mimetype == "image/png"
     assert document.final.data["underskrift"].startswith(documents.ATTESTATION)
     assert {row["funktion"] for row in document.final.data["underskrifter"]} == {
@@ -92,9 +84,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     corrected = writing.begin_correction(db_session, **at, reason="Fel siffra.")
     assert services.load_paper(db_session, corrected).annexes == paper.annexes
     assert services.load_paper(db_session, corrected).cover == paper.cover
-    following = writing.create_document(
-        db_session, actor=director, kind=PaperKind.ANNUAL, year=2017
-    )
+    following = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
     assert following.pictures == []
     assert services.load_paper(db_session, following).annexes[0].parts == ("Hundra kom.",)
 
@@ -144,15 +134,11 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(f"{REPORT}/revisionsberattelse/{document.audits[1].file_id}/ta-bort")
     db_session.expire_all()
     member = world.members[0]
-    sending.send_document(
-        db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)]
-    )
+    sending.send_document(db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)])
     sending.set_published(db_session, **at, public=True)
 
     assert [report.auditor for report in document.audits] == ["Staten", "Kommunerna"]
-    assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [
-        *("Staten.pdf", "Kommunerna.pdf")
-    ]
+    assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [*("Staten.pdf", "Kommunerna.pdf")]
     archived = papers.list_bundles(db_session, 2017)[-1].papers[0].others
     assert [other.file for other in archived[-2:]] == [report.file for report in document.audits]
     visitor, ids = new_client(), [report.file_id for report in document.audits]
@@ -174,9 +160,7 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     assert [visitor.get(path).status_code for path in paths] == [404, 404]
 
 
-def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_secrets(
-    office, db_session, director
-):
+def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_secrets(office, db_session, director):
     initiative = reports.create_initiative(db_session, director, "Bron", year=2016, summary="Kort.")
     accepted = reports.send_report(db_session, director, initiative, accept=True)
     unaccepted = reports.send_report(db_session, director, initiative)

@@ -71,9 +71,7 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     document = make.create_adopted_report(db_session, world)
     make.sign_on_paper(db_session, world, document, slice(4))
     signing.finish_after_ended_terms(db_session)
-    assert [reminder.who for reminder in notifications.list_awaited(db_session, TODAY)] == [
-        "Mats Lundvall"
-    ]
+    assert [reminder.who for reminder in notifications.list_awaited(db_session, TODAY)] == ["Mats Lundvall"]
     last = db_session.scalars(select(Seat).filter_by(person_id=world.board_users[4].person_id))
     last.one().valid_to = TODAY
     clock.move(days=1)
@@ -84,9 +82,7 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     assert gone["undertecknat"] == "Skriver inte under: uppdraget har upphört"
 
 
-def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(
-    office, db_session, world, director, refusal
-):
+def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(office, db_session, world, director, refusal):
     document = make.create_adopted_report(db_session, world)
     ids = [user.person_id for user in world.board_users]
     paper = {"person_ids": ids[:1], "day": TODAY, "file": make.SCAN}
@@ -98,9 +94,7 @@ def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(
         assert refusal(signing.sign_on_paper, document, **paper | wrong) == code
     assert refusal(signing.excuse_signer, document, person_id=ids[0], reason=" ") == "no_reason"
     for person_id in ids[:4]:
-        signing.excuse_signer(
-            db_session, actor=director, document_id=document.id, person_id=person_id, reason="x"
-        )
+        signing.excuse_signer(db_session, actor=director, document_id=document.id, person_id=person_id, reason="x")
     assert refusal(signing.excuse_signer, document, person_id=ids[4], reason="x") == "nobody_signs"
     assert refusal(sending.send_document, document, recipients=[]) == "not_final"
     assert refusal(audits.register_audit_report, document, **BY_AUDITOR) == "not_signed"
@@ -110,10 +104,7 @@ def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(
     db_session.expire_all()
     make.sign_on_paper(db_session, world, document, slice(None))
     noted = document.signatures[0].id
-    assert (
-        refusal(signing.remove_recorded_signature, document, signature_id=noted)
-        == "signature_stays"
-    )
+    assert refusal(signing.remove_recorded_signature, document, signature_id=noted) == "signature_stays"
 
 
 @pytest.mark.both_databases
@@ -125,9 +116,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     form = office.get(send).form()
     assert "Skriv en e-postadress till Älvby kommun" in office.post(send, data=form).words
     assert "Välj minst en mottagare" in office.post(send, data={"message": "Hej"}).words
-    form |= {
-        f"address_m{member_id}": f"Registrator <r{member_id}@medlem.example>" for member_id in ids
-    }
+    form |= {f"address_m{member_id}": f"Registrator <r{member_id}@medlem.example>" for member_id in ids}
     assert office.post(send, data=form).status_code == office.post(send, data=form).status_code
     first = [email for email in outbox() if email.heading.startswith("Årsredovisning 2016,")]
     assert len(first) == 6
@@ -141,16 +130,11 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     replace_it = f"{hand_in}?ersatter={document.audit_id}"
     for _ in range(2):
         auditor.post(replace_it, data=form | {"file": as_form_file(make.AUDIT)})
-    assert (
-        "har bytts ut"
-        in auditor.post(replace_it, data=form | {"file": as_form_file(make.SCAN)}).words
-    )
+    assert "har bytts ut" in auditor.post(replace_it, data=form | {"file": as_form_file(make.SCAN)}).words
     assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
     office.post(send, data=office.get(send).form())
     second = [email for email in outbox() if "och revisionsberättelse" in email.heading]
-    assert [email.recipient for email in second] == [
-        f"r{member_id}@medlem.example" for member_id in ids
-    ]
+    assert [email.recipient for email in second] == [f"r{member_id}@medlem.example" for member_id in ids]
     assert f"Ange diarienummer {document.case.number}." in second[0].body
     assert second[0].attachments[1]["filename"] == "Revisionsberättelse.pdf"
 
@@ -171,10 +155,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     assert "har inte fått ert beslut" in waiting[0].build_email(TODAY).email.text
     assert (
         refusal(
-            audits.register_audit_report,
-            document,
-            **BY_AUDITOR | {"file": make.SCAN},
-            replaces_id=document.audit_id,
+            audits.register_audit_report, document, **BY_AUDITOR | {"file": make.SCAN}, replaces_id=document.audit_id
         )
         == "audit_stays"
     )
@@ -239,9 +220,7 @@ def test_changed_books_are_flagged_and_correction_repeats_whole_workflow(
     make.decide(db_session, old, label="§ 8")
     make.decide(db_session, new, label="§ 9")
     make.sign_on_paper(db_session, world, new, slice(None))
-    assert new.final.data["lage"].endswith(
-        "Ersätter den version som fastställdes i § 7 den 15 februari 2017"
-    )
+    assert new.final.data["lage"].endswith("Ersätter den version som fastställdes i § 7 den 15 februari 2017")
     sending.send_document(db_session, actor=make.office(world), document_id=new.id, recipients=to)
     assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
@@ -263,10 +242,7 @@ def create_report_discharged_by(session, world, members):
 
 
 def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_session, world, refusal):
-    document, late = (
-        create_report_discharged_by(db_session, world, world.members[:-1]),
-        world.members[-1],
-    )
+    document, late = (create_report_discharged_by(db_session, world, world.members[:-1]), world.members[-1])
     assert refusal(writing.begin_correction, document, reason="Fel") == "answered"
     sending.close_fully_answered_documents(db_session)
     assert document.state is DocumentState.AUDITED
@@ -276,19 +252,11 @@ def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_sessio
     assert document.state is DocumentState.CLOSED
 
 
-def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
-    office, new_client, db_session, world, outbox, tmp_path
-):
+def test_the_sealed_pdf_is_what_is_sent_published_and_archived(office, new_client, db_session, world, outbox, tmp_path):
     document = create_report_discharged_by(db_session, world, world.members[:1])
     make_pdfs(db_session, list_bundles(db_session, 2017))
-    pdf, at = (
-        queries.find_sealed_export(db_session, document).file_version,
-        {"document_id": document.id},
-    )
-    to = [
-        sending.Recipient(member.name, "r@medlem.example", member.id)
-        for member in world.members[:2]
-    ]
+    pdf, at = (queries.find_sealed_export(db_session, document).file_version, {"document_id": document.id})
+    to = [sending.Recipient(member.name, "r@medlem.example", member.id) for member in world.members[:2]]
     sending.send_document(db_session, actor=make.office(world), **at, recipients=to)
     office.post(f"{REPORT}/publicera", data={"public": "yes"})
     first, second = [email for email in outbox() if "och revisionsberättelse" in email.heading]
@@ -313,10 +281,7 @@ def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
     document.signatures[0].sha256 = "0" * 64
     (finding,) = signing.verify_signatures(db_session)[0].findings
     assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."
-    document.signatures[0].sha256, document.signatures[0].name = (
-        document.frozen.sha256,
-        "Någon Annan",
-    )
+    document.signatures[0].sha256, document.signatures[0].name = (document.frozen.sha256, "Någon Annan")
     assert "andra underskrifter" in signing.verify_signatures(db_session)[0].findings[0].sentence
 
 
@@ -348,19 +313,13 @@ def test_replacing_audit_report_resets_sent_dates(db_session, world, director):
     to = sending.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
     sending.send_document(db_session, recipients=[to], **at)
     assert [
-        discharge.sent_on
-        for discharge in queries.list_discharge_rows(db_session, document.year)
-        if discharge.sent_on
+        discharge.sent_on for discharge in queries.list_discharge_rows(db_session, document.year) if discharge.sent_on
     ]
 
     other = services.Upload("Ny.pdf", make.one_page_pdf("Avstyrker"))
-    audits.register_audit_report(
-        db_session, **BY_AUDITOR | {"file": other}, replaces_id=document.audit_id, **at
-    )
+    audits.register_audit_report(db_session, **BY_AUDITOR | {"file": other}, replaces_id=document.audit_id, **at)
 
-    assert {
-        discharge.sent_on for discharge in queries.list_discharge_rows(db_session, document.year)
-    } == {None}
+    assert {discharge.sent_on for discharge in queries.list_discharge_rows(db_session, document.year)} == {None}
 
 
 def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, director, clock):
@@ -373,9 +332,7 @@ def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, d
 
     assert (document.audit_id, document.audited_on) == (first, later)
     member = {"actor": director, "document_id": document.id, "member_id": world.members[0].id}
-    sending.record_discharge(
-        db_session, answer=sending.DischargeAnswer(later, granted=True), **member
-    )
+    sending.record_discharge(db_session, answer=sending.DischargeAnswer(later, granted=True), **member)
     sending.remove_discharge(db_session, **member)
     assert (document.state, document.discharges) == (DocumentState.AUDITED, [])
 
@@ -383,9 +340,7 @@ def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, d
 def test_worker_does_not_finish_already_finished_document(db_session, world, monkeypatch):
     document = make.create_signed_report(db_session, world)
     final = document.final_id
-    monkeypatch.setattr(
-        queries, "list_documents_in_state", lambda *_: [document]
-    )  # as it was read a moment ago
+    monkeypatch.setattr(queries, "list_documents_in_state", lambda *_: [document])  # as it was read a moment ago
 
     signing.finish_after_ended_terms(db_session)
 
@@ -407,9 +362,7 @@ def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_ses
 
 def test_only_signer_is_notified_of_paper_signature(db_session, world, outbox):
     document = make.create_adopted_report(db_session, world)
-    signer = accounts.get_person(
-        db_session, queries.list_awaited_signers(db_session, document)[0].person_id
-    )
+    signer = accounts.get_person(db_session, queries.list_awaited_signers(db_session, document)[0].person_id)
     before = len(outbox())
 
     make.sign_on_paper(db_session, world, document, slice(1))

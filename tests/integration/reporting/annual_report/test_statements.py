@@ -32,9 +32,7 @@ WITH_FUND = """
 """
 
 
-def test_tkr_is_frozen_with_the_document_and_inherited(
-    office, db_session, world, director, refusal
-):
+def test_tkr_is_frozen_with_the_document_and_inherited(office, db_session, world, director, refusal):
     make.import_books(db_session, world)
     document = make.create_written_document(db_session, world)
     office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
@@ -45,9 +43,7 @@ def test_tkr_is_frozen_with_the_document_and_inherited(
     assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
     assert services.find_changes_since_freeze(db_session, document) is None
     assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"
-    assert writing.create_document(
-        db_session, actor=director, kind=PaperKind.ANNUAL, year=2017
-    ).in_thousands
+    assert writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
 
 
 def use_book(session, actor, content, ends_on, places=None):
@@ -56,16 +52,12 @@ def use_book(session, actor, content, ends_on, places=None):
     books.confirm_period(session, actor=actor, book=book, version=book.version_id, period=period)
     if book.new:
         places = book_queries.suggest_placements(session, book) | places
-        books.place_accounts(
-            session, actor=actor, book=book, version=book.version_id, places=places
-        )
+        books.place_accounts(session, actor=actor, book=book, version=book.version_id, places=places)
     books.use_book(session, actor=actor, book=book, version=book.version_id)
     return book
 
 
-def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
-    office, db_session, director
-):
+def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(office, db_session, director):
     old_places = {"1820": LinePlacement("other_receivables"), "8321": LinePlacement("fin_income")}
     book = use_book(db_session, director, sie(WITH_FUND), date(2016, 12, 31), old_places)
     book.places_reviewed = False  # as the migration leaves it
@@ -74,9 +66,7 @@ def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
 
     closing = statements.build_closing_statements(db_session, 2016)
     assert checks.Cells(closing.tables).value("balance_sheet.receivables") == 53_000
-    assert [(fault.key, fault.stops) for fault in closing.faults] == [
-        (f"PLACE:{address}:1820,8321", False)
-    ]
+    assert [(fault.key, fault.stops) for fault in closing.faults] == [(f"PLACE:{address}:1820,8321", False)]
     page = office.get(address)
     assert "Förslag: ”Kortfristiga placeringar”" in page.words
 
@@ -86,7 +76,5 @@ def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
     assert book_queries.load_placements(db_session, later)["1820"].line == "other_receivables"
     assert book_queries.list_placement_suggestions(db_session, later) == []
 
-    line, section = (
-        office.get(f"/bokforing/2016/rader/{key}") for key in ("rad-fin_income", "fin_income")
-    )
+    line, section = (office.get(f"/bokforing/2016/rader/{key}") for key in ("rad-fin_income", "fin_income"))
     assert ("Summa 7,00" in line.words, "Summa 37,00" in section.words) == (True, True)

@@ -18,10 +18,7 @@ JSON = {"Accept": "application/json"}
 
 
 def section_url(document, key):
-    return (
-        f"{document.path}/avsnitt/"
-        f"{next(section.id for section in document.sections if section.key == key)}"
-    )
+    return f"{document.path}/avsnitt/{next(section.id for section in document.sections if section.key == key)}"
 
 
 def read_docx_text(response):
@@ -74,10 +71,7 @@ def test_the_log_has_one_row_for_a_sitting_and_keeps_a_text_that_is_lost(db_sess
     for text in ("En lång", "En lång och god text", "Kort"):
         make.write_section(db_session, world, document, "foreword", text)
     rows = audit_log.list_entries(db_session, document.sections[0])
-    assert [row.details["replaced"] for row in rows] == [
-        [["Text", "En lång och god text"]],
-        [["Text", ""]],
-    ]
+    assert [row.details["replaced"] for row in rows] == [[["Text", "En lång och god text"]], [["Text", ""]]]
 
 
 def test_own_sections_are_added_moved_and_removed(office, db_session, world, refusal):
@@ -87,14 +81,9 @@ def test_own_sections_are_added_moved_and_removed(office, db_session, world, ref
     new = {"heading": "Goda exempel", "after_id": first, "level": "1"}
     own_section_url = office.post(f"{REPORT}/avsnitt/nytt", data=new).location
     assert "nyss sparat samma" in office.post(f"{REPORT}/avsnitt/nytt", data=new).words
-    office.post(
-        own_section_url,
-        data=office.get(own_section_url).form() | {"text": "Ett exempel.", "do": "save"},
-    )
+    office.post(own_section_url, data=office.get(own_section_url).form() | {"text": "Ett exempel.", "do": "save"})
     office.post(f"{REPORT}/ordning", data={"do": f"down:{first}"})
-    saved = office.post(
-        section_url(document, "foreword"), data=open_elsewhere | {"text": "Förord."}
-    )
+    saved = office.post(section_url(document, "foreword"), data=open_elsewhere | {"text": "Förord."})
     assert saved.status_code == 303
     assert "Goda exempel Ett exempel. Ordföranden har ordet" in office.get(f"{REPORT}/text").words
     stale = office.post(f"{REPORT}/ordning", data={"order": f"{first}"}, headers=JSON)
@@ -103,16 +92,12 @@ def test_own_sections_are_added_moved_and_removed(office, db_session, world, ref
     office.post(f"{own_section_url}/ta-bort")
     assert "Tidigare lydelse Text Ett exempel." in office.get(REPORT).words
     assert refusal(writing.remove_section, document, section_id=first) == "usual_section"
-    assert (
-        refusal(writing.add_section, document, heading=" ", level=1, after_id=first) == "no_heading"
-    )
+    assert refusal(writing.add_section, document, heading=" ", level=1, after_id=first) == "no_heading"
 
 
 def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_session, world):
     make.create_written_document(db_session, world, year=2015)
-    office.post(
-        "/aret/2015/arsredovisning/bilagor", data={"annexes": ["social", "indicators", "scorecard"]}
-    )
+    office.post("/aret/2015/arsredovisning/bilagor", data={"annexes": ["social", "indicators", "scorecard"]})
     assert "Texten från 2015 följer med" in office.get(REPORT).words
     office.post(REPORT)
     document = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
@@ -131,10 +116,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
 
 
 def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
-    assert (
-        refusal(adopting.freeze_document, make.create_written_document(db_session, world))
-        == "flawed"
-    )
+    assert refusal(adopting.freeze_document, make.create_written_document(db_session, world)) == "flawed"
 
 
 def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
@@ -153,9 +135,7 @@ def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
         office.post(f"{document.path}/avvikelser", data=form | {"text": text})
     older = office.post(f"{document.path}/avvikelser", data=page.form() | {"text": "Annat."})
     assert "”Förklaring” har ändrats till ”En faktura" in older.words
-    assert "En faktura för 2017 kom sent." in read_docx_text(
-        office.get(f"{document.path}/dokument.docx")
-    )
+    assert "En faktura för 2017 kom sent." in read_docx_text(office.get(f"{document.path}/dokument.docx"))
     assert refusal(writing.explain_check, document, key="annan", text="Nej") == "check_gone"
 
 
@@ -167,15 +147,11 @@ def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_sess
     assert refused.status_code == 422
     (link,) = [a for a in refused.tree.iter("a") if "121212-…" in "".join(a.itertext())]
     assert "121212-… ser ut som ett personnummer" in office.get(link.get("href")).words
-    assert (
-        office.post(f"{REPORT}/las", data={"release_reason": "Ett testnummer"}).status_code == 303
-    )
+    assert office.post(f"{REPORT}/las", data={"release_reason": "Ett testnummer"}).status_code == 303
 
 
 @pytest.mark.both_databases
-def test_frozen_document_is_unchanged_until_reopened(
-    office, browser_of, db_session, world, refusal
-):
+def test_frozen_document_is_unchanged_until_reopened(office, browser_of, db_session, world, refusal):
     document = make.create_frozen_report(db_session, world)
     auditor = browser_of(world.auditor)
     before = auditor.get(f"{REPORT}/dokument.docx")

@@ -54,9 +54,7 @@ def read_document_xml(response):
 
 
 @pytest.mark.both_databases
-def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
-    client, new_client, send, db_session, director
-):
+def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(client, new_client, send, db_session, director):
     assert "Året har inga mål" in send(f"{YEAR}/gor-slutligt").words
     plan = add_goal(send, db_session, "Alla har en plan", "persons", "80 %")
     group = add_goal(send, db_session, "Styrgrupp finns", "yes")
@@ -80,12 +78,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "index är 100 (1 av 1 mått)" in client.get(f"{YEAR}/jamstalldhet").words
     assert "Kön var lång." in read_document_xml(client.get(f"{YEAR}/styrkort.docx"))
     assert client.get(f"{YEAR}/socialt-bokslut.xlsx").data.startswith(b"PK")
-    assert (
-        queries.build_goals_table(db_session, 2016, results=False)
-        .rows[1]
-        .cells[1]
-        .text.startswith("Minst")
-    )
+    assert queries.build_goals_table(db_session, 2016, results=False).rows[1].cells[1].text.startswith("Minst")
 
     anybody, public = new_client(), "/resultat/2016/socialt-bokslut.docx"
     assert anybody.get(public).status_code == 404
@@ -104,21 +97,16 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
 
 def test_the_scorecard_in_word_is_green_and_red_with_words(client, send, db_session):
     for text, result in (("Styrgrupp finns", "Ja"), ("Plan finns", "Nej")):
-        send(
-            f"{add_goal(send, db_session, text, 'yes')}/resultat", result=result, comment="Se här."
-        )
+        send(f"{add_goal(send, db_session, text, 'yes')}/resultat", result=result, comment="Se här.")
 
     coloured = re.findall(
-        r'<w:color w:val="(\w+)"/></w:rPr><w:t[^>]*>([^<]+)',
-        read_document_xml(client.get(f"{YEAR}/styrkort.docx")),
+        r'<w:color w:val="(\w+)"/></w:rPr><w:t[^>]*>([^<]+)', read_document_xml(client.get(f"{YEAR}/styrkort.docx"))
     )
 
     assert coloured == [("1B6B34", "✔\u00a0Uppnått"), ("B3261E", "✘\u00a0Inte uppnått")]
 
 
-def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
-    send, db_session, director
-):
+def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(send, db_session, director):
     add_goal(send, db_session, "Stödet är till nytta", "asked:1.ongoing", "70")
     closed_survey(db_session, director, 2016, words="Hjälper det?", Stora=(13, 16, 0, 0))
     riket = {"1.ongoing": FigureEntry("1.ongoing", 75)}
@@ -134,10 +122,7 @@ def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
 
     (goal,) = queries.load_areas(db_session, 2016)[0].goals
 
-    assert (goal.result, goal.indicator) == (
-        "13 av 16 svarande (81\u00a0%)",
-        "Deltagare, pågående: Hjälper det?",
-    )
+    assert (goal.result, goal.indicator) == ("13 av 16 svarande (81\u00a0%)", "Deltagare, pågående: Hjälper det?")
 
 
 def test_the_prose_holds_fields_and_a_typed_per_cent_is_pointed_out(client, send, db_session):
@@ -197,10 +182,7 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
     send(first, area_id=plan.areas[-1].id)
     send(last, name="Pengar", text="Om pengarna.", place="1")
     send(f"{YEAR}/omraden/nytt", name="Nytt")
-    assert [(plan_area.name, len(plan_area.goals)) for plan_area in plan.areas][::4] == [
-        ("Pengar", 1),
-        ("Nytt", 0),
-    ]
+    assert [(plan_area.name, len(plan_area.goals)) for plan_area in plan.areas][::4] == [("Pengar", 1), ("Nytt", 0)]
     assert "har mål" in client.post(f"{area}/ta-bort").words
     client.post(f"{second}/ta-bort")
     client.post(f"{area}/ta-bort")
@@ -233,15 +215,11 @@ def import_books(session, office):
         '#KONTO 5010 "Lokalhyra"\n#UB 0 1930 200\n#RES 0 3010 -1000\n#RES 0 4010 600\n'
         "#RES 0 5010 200\n"
     )
-    row = bookkeeping.add_book(
-        session, actor=office, upload=bookkeeping.parse_upload("a.se", sie.encode())
-    )
+    row = bookkeeping.add_book(session, actor=office, upload=bookkeeping.parse_upload("a.se", sie.encode()))
     which = {"actor": office, "book": row}
     period = bookkeeping.Period(date(2016, 12, 31), AccountChart.BAS, row.dimension)
     bookkeeping.confirm_period(session, version=row.version_id, period=period, **which)
-    bookkeeping.place_accounts(
-        session, version=row.version_id, places=books.suggest_placements(session, row), **which
-    )
+    bookkeeping.place_accounts(session, version=row.version_id, places=books.suggest_placements(session, row), **which)
     bookkeeping.use_book(session, version=row.version_id, **which)
 
 
@@ -249,23 +227,14 @@ def adopt_budget(session, office):
     row = services.create_draft(session, actor=office, year=2016)
     which = {"actor": office, "budget": row}
     year = services.lock_budget_year(session, 2016)
-    services.save_draft(
-        session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which
-    )
+    services.save_draft(session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which)
     session.flush()
     decided = {"day": date(2015, 11, 20), "reference": "§ 45"}
     adopting.record_external_adoption(session, version=year.version_id, **decided, **which)
 
 
-def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
-    client, send, db_session, director
-):
-    for measure, target in {
-        "work": 40,
-        "individual": 66,
-        "equity": 10,
-        "asked:1.ongoing": 70,
-    }.items():
+def test_results_come_from_reports_surveys_and_books_and_stay_once_final(client, send, db_session, director):
+    for measure, target in {"work": 40, "individual": 66, "equity": 10, "asked:1.ongoing": 70}.items():
         last = add_goal(send, db_session, f"Mål {target}", measure, target)
     for source in ("work", "asked:1.ongoing", "asked:2.ongoing"):
         send(f"{YEAR}/jamstalldhet/nytt", name=source, source=source)
@@ -341,15 +310,8 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     assert ("har redan svarat" in late, "23-åring" in late) == (True, False)
     request_email, returned = outbox()
     link = db_session.scalars(select(EntryLink)).one()  # this chair has not chosen a password
-    assert (link.target, "/svara/konto/" in request_email.body, path in returned.body) == (
-        path,
-        True,
-        True,
-    )
-    assert (request_email.recipient != returned.recipient, "23-åring" in request_email.body) == (
-        True,
-        False,
-    )
+    assert (link.target, "/svara/konto/" in request_email.body, path in returned.body) == (path, True, True)
+    assert (request_email.recipient != returned.recipient, "23-åring" in request_email.body) == (True, False)
     assert "Skriv om ett gott exempel" in client.get("/oversikt").words
     assert "gott exempel" not in chair.get("/oversikt").words
     assert "Ett gott exempel är inte godkänt" in client.get(f"{YEAR}/gor-slutligt").words

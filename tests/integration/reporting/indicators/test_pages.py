@@ -39,9 +39,7 @@ def send(client, path, **fields):
     return client.post(path, data=client.get(path).form() | fields, follow_redirects=True)
 
 
-def test_rule_small_holds_on_the_page_in_word_and_in_excel(
-    db_session, client, new_client, sign_in, office
-):
+def test_rule_small_holds_on_the_page_in_word_and_in_excel(db_session, client, new_client, sign_in, office):
     closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0), Lilla=(0, 0, 3, 7))
     reader = new_client()
     sign_in(reader, Role.REGULAR)
@@ -81,16 +79,12 @@ def test_a_paste_is_saved_only_as_it_was_shown(db_session, client, office):
     assert load_workbook(io.BytesIO(client.get(f"{path}/mall.xlsx").data)).active["D1"].value
 
 
-def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
-    db_session, client, office
-):
+def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(db_session, client, office):
     path = f"{YEAR}/egna/ongoing"
     stale = client.get(path).form()
     assert "av hur många" in send(client, path, **{"all-1": "80 %"}).words
     assert "utan antal" in send(client, path, **{"all-1": "20 av 25", "men-1": "80 %"}).words
-    assert (
-        send(client, path, **{"all-0": "24 av 48", "all-1": "20/25"}).value("all-1") == "20 av 25"
-    )
+    assert send(client, path, **{"all-0": "24 av 48", "all-1": "20/25"}).value("all-1") == "20 av 25"
     send(client, f"{YEAR}/egna/register", **{"all-0": "28 av 92"})
 
     refused = client.post(path, data=stale | {"all-1": "1 av 25"})
@@ -99,12 +93,7 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     assert (refused.value("all-0"), refused.value("all-1")) == ("", "1 av 25")
     with pytest.raises(DomainError, match=r"indicators\.changed"):
         services.save_figures(
-            db_session,
-            actor=None,
-            year=2016,
-            source=Source.OWN,
-            new_entries={"11": None},
-            seen_fingerprint="older",
+            db_session, actor=None, year=2016, source=Source.OWN, new_entries={"11": None}, seen_fingerprint="older"
         )
     assert "Frågan har 25 svar, men gruppen har bara 24" in client.get(YEAR).words
     assert "30 % 28 av 92" in client.get(f"{YEAR}/del/11").words
@@ -113,12 +102,7 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     with pytest.raises(DomainError, match=r"indicators\.impossible"):
         entries = {"99": FigureEntry("99", 1, 2)}
         services.save_figures(
-            db_session,
-            actor=office,
-            year=2016,
-            source=Source.OWN,
-            new_entries=entries,
-            seen_fingerprint="",
+            db_session, actor=office, year=2016, source=Source.OWN, new_entries=entries, seen_fingerprint=""
         )
 
 
@@ -209,13 +193,9 @@ def test_a_reworded_question_says_why_it_is_not_compared(db_session, client, off
 
 def test_a_comment_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
     for version in (0, 2):
-        services.save_comment(
-            db_session, actor=office, year=2016, key="1", text="Bra.", version=version
-        )
+        services.save_comment(db_session, actor=office, year=2016, key="1", text="Bra.", version=version)
 
-    assert (
-        len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2016))) == 1
-    )
+    assert len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2016))) == 1
 
 
 def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
@@ -223,14 +203,10 @@ def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office
     for _ in range(2):
         services.choose_public(db_session, actor=office, year=2017, keys=keys)
 
-    assert (
-        len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2017))) == 1
-    )
+    assert len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2017))) == 1
 
 
-def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
-    db_session, new_client, office
-):
+def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(db_session, new_client, office):
     closed_survey(db_session, office, 2016, Stora=(6, 11, 0, 0))
     closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
     services.choose_public(db_session, actor=office, year=2017, keys=[DETAILS])
@@ -238,9 +214,7 @@ def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     assert "6 av 11" in everybody.get(page).words
 
     last_years = survey_queries.list_surveys(db_session)[-1]
-    surveys.transition_survey(
-        db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW
-    )
+    surveys.transition_survey(db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW)
 
     assert "6 av 11" not in everybody.get(page).words
 
@@ -260,9 +234,7 @@ def test_stale_page_does_not_republish_withdrawn_survey(db_session, client, offi
 
 
 def test_a_comment_whose_results_are_gone_is_passed_over(db_session, client, office):
-    services.save_comment(
-        db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0
-    )
+    services.save_comment(db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0)
 
     assert client.get(YEAR).status_code == 200
 
@@ -279,10 +251,7 @@ def test_the_results_open_on_the_latest_year_that_has_something_to_show(db_sessi
 
 
 def test_what_was_withdrawn_meanwhile_needs_a_newer_page(db_session, client, office):
-    path, keys = (
-        "/indikatorer/2017/publicera",
-        [f"insats.{create_initiative(db_session, office).id}"],
-    )
+    path, keys = ("/indikatorer/2017/publicera", [f"insats.{create_initiative(db_session, office).id}"])
     older = client.get(path).form()
     for chosen in (keys, []):
         services.choose_public(db_session, actor=office, year=2017, keys=chosen)

@@ -40,10 +40,7 @@ def test_rule_anon_an_answer_changes_nothing_in_the_database_but_counts(
     stranger, member = new_client(), new_client()
     sign_in(member, Role.REGULAR)
     db_session.commit()
-    before, files = (
-        dump_database(db_session),
-        set(app.extensions["settings"].storage_dir.rglob("*")),
-    )
+    before, files = (dump_database(db_session), set(app.extensions["settings"].storage_dir.rglob("*")))
     clock.move(minutes=20)  # long enough for a login's use to be noted
     caplog.clear()
 
@@ -72,14 +69,7 @@ def test_rule_anon_nothing_is_shown_until_it_closes_and_it_never_opens_again(
     db_session, client, director, link, new_client
 ):
     survey, link_url = surveys.build_survey_path(link), surveys.build_link_path(link)
-    pages = [
-        "/oversikt",
-        "/enkater",
-        survey,
-        f"{survey}/steg/stang",
-        link_url,
-        f"{link_url}/bunt/ny",
-    ]
+    pages = ["/oversikt", "/enkater", survey, f"{survey}/steg/stang", link_url, f"{link_url}/bunt/ny"]
     pages += ["/indikatorer/2017", f"/svara/{link.code}"]
     before = [client.get(url).words for url in pages]
     assert not [page_text for page_text in before if "Sidan finns inte" in page_text]
@@ -87,20 +77,14 @@ def test_rule_anon_nothing_is_shown_until_it_closes_and_it_never_opens_again(
     post_answers(new_client(), link)
 
     assert [client.get(url).words for url in pages] == before
-    assert (
-        queries.load_counted_surveys(db_session, 2017)
-        == queries.list_counted_years(db_session)
-        == []
-    )
+    assert queries.load_counted_surveys(db_session, 2017) == queries.list_counted_years(db_session) == []
     assert surveys.close_survey(db_session, director, link).answers(FIRST) == [0, 0, 0, 0, 0, 1]
     assert link.marks == ""
     client.post(f"{survey}/steg/oppna")
     assert link.survey.state == "closed"
 
 
-def test_a_double_tap_counts_once_and_the_next_person_counts_too(
-    db_session, director, link, new_client
-):
+def test_a_double_tap_counts_once_and_the_next_person_counts_too(db_session, director, link, new_client):
     tablet = new_client()
     page = tablet.get(f"/svara/{link.code.upper()}.")
 
@@ -120,15 +104,10 @@ def test_questions_may_be_skipped_but_not_all_of_them(db_session, director, link
     assert (nothing.status_code, "minst en fråga" in nothing.words) == (422, True)
     link_counts = surveys.close_survey(db_session, director, link)
     assert (link_counts.sheets(), link_counts.sheets(Gender.NOT_STATED)) == (1, 1)
-    assert (link_counts.answers(FIRST), link_counts.answers(YES_OR_NO)) == (
-        [1, 0, 0, 0, 0, 0],
-        [0, 0],
-    )
+    assert (link_counts.answers(FIRST), link_counts.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 0], [0, 0])
 
 
-def test_a_link_says_when_it_takes_no_answers(
-    db_session, client, director, link, new_client, clock
-):
+def test_a_link_says_when_it_takes_no_answers(db_session, client, director, link, new_client, clock):
     phone, draft = new_client(), surveys.create_draft_survey(db_session, director, 2018)
     link.survey.last_day = date(2017, 2, 15)
     page = phone.get(f"/svara/{link.code}")
@@ -149,12 +128,8 @@ def test_a_link_says_when_it_takes_no_answers(
     assert queries.load_counted_surveys(db_session, 2017)[0].links[0].sheets() == 0
 
 
-def test_a_link_that_is_added_to_an_open_survey_counts_by_itself(
-    db_session, director, link, new_client
-):
-    staff = services.create_invitation(
-        db_session, actor=director, survey=link.survey, group="staff"
-    )
+def test_a_link_that_is_added_to_an_open_survey_counts_by_itself(db_session, director, link, new_client):
+    staff = services.create_invitation(db_session, actor=director, survey=link.survey, group="staff")
     phone = new_client()
 
     assert "kvinna" not in phone.get(f"/svara/{staff.code}").words
@@ -189,20 +164,14 @@ def test_a_translation_is_read_from_the_right_with_swedish_where_it_lacks(client
 
 
 @pytest.mark.both_databases
-def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
-    db_session, client, director, link, new_client
-):
+def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(db_session, client, director, link, new_client):
     phone, home = new_client(), surveys.build_survey_path(link)
-    wrong = services.create_invitation(
-        db_session, actor=director, survey=link.survey, group="ongoing", name="Fel"
-    )
+    wrong = services.create_invitation(db_session, actor=director, survey=link.survey, group="ongoing", name="Fel")
     post_answers(phone, wrong)
     page = phone.get(f"/svara/{wrong.code}")
 
     client.post(f"{surveys.build_link_path(wrong)}/ta-bort")
-    right = services.create_invitation(
-        db_session, actor=director, survey=link.survey, group="ongoing", name="Rätt"
-    )
+    right = services.create_invitation(db_session, actor=director, survey=link.survey, group="ongoing", name="Rätt")
     assert post_answers(phone, wrong, page).heading == "Vi hittar inte enkäten"
     assert surveys.close_survey(db_session, director, right).sheets() == 0
     assert "är stängd" in client.post(f"{surveys.build_link_path(right)}/ta-bort").words
@@ -213,9 +182,7 @@ def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
 
 
 @pytest.mark.both_databases
-def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(
-    app, db_session, client, link, new_client
-):
+def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(app, db_session, client, link, new_client):
     post_answers(new_client(), link)
     post_answers(new_client(), link)
 

@@ -27,9 +27,7 @@ def submit_form(client, url, **form_values):
 
 
 def _question_form(page):
-    return {name: page.value(name) for name in ("version", "text", "indicator")} | {
-        "scale": "often"
-    }
+    return {name: page.value(name) for name in ("version", "text", "indicator")} | {"scale": "often"}
 
 
 def list_links(survey):
@@ -44,11 +42,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     page = submit_form(client, "/enkater/ny")
     (first,) = queries.list_surveys(db_session)
     assert first.questions == [*catalogue.QUESTIONS, *catalogue.SUGGESTED]
-    assert list_links(first)[:3] == [
-        ("ongoing", "Vägen vidare"),
-        ("ended", "Vägen vidare"),
-        ("staff", ""),
-    ]
+    assert list_links(first)[:3] == [("ongoing", "Vägen vidare"), ("ended", "Vägen vidare"), ("staff", "")]
     assert "(NNS)" in client.get(f"{page.request.path}/grupp/staff").words
     assert "finns redan en enkät" in submit_form(client, "/enkater/ny").words
 
@@ -57,10 +51,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     submit_form(client, "/enkater/ny", start=first.id, year="2018", title="Nästa")
     second = queries.list_surveys(db_session)[0]
     assert (second.questions, second.intro, second.last_day) == (first.questions, "Hej!", None)
-    assert (list_links(second)[0], list_links(second)[-1]) == (
-        ("ongoing", "Nya steg"),
-        ("referrers", ""),
-    )
+    assert (list_links(second)[0], list_links(second)[-1]) == (("ongoing", "Nya steg"), ("referrers", ""))
     assert not {invitation.code for invitation in first.invitations} & {
         invitation.code for invitation in second.invitations
     }
@@ -69,9 +60,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     taken = submit_form(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
     assert "finns redan en enkät" in taken.words
     submit_form(client, f"{page.request.path}/uppgifter")
-    assert [entry.action for entry in audit_log.list_entries(db_session, first)].count(
-        "survey.described"
-    ) == 1
+    assert [entry.action for entry in audit_log.list_entries(db_session, first)].count("survey.described") == 1
 
 
 def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, client, director):
@@ -79,10 +68,7 @@ def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, clien
     home, (survey,) = page.request.path, queries.list_surveys(db_session)
     assert "behöver minst en länk" in page.words
     assert client.post(f"{home}/steg/oppna").status_code == 422
-    assert (
-        "finns redan en grupp"
-        in submit_form(client, f"{home}/grupp/ny/andra", name="personal").words
-    )
+    assert "finns redan en grupp" in submit_form(client, f"{home}/grupp/ny/andra", name="personal").words
 
     group = submit_form(client, f"{home}/grupp/ny/andra", name="Arbetsgivare").request.path
     new = f"{group}/fraga/ny"
@@ -102,26 +88,18 @@ def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, clien
     assert (survey.questions, list_links(survey)) == ([food, again], [(food.group, "")])
 
 
-def test_a_reworded_question_is_not_called_national_and_can_be_put_back(
-    db_session, client, director
-):
+def test_a_reworded_question_is_not_called_national_and_can_be_put_back(db_session, client, director):
     link = surveys.create_draft_survey(db_session, director)
     address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
     stale = _question_form(client.get(address))
     assert "Ändrad av förbundet" not in submit_form(client, address).words
 
-    assert (
-        "Hjälper det? Ändrad av förbundet"
-        in submit_form(client, address, text="Hjälper det?").words
-    )
+    assert "Hjälper det? Ändrad av förbundet" in submit_form(client, address, text="Hjälper det?").words
     assert client.post(address, data=stale | {"text": "Är det bra?"}).status_code == 409
     client.post(address, data={"do": "national"})
     assert link.survey.questions[0] == FIRST
 
-    assert (
-        "som inte är med"
-        in client.post(address, data={"do": "remove"}, follow_redirects=True).words
-    )
+    assert "som inte är med" in client.post(address, data={"do": "remove"}, follow_redirects=True).words
     assert FIRST not in link.survey.questions
     client.post(address, data={"do": "national"})
     assert link.survey.questions[-1] == FIRST
@@ -133,9 +111,7 @@ def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, di
     survey, home = link.survey, build_survey_path(link)
     assert "har redan den länken" in submit_form(client, f"{home}/lank/ny", group="ongoing").words
     running = create_initiative(db_session, director)
-    both = submit_form(
-        client, f"{home}/lank/ny", group="staff", name="Boden", initiative_id=running.id
-    )
+    both = submit_form(client, f"{home}/lank/ny", group="staff", name="Boden", initiative_id=running.id)
     assert "antingen en insats eller" in both.words
     submit_form(client, f"{home}/lank/ny", group="staff", name="Boden", asked="12")
     assert (list_links(survey)[1], survey.invitations[1].asked) == (("staff", "Boden"), 12)
@@ -146,9 +122,7 @@ def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, di
     )
     client.post(f"{home}/grupp/staff/andra", data={"do": "remove"})
     assert (list_links(survey), len(survey.questions)) == ([], 30)
-    assert submit_form(client, f"{home}/grupp/ny/andra", name="Personal").request.path.endswith(
-        "/staff"
-    )
+    assert submit_form(client, f"{home}/grupp/ny/andra", name="Personal").request.path.endswith("/staff")
     submit_form(client, f"{home}/grupp/staff/andra", name="Medarbetare", asks_gender="y")
     assert survey.groups["staff"].asks_gender
     with pytest.raises(DomainError, match="group_unasked"):
@@ -173,16 +147,12 @@ def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, 
             remove(db_session, actor=director)
 
 
-def test_a_national_question_that_is_pasted_from_word_is_still_national(
-    db_session, client, director
-):
+def test_a_national_question_that_is_pasted_from_word_is_still_national(db_session, client, director):
     link = surveys.create_draft_survey(db_session, director)
     address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
     points = "\n".join(f"•\t{answer}".replace(" ", "\u00a0") for answer in FIRST.answers)
 
-    page = submit_form(
-        client, address, text=FIRST.text.replace(" ", "\u202f"), scale="own", answers=points
-    )
+    page = submit_form(client, address, text=FIRST.text.replace(" ", "\u202f"), scale="own", answers=points)
 
     assert link.survey.questions[0] == FIRST
     assert "Nyckeltalet räknar ”För det mesta” och ”Alltid”." in page.words
@@ -207,9 +177,7 @@ def test_the_best_answer_first_is_refused_unless_it_is_meant(db_session, client,
     assert "Frågan är sparad" in submit_form(client, address, in_order="y", **typed).words
 
 
-def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
-    db_session, client, director, link
-):
+def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(db_session, client, director, link):
     address = f"{build_survey_path(link)}/grupp/ongoing/fraga/{FIRST.key}"
     assert address in client.get(f"{build_survey_path(link)}/grupp/ongoing").text
 
@@ -229,9 +197,7 @@ def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
         )
 
 
-def test_an_owner_reaches_the_links_of_their_own_initiative_only(
-    db_session, director, new_client, sign_in
-):
+def test_an_owner_reaches_the_links_of_their_own_initiative_only(db_session, director, new_client, sign_in):
     owner, other, board = new_client(), new_client(), new_client()
     user = people.make_user(db_session)
     people.make_seat(db_session, user.person, Role.APPLICANT)
@@ -239,14 +205,10 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(
     for browser, who in ((owner, user), (other, Role.APPLICANT), (board, Role.REGULAR)):
         sign_in(browser, who)
     link = surveys.create_draft_survey(db_session, director, initiative_id=initiative.id)
-    staff = services.create_invitation(
-        db_session, actor=director, survey=link.survey, group="staff"
-    )
+    staff = services.create_invitation(db_session, actor=director, survey=link.survey, group="staff")
     assert owner.get(build_link_path(link)).status_code == 404
 
-    services.transition_survey(
-        db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN
-    )
+    services.transition_survey(db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN)
 
     assert build_link_path(link) in owner.get("/oversikt").text
     assert build_link_path(link) in owner.get(f"/insatser/{initiative.id}").text
@@ -259,11 +221,7 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(
     assert submit_form(owner, build_link_path(link)).status_code == 200
     assert owner.get(f"{build_link_path(link)}/blankett.docx").status_code == 200
     assert owner.get(f"{build_link_path(link)}/bunt/ny").status_code == 403
-    assert (
-        owner.get(build_link_path(staff)).status_code
-        == other.get(build_link_path(link)).status_code
-        == 404
-    )
+    assert owner.get(build_link_path(staff)).status_code == other.get(build_link_path(link)).status_code == 404
     assert board.get(build_link_path(link)).status_code == 403
     for address in (build_survey_path(link), f"/insatser/{initiative.id}"):
         assert build_link_path(link) not in board.get(address).text

@@ -18,9 +18,7 @@ ANSWER = {FIRST.key: "5", "kon": "women"}
 def answer_by_service(session, link, times, place=5):
     for number in range(times):
         chosen, ticket = {FIRST.key: place}, f"{place}-{number}"
-        answering.record_answers(
-            session, code=link.code, gender=Gender.WOMEN, chosen=chosen, ticket=ticket
-        )
+        answering.record_answers(session, code=link.code, gender=Gender.WOMEN, chosen=chosen, ticket=ticket)
 
 
 def read_result(session):
@@ -47,9 +45,7 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
 ):
     phone, page, address = new_client(), surveys.build_link_path(link), f"/svara/{link.code}"
     owner = sign_in(new_client(), Role.APPLICANT)
-    honest = services.create_invitation(
-        db_session, actor=director, survey=link.survey, group="ongoing", name="Bron"
-    )
+    honest = services.create_invitation(db_session, actor=director, survey=link.survey, group="ongoing", name="Bron")
     services.set_asked(db_session, actor=director, link=link, asked=4)
     services.set_asked(db_session, actor=owner, link=link, asked=18)
     with pytest.raises(DomainError, match="over_ceiling"):

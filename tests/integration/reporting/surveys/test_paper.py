@@ -17,12 +17,7 @@ from app.reporting.surveys.services import answering
 from tests.factories import surveys
 from tests.factories.surveys import FIRST, YES_OR_NO, build_link_path
 
-TYPED = {
-    "women-sheets-0": "4",
-    "women-1.ongoing-5": "3",
-    "men-sheets-0": "2",
-    "men-4.ongoing-1": "2",
-}
+TYPED = {"women-sheets-0": "4", "women-1.ongoing-5": "3", "men-sheets-0": "2", "men-4.ongoing-1": "2"}
 
 
 def submit_form(client, url, form_values):
@@ -37,10 +32,7 @@ def test_the_form_has_every_question_with_boxes_also_from_the_right(client, link
     link.survey.translations = {"ar": {FIRST.text: "سؤال", "Ja": "نعم"}}
     swedish, arabic = lines("sv"), lines("ar")
 
-    assert all(
-        f"{number}. {question.text}" in swedish
-        for number, question in enumerate(surveys.QUESTIONS, 1)
-    )
+    assert all(f"{number}. {question.text}" in swedish for number, question in enumerate(surveys.QUESTIONS, 1))
     assert "☐\u00a0Nej     ☐\u00a0Ja" in swedish
     assert "☐ Nej\n☐ نعم – Ja" in arabic  # one paragraph, which no page break parts
     assert "<w:bidi/>" in arabic["1. سؤال"]._p.xml
@@ -52,10 +44,7 @@ def test_a_bundle_is_saved_once_corrected_and_removed(db_session, client, direct
     new, first = f"{build_link_path(link)}/bunt/ny", f"{build_link_path(link)}/bunt/1"
     form = client.get(new).form() | TYPED
 
-    assert (
-        "Sammanställning 1 med 6 blanketter"
-        in client.post(new, data=form, follow_redirects=True).words
-    )
+    assert "Sammanställning 1 med 6 blanketter" in client.post(new, data=form, follow_redirects=True).words
     assert "redan sparad" in client.post(new, data=form, follow_redirects=True).words
     stale = client.get(first).form()
     assert submit_form(client, first, {}).status_code == 303
@@ -91,9 +80,7 @@ def test_counts_that_cannot_be_right_are_refused_and_kept_on_the_page(client, li
 
 
 def test_the_tally_sheet_is_filled_in_excel_and_pasted_back(db_session, client, director, link):
-    sheet = load_workbook(
-        BytesIO(client.get(f"{build_link_path(link)}/rakneblad.xlsx").data)
-    ).active
+    sheet = load_workbook(BytesIO(client.get(f"{build_link_path(link)}/rakneblad.xlsx").data)).active
     rows = {row[0].value: row for row in sheet.iter_rows()}
     rows["Antal blanketter"][1].value = 9
     rows[f"1. {FIRST.text}"][6].value, rows[f"4. {YES_OR_NO.text}"][2].value = 7, 8
@@ -104,11 +91,7 @@ def test_the_tally_sheet_is_filled_in_excel_and_pasted_back(db_session, client, 
     client.post(f"{build_link_path(link)}/bunt/ny", data=read.form())
 
     link_counts = surveys.close_survey(db_session, director, link)
-    assert (
-        link_counts.sheets(Gender.MEN),
-        link_counts.answers(FIRST)[5],
-        link_counts.answers(YES_OR_NO),
-    ) == (
+    assert (link_counts.sheets(Gender.MEN), link_counts.answers(FIRST)[5], link_counts.answers(YES_OR_NO)) == (
         9,
         7,
         [0, 8],
@@ -127,9 +110,7 @@ def test_rule_anon_a_single_form_is_counted_and_not_kept(db_session, client, dir
     assert "minst två" in submit_form(client, f"{build_link_path(link)}/bunt/1", single).words
 
 
-def test_rule_small_a_few_late_forms_are_not_the_difference_between_two_results(
-    db_session, client, director, link
-):
+def test_rule_small_a_few_late_forms_are_not_the_difference_between_two_results(db_session, client, director, link):
     new, first = f"{build_link_path(link)}/bunt/ny", f"{build_link_path(link)}/bunt/1"
     ten = {"women-sheets-0": "10", "women-1.ongoing-5": "9"}
     surveys.close_survey(db_session, director, link)

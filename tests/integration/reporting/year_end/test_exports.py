@@ -35,9 +35,7 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     def ore(keys):
         return sum(values[key].fact.value for key in keys.split())
 
-    assert (
-        ore("income fin_income extraordinary") - ore("cost depreciation fin_cost") == outcome.result
-    )
+    assert ore("income fin_income extraordinary") - ore("cost depreciation fin_cost") == outcome.result
     assert ore("fixed_assets customers receivables cash") == outcome.assets > 0
     assert ore("equity pensions provisions long_debt suppliers liabilities") == outcome.assets
     assert ore("personnel efforts rent other_costs") == ore("cost") > 0
@@ -53,9 +51,7 @@ def test_initiative_figures_come_from_application_and_reports(db_session, client
     send_report(db_session, office, initiative)
 
     values = queries.build_export(db_session, "finsam", 2017).values
-    figures = [
-        values[f"{key}-{initiative.id}"].figure for key in ("women", "men", "participants", "esf")
-    ]
+    figures = [values[f"{key}-{initiative.id}"].figure for key in ("women", "men", "participants", "esf")]
     assert figures == [18, 13, 31, "Ja"]
     assert "Inte godkänt ännu" in values[f"women-{initiative.id}"].note
     assert initiative.name not in client.get("/aret/2016/export/finsam").words
@@ -74,9 +70,7 @@ def test_tick_is_kept_until_value_changes(db_session, client, new_client, sign_i
     override_url = f"{FINSAM}/varde/women-{initiative.id}"
     assert "aldrig mindre än noll" in post(client, override_url, own="-1").words
     changed = post(client, override_url, own="20").words
-    assert (" 0 av " in changed, "Ändrat, var 18" in changed, "Klubba har 18" in changed) == (
-        True,
-    ) * 3
+    assert (" 0 av " in changed, "Ändrat, var 18" in changed, "Klubba har 18" in changed) == (True,) * 3
     assert "Värdet har ändrats" in post(client, tick, carried="18").text
     assert " 1 av " in post(client, tick, carried="20").words
     for _ in range(2):

@@ -75,9 +75,7 @@ def test_years_without_anything_say_so(client, sign_in, db_session, office):
     assert "Inget har betalats" in get_page_text(client, "/aret/2016/revision")
     gone = ("1066", "99999/bokslut", "2016/bokslut.xlsx", "2016/revision/saldon.xlsx")
     assert {client.get(f"/aret/{path}").status_code for path in gone} == {404}
-    import_and_confirm_books(
-        db_session, office, "#FLAGGA 0\n#UB 0 1940 5\n#RES 0 3999 -5", date(2016, 12, 31)
-    )
+    import_and_confirm_books(db_session, office, "#FLAGGA 0\n#UB 0 1940 5\n#RES 0 3999 -5", date(2016, 12, 31))
     assert "är inläst, men den används inte ännu" in get_page_text(client, "/aret/2016/bokslut")
 
 
@@ -103,9 +101,7 @@ def test_not_applicable_mark_is_logged_once_and_can_be_undone(client, sign_in, d
 @pytest.mark.usefixtures("last_year")
 def test_the_checks_reach_the_page(client, sign_in, db_session, office):
     db_session.query(Payment).filter_by(id=1).one().struck_on = date(2017, 1, 2)
-    import_and_confirm_books(
-        db_session, office, "#FLAGGA 0\n#UB 0 1940 5\n#RES 0 3999 -5", date(2016, 12, 31)
-    )
+    import_and_confirm_books(db_session, office, "#FLAGGA 0\n#UB 0 1940 5\n#RES 0 3999 -5", date(2016, 12, 31))
     sign_in(client, Role.DIRECTOR)
     page_text = get_page_text(client, "/aret/2016/bokslut")
     assert "Bron 2016: 500 000 kr är bokfört, men 0 kr är utbetalt för 2016." in page_text
@@ -141,17 +137,9 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
     plan = statements.build_statements(db_session, PaperKind.PLAN, 2016)
     assert replace_nbsp(plan.fields["budget.insatser"].value) == "1 000 000 kr"
     assert get_row_texts(plan.tables, "planned.total") == ["1 000 000", "0", "0"]
-    assert [
-        lack.stops for lack in statements.build_statements(db_session, PaperKind.PLAN, 2018).lacks
-    ] == [
-        True,
-        False,
-    ]
+    assert [lack.stops for lack in statements.build_statements(db_session, PaperKind.PLAN, 2018).lacks] == [True, False]
 
-    assert (
-        statements.build_statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value
-        is None
-    )
+    assert statements.build_statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value is None
     part = "#FLAGGA 0\n#IB 0 1930 900\n#IB 0 2067 -900\n"
     part += "#UB 0 1930 950\n#UB 0 2067 -900\n#RES 0 3980 -50"
     book = import_and_confirm_books(db_session, office, part, date(2017, 1, 31))
@@ -167,9 +155,7 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
 
 
 @pytest.mark.usefixtures("last_year")
-def test_year_pages_query_count_does_not_grow_with_years(
-    client, sign_in, db_session, office, counting
-):
+def test_year_pages_query_count_does_not_grow_with_years(client, sign_in, db_session, office, counting):
     def count_queries_by_page():
         counts = {}
         for page_label, path in bench_figures.PAGES:
@@ -182,20 +168,14 @@ def test_year_pages_query_count_does_not_grow_with_years(
     sign_in(client, Role.DIRECTOR)
     after_one = count_queries_by_page()
     bench_figures.seed_years(db_session, office, range(2007, 2016), initiatives=1)
-    grown = {
-        label: now - after_one[label]
-        for label, now in count_queries_by_page().items()
-        if now > after_one[label]
-    }
+    grown = {label: now - after_one[label] for label, now in count_queries_by_page().items() if now > after_one[label]}
     # These two also read last year's budget or file, which a first year does not have.
     assert grown.keys() <= {"the year's money in one table", "the year's books"}
     assert max(grown.values(), default=0) <= 2
 
 
 @pytest.mark.usefixtures("clock")
-def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
-    client, sign_in, db_session
-):
+def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(client, sign_in, db_session):
     world = create_world(db_session)
     year_documents.create_signed_report(db_session, world)
     sign_in(client, Role.AUDITOR)
@@ -211,17 +191,12 @@ def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
     book = import_and_confirm_books(db_session, office, part, date(2017, 1, 31))
     books.use_book(db_session, actor=office, book=book, version=book.version_id)
     page_text = get_page_text(client, "/aret/2017/bokslut")
-    assert (
-        "är nu 900 500 kr, men i den undertecknade årsredovisningen för 2016 står 900 000"
-        in page_text
-    )
+    assert "är nu 900 500 kr, men i den undertecknade årsredovisningen för 2016 står 900 000" in page_text
     sign_in(client, Role.DIRECTOR)
     assert "Skicka till revisorer och medlemmar" in get_page_text(client, "/aret/2016")
 
 
-def test_rule_last_the_books_of_a_locked_report_stay_and_are_missed_if_gone(
-    db_session, clock, client, sign_in
-):
+def test_rule_last_the_books_of_a_locked_report_stay_and_are_missed_if_gone(db_session, clock, client, sign_in):
     world = create_world(db_session)
     year_documents.create_frozen_report(db_session, world)
     year_documents.import_books(db_session, world, month=8)

@@ -51,10 +51,7 @@ def make_pdfs(session, bundles) -> None:
             filename="arkiv.pdf",
             media_type="application/pdf",
             content=fake_pdf(paper.source),
-            data={
-                "source_sha256": paper.source.sha256,
-                "sealed_by": "Förbundet" if paper.sealed else "",
-            },
+            data={"source_sha256": paper.source.sha256, "sealed_by": "Förbundet" if paper.sealed else ""},
         )
         session.flush()
         export.state = JobState.DONE

@@ -30,18 +30,14 @@ from tests.support import tampering
 from tests.support.second_factor import build_signing_credentials, code_for
 
 E = "{https://DILCIS.eu/XML/ERMS}"
-CORRECTION = CorrectionRequest.of(
-    "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
-)
+CORRECTION = CorrectionRequest.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
 PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 
 
 def correct_paragraph(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
     number = immediately.get_case_paragraph(session, meeting).number
-    prepared = corrections.prepare_correction(
-        session, actor=chair, meeting=meeting, number=number, request=CORRECTION
-    )
+    prepared = corrections.prepare_correction(session, actor=chair, meeting=meeting, number=number, request=CORRECTION)
     return corrections.sign_correction(
         session,
         actor=chair,
@@ -81,9 +77,7 @@ def decide_per_capsulam(session, world):
     actor = cycle.office(world)
     decision = per_capsulam.create_question(session, actor=actor, facts=facts)
     per_capsulam.send_question(session, actor=actor, decision_id=decision.id, nobody_recused=True)
-    users = {user.person_id: user for user in world.board_users} | {
-        world.chair.person_id: world.chair
-    }
+    users = {user.person_id: user for user in world.board_users} | {world.chair.person_id: world.chair}
     for voter in decision.voters:
         user = users[voter.person_id]
         per_capsulam.record_answer(
@@ -128,13 +122,8 @@ def test_package_contains_every_kind_of_document(db_session, year, tmp_path):
         "skannad-sida-2.png",
         "skannad-sida-3.png",
     ]
-    assert (meeting_aggregation.records[0].e_signed, meeting_aggregation.records[1].e_signed) == (
-        False,
-        True,
-    )
-    assert per_capsulam_aggregation.records[0].title.startswith(
-        "Per capsulam 1/2016: Medfinansiering"
-    )
+    assert (meeting_aggregation.records[0].e_signed, meeting_aggregation.records[1].e_signed) == (False, True)
+    assert per_capsulam_aggregation.records[0].title.startswith("Per capsulam 1/2016: Medfinansiering")
     root = etree.parse(str(exported.path / "metadata/descriptive/erms.xml")).getroot()
     [relation] = root.iter(f"{E}relation")
     immediate_record = meeting_aggregation.records[1]
@@ -166,9 +155,7 @@ def test_external_signature_files_are_archived_with_the_minutes(db_session, worl
             version_id=version.id,
             person_id=user.person_id,
             sha256=version.sha256,
-            proof=minutes.Proof(
-                AttestationMethod.REMOTE, kernel_clock.today(), evidence_id=evidence.id
-            ),
+            proof=minutes.Proof(AttestationMethod.REMOTE, kernel_clock.today(), evidence_id=evidence.id),
         )
 
     [bundle] = list_bundles(db_session, 2016)

@@ -39,11 +39,7 @@ def export(session, out, **values):
 
 
 def read_package_files(root: Path) -> dict[str, bytes]:
-    return {
-        str(path.relative_to(root)): path.read_bytes()
-        for path in sorted(root.rglob("*"))
-        if path.is_file()
-    }
+    return {str(path.relative_to(root)): path.read_bytes() for path in sorted(root.rglob("*")) if path.is_file()}
 
 
 @pytest.fixture(scope="module")
@@ -71,9 +67,7 @@ def test_the_package_has_the_folders_of_a_sip_and_every_document(ready, year, tm
         "schemas/erms.xsd",
         "schemas/mets.rng",
     }
-    assert hashlib.sha256(contents[f"{meeting}/01-protokoll/original.docx"]).hexdigest() == (
-        version.sha256
-    )
+    assert hashlib.sha256(contents[f"{meeting}/01-protokoll/original.docx"]).hexdigest() == (version.sha256)
     assert f"{meeting}/01-protokoll/med-underskrifter.docx" in contents
     assert contents[f"{meeting}/01-protokoll/arkivexemplar.pdf"].startswith(b"%PDF")
     assert f"{meeting}/02-bevis-om-anslag/arkivexemplar.pdf" in contents
@@ -123,10 +117,7 @@ def test_metadata_has_signers_signing_dates_and_appeal_period(ready, year, tmp_p
     assert aggregation.findtext(f"{E}extraId") == meeting.case.number
     minutes, proof = aggregation.findall(f"{E}record")
     assert minutes.findtext(f"{E}extraId") == version.sha256
-    signers = [
-        (element.get("agentType"), element.findtext(f"{E}role"))
-        for element in minutes.find(f"{E}agents")
-    ]
+    signers = [(element.get("agentType"), element.findtext(f"{E}role")) for element in minutes.find(f"{E}agents")]
     assert signers == [
         ("main_signatory", "ordförande"),
         ("other_signatory", "sekreterare"),
@@ -165,12 +156,7 @@ def test_two_exports_differ_only_in_their_timestamp(ready, tmp_path, clock):
     first_files, second_files = read_package_files(first.path), read_package_files(second.path)
     assert set(first_files) == set(second_files)
     differing = {name for name in first_files if first_files[name] != second_files[name]}
-    assert differing == {
-        "METS.xml",
-        "index.html",
-        "metadata/descriptive/erms.xml",
-        "representations/rep1/METS.xml",
-    }
+    assert differing == {"METS.xml", "index.html", "metadata/descriptive/erms.xml", "representations/rep1/METS.xml"}
     old, new = first.package.moment.encode(), second.package.moment.encode()
     erms = "metadata/descriptive/erms.xml"
     assert first_files[erms].replace(old, new) == second_files[erms]
@@ -189,22 +175,15 @@ def test_exporting_again_replaces_the_earlier_package(ready, tmp_path):
 
     assert second.path == first.path
     assert read_package_files(second.path) == before
-    assert sorted(path.name for path in tmp_path.iterdir()) == [
-        first.path.name,
-        first.checksums.name,
-    ]
+    assert sorted(path.name for path in tmp_path.iterdir()) == [first.path.name, first.checksums.name]
 
 
 def test_the_checksums_are_those_of_sha256sum(ready, tmp_path):
     exported = export(ready, tmp_path)
 
-    lines = dict(
-        reversed(line.split("  ", 1)) for line in exported.checksums.read_text().splitlines()
-    )
+    lines = dict(reversed(line.split("  ", 1)) for line in exported.checksums.read_text().splitlines())
 
-    assert set(lines) == {
-        f"{exported.path.name}/{name}" for name in read_package_files(exported.path)
-    }
+    assert set(lines) == {f"{exported.path.name}/{name}" for name in read_package_files(exported.path)}
     for name, digest in lines.items():
         assert hashlib.sha256((tmp_path / name).read_bytes()).hexdigest() == digest
 
@@ -268,17 +247,11 @@ def test_a_changed_stored_file_stops_the_export(ready, year, tmp_path):
 
 HARM = {
     "a byte": (lambda root: _append(root / "index.html"), "index.html har en annan storlek"),
-    "another byte": (
-        lambda root: _flip_bit(root / "index.css"),
-        "index.css har en annan kontrollsumma",
-    ),
+    "another byte": (lambda root: _flip_bit(root / "index.css"), "index.css har en annan kontrollsumma"),
     "a file gone": (lambda root: (root / "index.css").unlink(), "index.css saknas i paketet"),
     "a file more": (lambda root: (root / "mer.txt").write_text("x"), "mer.txt ligger i paketet"),
     "no METS": (lambda root: (root / "METS.xml").unlink(), "METS.xml saknas"),
-    "no XML": (
-        lambda root: (root / "metadata/descriptive/erms.xml").write_text("nej"),
-        "erms.xml går inte att läsa",
-    ),
+    "no XML": (lambda root: (root / "metadata/descriptive/erms.xml").write_text("nej"), "erms.xml går inte att läsa"),
     "broken METS": (
         lambda root: (root / "representations/rep1/METS.xml").write_text("nej"),
         "rep1/METS.xml går inte att läsa",
@@ -343,9 +316,7 @@ def test_command_exports_logs_and_verifies(app, ready, year, tmp_path):
     (path / "index.html").unlink()
     assert run(args=["archive", "verify", str(path)]).exit_code == 1
     entry = ready.scalars(
-        audit_log.select(audit_log.AuditEntry).where(
-            audit_log.AuditEntry.action == "archive.exported"
-        )
+        audit_log.select(audit_log.AuditEntry).where(audit_log.AuditEntry.action == "archive.exported")
     ).one()
     assert entry.sentence == f"gjorde arkivpaketet {path.name}"
     assert run(args=["archive", "export", "1999", "--out", str(tmp_path)]).exit_code == 1
@@ -367,9 +338,7 @@ def test_command_reports_a_pdf_that_cannot_be_generated(app, db_session, year, t
 @pytest.mark.libreoffice
 @pytest.mark.slow
 def test_command_generates_missing_pdfs(app, db_session, year, tmp_path):
-    export_run = app.test_cli_runner().invoke(
-        args=["archive", "export", "2016", "--out", str(tmp_path)]
-    )
+    export_run = app.test_cli_runner().invoke(args=["archive", "export", "2016", "--out", str(tmp_path)])
 
     assert export_run.exit_code == 0, export_run.output
     assert "Gjorde 3 arkivexemplar." in export_run.output

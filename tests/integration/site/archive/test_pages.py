@@ -21,9 +21,7 @@ def run_verification(session):
 def list_verification_tasks(app, session, actor):
     with app.test_request_context():
         task_lists = tasks(session, actor, kernel_clock.today())
-        return [
-            task for task_list in task_lists for task in task_list if "kontrollen av" in task.text
-        ]
+        return [task for task_list in task_lists for task in task_list if "kontrollen av" in task.text]
 
 
 def test_before_the_first_check_the_page_says_what_is_needed(office):
@@ -53,16 +51,12 @@ def test_the_page_shows_the_check_the_seal_and_the_packages(office, db_session, 
     assert "Justerade handlingar finns från 2016." in page.text
 
 
-def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
-    app, office, db_session, world, year
-):
+def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(app, office, db_session, world, year):
     actor = cycle.office(world)
     audit_chain.seal_new_rows(db_session)
     run_verification(db_session)
     assert list_verification_tasks(app, db_session, actor) == []
-    tampering.execute(
-        db_session, "UPDATE attestation SET method = 'remote', evidence_id = 1 WHERE id = 1"
-    )
+    tampering.execute(db_session, "UPDATE attestation SET method = 'remote', evidence_id = 1 WHERE id = 1")
     db_session.expire_all()  # the nightly check has a session of its own
     run_verification(db_session)
 
@@ -87,9 +81,7 @@ def test_one_finding_is_worded_in_the_singular(app, db_session, world, year):
     assert task.text.endswith("visade ett fel")
 
 
-def test_page_warns_when_the_last_check_is_over_two_days_old(
-    client, sign_in, db_session, world, clock
-):
+def test_page_warns_when_the_last_check_is_over_two_days_old(client, sign_in, db_session, world, clock):
     run_verification(db_session)
     clock.move(days=2, hours=1)
     sign_in(client, world.director)

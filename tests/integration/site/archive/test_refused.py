@@ -83,9 +83,7 @@ def attested_session(db_session, year):
 
 def test_database_refuses_forbidden_raw_sql(attested_session):
     """Rules ATT, NUM, UNL, K19, K20, O4, O7 and F17/K16, each past the services."""
-    let_through = [
-        name for name, statement in REFUSED.items() if not is_refused(attested_session, statement)
-    ]
+    let_through = [name for name, statement in REFUSED.items() if not is_refused(attested_session, statement)]
 
     assert let_through == []
 
@@ -102,9 +100,7 @@ def is_copy_refused(session, table, **changed):
 
 def test_rule_att_database_refuses_invalid_signatures(attested_session, world):
     """Twice, by somebody who is not to sign, on other bytes, on paper without a scan."""
-    outsider = attested_session.scalars(
-        select(Person.id).where(Person.id == world.board_users[5].person_id)
-    ).one()
+    outsider = attested_session.scalars(select(Person.id).where(Person.id == world.board_users[5].person_id)).one()
     version = attested_session.scalars(select(MinutesVersion)).one().id
 
     assert is_copy_refused(attested_session, "attestation")
@@ -138,9 +134,7 @@ def test_rule_unl_a_voided_version_stays_voided(db_session, world):
     from app.meetings.minutes import services as minutes
 
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
-    minutes.unlock_minutes(
-        db_session, actor=cycle.office(world), meeting=meeting, reason="Fel namn"
-    )
+    minutes.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Fel namn")
     db_session.commit()
 
     assert is_refused(db_session, "UPDATE minutes_version SET voided_at = NULL, void_reason = ''")
@@ -148,9 +142,7 @@ def test_rule_unl_a_voided_version_stays_voided(db_session, world):
 
 
 def test_rule_k20_no_notice_with_too_short_an_appeal_period_is_added(attested_session):
-    assert is_copy_refused(
-        attested_session, "posting", last_day="2016-12-01", take_down_on="2016-12-02"
-    )
+    assert is_copy_refused(attested_session, "posting", last_day="2016-12-01", take_down_on="2016-12-02")
     assert is_copy_refused(attested_session, "posting")  # two on the same board
 
 

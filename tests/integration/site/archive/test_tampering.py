@@ -79,9 +79,7 @@ def replace_signed_bytes(session: Session) -> str:
     version = session.scalars(select(MinutesVersion)).one()
     number, file_id = version.id, version.file_version_id
     other = session.scalars(select(FileVersion).where(FileVersion.id != file_id)).first().sha256
-    tampering.execute(
-        session, "UPDATE file_version SET sha256 = :sha WHERE id = :id", sha=other, id=file_id
-    )
+    tampering.execute(session, "UPDATE file_version SET sha256 = :sha WHERE id = :id", sha=other, id=file_id)
     tampering.execute(session, "UPDATE minutes_version SET sha256 = :sha", sha=other)
     tampering.execute(session, "UPDATE attestation SET sha256 = :sha", sha=other)
     return f"minutes_version {number}"
@@ -92,9 +90,7 @@ def delete_signature_and_log_entry(session: Session) -> str:
     version_id = row.minutes_version_id
     tampering.execute(session, "DELETE FROM attestation WHERE id = :id", id=row.id)
     entry = session.scalars(
-        select(AuditEntry)
-        .where(AuditEntry.action == "minutes.attested")
-        .order_by(AuditEntry.id.desc())
+        select(AuditEntry).where(AuditEntry.action == "minutes.attested").order_by(AuditEntry.id.desc())
     ).first()
     tampering.execute(session, "DELETE FROM audit_entry WHERE id = :id", id=entry.id)
     return f"minutes_version {version_id}"
@@ -115,38 +111,28 @@ ATTACKS = {
         sealed_only=True,
     ),
     "a signature's day": Attack(
-        sql("attestation", "UPDATE attestation SET attested_on = '2016-11-20'", Attestation),
-        "loggen säger 2016-11-21",
+        sql("attestation", "UPDATE attestation SET attested_on = '2016-11-20'", Attestation), "loggen säger 2016-11-21"
     ),
     "a signature's method": Attack(
-        sql(
-            "attestation", "UPDATE attestation SET method = 'remote', evidence_id = 1", Attestation
-        ),
+        sql("attestation", "UPDATE attestation SET method = 'remote', evidence_id = 1", Attestation),
         "loggen säger in_tool",
     ),
     "a signature's person": Attack(
-        sql("attestation", "UPDATE attestation SET person_id = 9999", Attestation),
-        "inte bland dem som ska underteckna",
+        sql("attestation", "UPDATE attestation SET person_id = 9999", Attestation), "inte bland dem som ska underteckna"
     ),
     "a signature's bytes": Attack(
         sql("attestation", f"UPDATE attestation SET sha256 = '{'0' * 64}'", Attestation),
         "gäller en annan fil än protokollet",
     ),
-    "a signature taken away": Attack(
-        delete_signature_and_log_entry, "är justerat, men 1 underskrift saknas"
-    ),
-    "other bytes in every row": Attack(
-        replace_signed_bytes, "annan kontrollsumma än den som loggen har"
-    ),
+    "a signature taken away": Attack(delete_signature_and_log_entry, "är justerat, men 1 underskrift saknas"),
+    "other bytes in every row": Attack(replace_signed_bytes, "annan kontrollsumma än den som loggen har"),
     "a posting date": Attack(
-        sql("posting", "UPDATE posting SET posted_on = '2016-11-22'", Posting),
-        "dagarna stämmer inte",
+        sql("posting", "UPDATE posting SET posted_on = '2016-11-22'", Posting), "dagarna stämmer inte"
     ),
     "a posting date that comes out even": Attack(
         sql(
             "posting",
-            "UPDATE posting SET posted_on = '2016-11-22', last_day = '2016-12-13', "
-            "take_down_on = '2016-12-14'",
+            "UPDATE posting SET posted_on = '2016-11-22', last_day = '2016-12-13', take_down_on = '2016-12-14'",
             Posting,
         ),
         "loggen anger en annan sista dag",
@@ -168,9 +154,7 @@ ATTACKS = {
         "är justerat, men dess version är upphävd",
     ),
     "a notice that was never put up": Attack(change_posting_id, "det finns inte i loggen"),
-    "a notice": Attack(
-        sql("posting", "DELETE FROM posting", Posting), "finns i loggen men har tagits bort"
-    ),
+    "a notice": Attack(sql("posting", "DELETE FROM posting", Posting), "finns i loggen men har tagits bort"),
 }
 
 
@@ -199,15 +183,11 @@ def test_verification_names_the_tampered_row(app, attested_session, name):
     verification = verify(app)
 
     assert verification.exit_code == 1
-    finding_lines = [
-        line for line in verification.output.splitlines() if line.startswith(f"FEL {place}:")
-    ]
+    finding_lines = [line for line in verification.output.splitlines() if line.startswith(f"FEL {place}:")]
     assert any(ATTACKS[name].words in line for line in finding_lines), verification.output
 
 
-@pytest.mark.parametrize(
-    "name", [name for name, attack in ATTACKS.items() if not attack.sealed_only]
-)
+@pytest.mark.parametrize("name", [name for name, attack in ATTACKS.items() if not attack.sealed_only])
 def test_tampering_is_detected_before_sealing(app, attested_session, name):
     place = ATTACKS[name].change(attested_session)
     attested_session.commit()

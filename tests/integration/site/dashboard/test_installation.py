@@ -47,9 +47,7 @@ def test_old_check_result_expires(
     assert "LibreOffice" not in client.get("/oversikt").words
 
 
-def test_office_can_run_all_checks_now(
-    client: HtmlClient, sign_in: SignIn, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_office_can_run_all_checks_now(client: HtmlClient, sign_in: SignIn, monkeypatch: pytest.MonkeyPatch) -> None:
     use_only_health_checks(monkeypatch, lambda: [HEALTHY], lambda: [STOPPED])
     sign_in(client, Role.DIRECTOR)
     assert "Inget har kontrollerats ännu" in client.get("/oversikt/kontroll").words

@@ -142,9 +142,7 @@ def test_users_may_open_every_link_in_their_tasks_and_emails(demonstrated):
     for email, client in browsers.items():
         # What is signed is read whole: minutes, annexes and files.
         starts = (*STARTS, *(SIGNED if email == FORMER else ()))
-        links_by_email[email] = set().union(
-            email_links.get(email, ()), *(links_on(client, s) for s in starts)
-        )
+        links_by_email[email] = set().union(email_links.get(email, ()), *(links_on(client, s) for s in starts))
         if refusals := map_refused_urls(client, links_by_email[email]):
             refusals_by_email[email] = refusals
 
@@ -158,10 +156,7 @@ def test_users_may_open_every_link_in_their_tasks_and_emails(demonstrated):
         everybody = set(browsers) - OFFICE
         for email in everybody:
             end_seats(session, email)
-    old = {
-        email: map_refused_urls(browsers[email], email_links.get(email, set()))
-        for email in everybody
-    }
+    old = {email: map_refused_urls(browsers[email], email_links.get(email, set())) for email in everybody}
     assert {email: refusals for email, refusals in old.items() if refusals} == {}
 
 
@@ -170,9 +165,7 @@ def test_emails_contain_no_relative_urls(demonstrated):
         bodies = session.scalars(select(OutboxMessage.body)).all()
 
     assert bodies
-    assert [
-        relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)
-    ] == []
+    assert [relative_url for body in bodies for relative_url in re.findall(r"(?<!\S)/\w+/\S*", body)] == []
 
 
 @pytest.mark.slow

@@ -31,9 +31,7 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
 
     assert "/oversikt/logg-2017.xlsx" in client.get("/oversikt/nytt").text
     sheet = load_workbook(BytesIO(client.get("/oversikt/logg-2017.xlsx").data)).active
-    sentences = [
-        sentence for _, actor_name, sentence, _ in sheet.values if actor_name == actor.name
-    ]
+    sentences = [sentence for _, actor_name, sentence, _ in sheet.values if actor_name == actor.name]
 
     assert [sentence for sentence in sentences if "omfördela" in sentence] == [
         "ändrade inställningen ”Kansliet får omfördela” från 10 till 50",
@@ -53,12 +51,10 @@ def test_the_log_names_the_document_and_the_file(db_session, clock):
     year_documents.import_books(db_session, world)
     year_documents.create_written_document(db_session, world)
 
-    subject_by_sentence = {
-        activity.sentence: activity.about for activity in list_year_activities(db_session, 2017)
-    }
+    subject_by_sentence = {activity.sentence: activity.about for activity in list_year_activities(db_session, 2017)}
 
     assert subject_by_sentence["började på delårsrapport 2016"] == ""
     assert subject_by_sentence["började använda bokföringen för 2016"] == "bok.se"
-    assert {
-        subject for sentence, subject in subject_by_sentence.items() if "skrev i" in sentence
-    } == {"Årsredovisning 2016"}
+    assert {subject for sentence, subject in subject_by_sentence.items() if "skrev i" in sentence} == {
+        "Årsredovisning 2016"
+    }

@@ -56,9 +56,7 @@ def create_meeting(session: Session, world: World, day: date, **values: object) 
     return meeting
 
 
-def test_overview_with_nothing_planned_shows_empty_states(
-    client: HtmlClient, sign_in: SignIn, world: World
-) -> None:
+def test_overview_with_nothing_planned_shows_empty_states(client: HtmlClient, sign_in: SignIn, world: World) -> None:
     sign_in(client, world.director)
     page = client.get("/oversikt")
     assert page.heading == "Att göra"
@@ -82,9 +80,7 @@ def test_the_next_meetings_are_shown_with_how_far_they_have_come(
     assert "i dag" not in words
 
 
-def test_todays_meeting_is_shown_first(
-    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
-) -> None:
+def test_todays_meeting_is_shown_first(client: HtmlClient, db_session: Session, sign_in: SignIn, world: World) -> None:
     create_meeting(db_session, world, date(2017, 2, 15), state=MeetingState.SUMMONED)
     sign_in(client, world.chair)
     assert "I dag, styrelsen Kl. 09.00–15.00" in client.get("/oversikt").words
@@ -107,9 +103,7 @@ def test_a_regular_sees_meetings_of_the_own_body_only(
     assert "Inget väntar på dig" in words
 
 
-def test_overdue_task_is_listed_as_late(
-    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World
-) -> None:
+def test_overdue_task_is_listed_as_late(client: HtmlClient, db_session: Session, sign_in: SignIn, world: World) -> None:
     create_meeting(db_session, world, date(2017, 2, 20), state=MeetingState.DRAFTING)
     sign_in(client, world.administrator)
     words = client.get("/oversikt").words
@@ -143,9 +137,7 @@ def test_one_missing_thing_is_worded_in_the_singular(
     assert "En sak saknas bland medlemmar" in client.get("/oversikt").words
 
 
-def log_action(
-    session: Session, meeting: Meeting, action: str, sentence: str, actor: object
-) -> None:
+def log_action(session: Session, meeting: Meeting, action: str, sentence: str, actor: object) -> None:
     audit_log.record(session, actor=actor, action=action, subject=meeting, sentence=sentence)  # type: ignore[arg-type]
 
 
@@ -211,11 +203,7 @@ def test_overview_requires_login(client: HtmlClient, world: World) -> None:
 
 
 def test_the_page_costs_the_same_after_a_year_as_after_a_day(
-    client: HtmlClient,
-    db_session: Session,
-    sign_in: SignIn,
-    world: World,
-    counting: Callable[..., object],
+    client: HtmlClient, db_session: Session, sign_in: SignIn, world: World, counting: Callable[..., object]
 ) -> None:
     sign_in(client, world.director)
 
@@ -239,10 +227,7 @@ def test_the_page_costs_the_same_after_a_year_as_after_a_day(
 def test_thousands_of_late_tasks_are_collapsed_and_paginated(
     client: HtmlClient, sign_in: SignIn, world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    late = [
-        Task(f"Redovisa uppdraget: sak {n:04}", f"/uppdrag?nummer={n}", date(2017, 1, 1))
-        for n in range(4000)
-    ]
+    late = [Task(f"Redovisa uppdraget: sak {n:04}", f"/uppdrag?nummer={n}", date(2017, 1, 1)) for n in range(4000)]
     hook: Hook[[Session, Actor, date], list[Task]] = Hook()
     hook.subscribe(lambda *_: late)
     monkeypatch.setattr(routes, "tasks", hook)

@@ -30,14 +30,7 @@ from tests.factories import cycle, economy, meetings
 from tests.factories import reports as report_factories
 from tests.factories.applications import create_application
 from tests.factories.people import PASSWORD, actor_for, create_login, create_person
-from tests.integration.site.erasure.conftest import (
-    CERTIFICATE,
-    DIAGNOSIS,
-    FILENAME,
-    GROUND,
-    NAME,
-    TITLE,
-)
+from tests.integration.site.erasure.conftest import CERTIFICATE, DIAGNOSIS, FILENAME, GROUND, NAME, TITLE
 from tests.support import traces
 from tests.support.second_factor import build_signing_credentials
 
@@ -51,17 +44,13 @@ def erase(session, office, actor, file, ground=GROUND):
     case_url = f"/diarium/{record.case_id}"
     assert office.get(f"{case_url}/handling/{record.serial}/gallra").status_code == 200
     assert office.get(f"{case_url}/fil/{file.id}/gallra").status_code == 200
-    services.erase_file(
-        session, actor=actor, record_id=record.id, file_version_id=file.id, ground=ground
-    )
+    services.erase_file(session, actor=actor, record_id=record.id, file_version_id=file.id, ground=ground)
     session.commit()
     return record
 
 
 @pytest.mark.both_databases
-def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(
-    db_session, office, world, director
-):
+def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(db_session, office, world, director):
     user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
     applicant = actor_for(user, (Role.APPLICANT, None))
     application = create_application(db_session, applicant=user.person)
@@ -73,9 +62,7 @@ def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(
     meeting = meetings.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
     papers = [("Ansökan", submission.file_version_id, "")]
-    annexes.attach_stored_files(
-        db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers
-    )
+    annexes.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
     summons = meetings.send_summons(db_session, world, meeting)
     db_session.commit()
     assert {"application_submission.content", "word files"} <= traces.find_traces(NAME)
@@ -133,15 +120,11 @@ def test_annex_is_erased_from_summons_packet_copies_and_emails(db_session, offic
     assert office.get(f"/sammantraden/{meeting.day.slug}/bilaga/1").status_code == 200
 
 
-def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(
-    db_session, office, world, director, clock
-):
+def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(db_session, office, world, director, clock):
     initiative, owner = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     actor = actor_for(owner, (Role.APPLICANT, None))
-    request_values = RequestContent(
-        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
-    )
+    request_values = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
     request = requesting.save_request(
         db_session,
         actor=actor,
@@ -170,9 +153,7 @@ def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(
     assert (request.file_version.is_erased, request.ore) == (True, 1_000_000)
 
 
-def test_a_report_loses_its_running_text_and_keeps_its_figures(
-    db_session, office, director, monkeypatch
-):
+def test_a_report_loses_its_running_text_and_keeps_its_figures(db_session, office, director, monkeypatch):
     initiative = report_factories.create_initiative(db_session, director, year=2016)
     invented = report_factories.invented
     monkeypatch.setattr(
@@ -181,9 +162,7 @@ def test_a_report_loses_its_running_text_and_keeps_its_figures(
         lambda sheet: {
             name: f"{NAME} har {DIAGNOSIS}" if is_prose(name) and "-result" not in name else value
             for name, value in (
-                dict.fromkeys(sheet.texts)
-                | {f"{key}-comment": "" for key in sheet.goals}
-                | invented(sheet)
+                dict.fromkeys(sheet.texts) | {f"{key}-comment": "" for key in sheet.goals} | invented(sheet)
             ).items()
         },
     )

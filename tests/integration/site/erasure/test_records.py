@@ -35,9 +35,7 @@ def erase(session, actor, record):
 
 
 @pytest.mark.both_databases
-def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
-    db_session, office, world, letter, outbox
-):
+def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(db_session, office, world, letter, outbox):
     places = {"record.content", "file_version.filename", "search_word.word", "files"}
     assert places <= traces.find_traces(NAME, DIAGNOSIS)
     assert {"search_passage.text", "search_file_word.word"} <= traces.find_traces(DIAGNOSIS)
@@ -82,9 +80,7 @@ def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session
 
 
 @pytest.mark.both_databases
-def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(
-    db_session, director, letter
-):
+def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(db_session, director, letter):
     def is_refused(statement):
         try:
             with db_session.begin_nested():
@@ -109,9 +105,7 @@ def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(
 
 
 @pytest.mark.both_databases
-def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(
-    db_session, director, letter
-):
+def test_bytes_stay_while_another_record_or_a_running_backup_needs_them(db_session, director, letter):
     file = letter.files[0].file_version
     path = tampering.get_stored_path(file.sha256)
     record_args = {"actor": director, "case_id": letter.case_id, "content": "Kopia"}
@@ -150,9 +144,7 @@ def test_minutes_and_their_decisions_are_never_erased(db_session, office, world,
     assert db_session.scalars(select(Record).where(Record.erased_at.is_not(None))).all() == []
 
 
-def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(
-    db_session, office, world, director
-):
+def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(db_session, office, world, director):
     case = register.open_case(db_session, actor=director, heading=f"Om {NAME}", counterpart=NAME)
     url = f"/diarium/{case.id}/tidigare-lydelser/gallra"
     answers = {"kind": "decision", "reference": "§ 4"}
@@ -170,9 +162,7 @@ def test_a_name_in_a_case_heading_is_edited_away_and_then_erased_from_the_log(
 
 
 @pytest.mark.sqlite_only
-def test_the_cleanup_does_not_wait_for_a_long_reader_and_finishes_after_it(
-    db_session, director, letter
-):
+def test_the_cleanup_does_not_wait_for_a_long_reader_and_finishes_after_it(db_session, director, letter):
     with db.new_session(read_only=True) as reader:
         reader.scalars(select(Record)).all()
         erase(db_session, director, letter)

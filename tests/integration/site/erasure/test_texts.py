@@ -79,13 +79,9 @@ def test_question_and_completion_texts_are_erased_everywhere(db_session, directo
     office = applicant | {"actor": director}
     submissions.submit_application(db_session, **applicant)
     due_on = date(2017, 3, 1)
-    completions.request_completion(
-        db_session, points=[("budget", "Förklara")], due_on=due_on, **office
-    )
+    completions.request_completion(db_session, points=[("budget", "Förklara")], due_on=due_on, **office)
     other = questions.ask_question(db_session, text="Det gäller", **applicant)
-    question = questions.ask_question(
-        db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant
-    )
+    question = questions.ask_question(db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant)
     question_record = find_last_record(db_session)
     questions.answer_question(db_session, question_id=question.id, text=f"Hälsa {NAME}", **office)
     answer_record, message = find_last_record(db_session), outbox()[-1]
@@ -106,9 +102,7 @@ def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, worl
     initiative, user = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
-    amounts = RequestContent(
-        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
-    )
+    amounts = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
     request = requesting.save_request(
         db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
     )
@@ -129,9 +123,7 @@ def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, worl
     earlier = {"amounts": {economy.RENT: 500_000}, "day": date(2017, 4, 3)}
     payment = adjusting.record_earlier_payment(db_session, enter("Förskott"), **earlier)
     # As a settlement does, with one reason for both.
-    adjusting.release_to_frame(
-        db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000}
-    )
+    adjusting.release_to_frame(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
     claim = adjusting.Claim(100_000, date(2017, 6, 1), "Bankgiro", "670-6600")
     adjusting.claim_repayment(db_session, enter(f"Lön till {NAME}"), claim=claim)
 
@@ -157,9 +149,7 @@ def test_consultation_answers_are_erased_everywhere(db_session, office, world, d
         (other, "Det gäller", "Siv"),
     ):
         answer = Answer(Stance.REMARKS, text, name, date(2017, 2, 15))
-        consulting.save_answer(
-            db_session, actor=None, view=member, version=member.version_id, answer=answer
-        )
+        consulting.save_answer(db_session, actor=None, view=member, version=member.version_id, answer=answer)
         records.append(find_last_record(db_session))
 
     erase_and_assert_no_trace(db_session, director, *records[:2])
@@ -194,9 +184,7 @@ def test_reason_for_emailing_a_personnummer_is_erased(db_session, office, direct
         uploads=[request_domain.Upload("intyg.txt", b"Om 19121212-1212")],
     )
     record = find_last_record(db_session)
-    request = requests.receive_request(
-        db_session, actor=director, received_on=date(2017, 2, 15), subject="Intyget"
-    )
+    request = requests.receive_request(db_session, actor=director, received_on=date(2017, 2, 15), subject="Intyget")
     request_args = {"actor": director, "request_id": request.id}
     requests.add_records(db_session, record_ids=[record.id], **request_args)
     answer = request_domain.Answer(
@@ -209,6 +197,4 @@ def test_reason_for_emailing_a_personnummer_is_erased(db_session, office, direct
     answer_request(db_session, answer=answer, release_reason=f"{NAME} frågar själv", **request_args)
     mail.mark_sent(outbox()[-1])
 
-    erase_and_assert_no_trace(
-        db_session, director, record if erased == "the record" else find_last_record(db_session)
-    )
+    erase_and_assert_no_trace(db_session, director, record if erased == "the record" else find_last_record(db_session))

@@ -37,9 +37,7 @@ def draft(db_session, applicant):
 
 
 @pytest.mark.both_databases
-def test_a_removed_attachment_and_those_of_a_withdrawn_draft_leave_no_trace(
-    db_session, client, applicant, draft
-):
+def test_a_removed_attachment_and_those_of_a_withdrawn_draft_leave_no_trace(db_session, client, applicant, draft):
     draft_args = {"actor": applicant, "application_id": draft.id}
     removed = drafts.add_file(db_session, **draft_args, **UPLOAD)
     drafts.add_file(db_session, **draft_args, filename="Kvarglömt.txt", content=b"Kvarlamnad text")
@@ -83,9 +81,7 @@ def test_worker_erases_old_removed_uploads_but_keeps_restorable_annexes(
     traces.assert_erased("Kvarglömt", "Kvarlamnad")
 
 
-def test_the_quota_refuses_an_upload_whole_and_a_removal_frees_it(
-    db_session, client, applicant, draft, monkeypatch
-):
+def test_the_quota_refuses_an_upload_whole_and_a_removal_frees_it(db_session, client, applicant, draft, monkeypatch):
     monkeypatch.setattr(quota, "QUOTA_MEGABYTES", 1)
     other_draft = drafts.create_draft(db_session, actor=applicant)
     draft_args = {"actor": applicant, "application_id": other_draft.id}
@@ -109,9 +105,7 @@ def test_the_quota_refuses_an_upload_whole_and_a_removal_frees_it(
         drafts.add_file(db_session, **draft_args, **UPLOAD)
 
 
-def test_login_is_limited_to_ten_open_drafts_and_twenty_new_a_day(
-    db_session, applicant, director, clock
-):
+def test_login_is_limited_to_ten_open_drafts_and_twenty_new_a_day(db_session, applicant, director, clock):
     def begin(count, actor=applicant):
         return [drafts.create_draft(db_session, actor=actor) for _ in range(count)]
 

@@ -24,10 +24,7 @@ _NOT_INTERFACE = {"devtools", "kinds", "handbook", "notifications", "notificatio
 @cache
 def collect_labels() -> frozenset[str]:
     texts = []
-    for pattern, extract in (
-        ("templates/**/*.html", extract_from_template),
-        ("app/**/*.py", extract_from_module),
-    ):
+    for pattern, extract in (("templates/**/*.html", extract_from_template), ("app/**/*.py", extract_from_module)):
         for path in ROOT.glob(pattern):
             if _NOT_INTERFACE.isdisjoint(path.relative_to(ROOT).parts):
                 texts += extract(path.read_text("utf-8"))
@@ -45,9 +42,7 @@ def extract_from_template(source: str) -> Iterator[str]:
         if kind == "string":  # "Påminn " ~ name
             yield value[1:-1] + (VALUE if value[-2] == " " else "")
         else:
-            markup.append(
-                {"data": value, "variable_begin": VALUE, "block_begin": _BREAK}.get(kind, "")
-            )
+            markup.append({"data": value, "variable_begin": VALUE, "block_begin": _BREAK}.get(kind, ""))
     yield from re.split(rf"<[^<>]*>|{_BREAK}", _NOT_A_LABEL.sub(_BREAK, "".join(markup)))
 
 

@@ -56,8 +56,7 @@ def test_every_button_menu_item_and_field_in_bold_exists(shared_app):
 
 
 @pytest.mark.parametrize(
-    "label",
-    ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Sammanträden"],
+    "label", ["Skicka kallelserna", "Planera sammantr", "lås protokollet", "Ekonomi › Sammanträden"]
 )
 def test_an_unknown_partial_or_misplaced_label_is_reported(shared_app, label):
     sections = plant(f"Välj **Möten › Sammanträden**, **Lås protokollet** och **{label}**.")
@@ -92,11 +91,7 @@ def test_html_in_a_chapter_is_escaped():
 def test_a_dead_link_is_reported():
     sections = plant("[a](#sök-i-allt) [b](#sök) [c](finns-inte.md) ![d](bilder/e.webp)")
 
-    assert find_dead_links(sections) == [
-        "/hjalp/diarium#sök",
-        "/hjalp/finns-inte",
-        "/hjalp/bilder/e.webp",
-    ]
+    assert find_dead_links(sections) == ["/hjalp/diarium#sök", "/hjalp/finns-inte", "/hjalp/bilder/e.webp"]
 
 
 def test_the_index_links_to_every_chapter():

@@ -57,9 +57,7 @@ def test_an_unknown_chapter_or_picture_is_not_found(client, name):
         (Role.DIRECTOR, "/ansokningar/utlysningar", "ansokningar#skapa-en-utlysning"),
     ],
 )
-def test_the_help_link_leads_to_the_section_for_the_page_and_role(
-    client, sign_in, role, path, section
-):
+def test_the_help_link_leads_to_the_section_for_the_page_and_role(client, sign_in, role, path, section):
     if role:
         sign_in(client, role)
 

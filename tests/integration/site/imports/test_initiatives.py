@@ -33,9 +33,7 @@ KR = 100
 
 def decided_kronor_by_year(session):
     session.expire_all()
-    return {
-        year: ore // KR for year, ore in frame_queries.load_frame_facts(session).decided.items()
-    }
+    return {year: ore // KR for year, ore in frame_queries.load_frame_facts(session).decided.items()}
 
 
 def undo_import(office, result_page):
@@ -43,9 +41,7 @@ def undo_import(office, result_page):
 
 
 @pytest.mark.both_databases
-def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
-    db_session, office, outbox, new_client
-):
+def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(db_session, office, outbox, new_client):
     result_page = submit_review(office, upload_for_import(office, LIST))
     granted = {2024: 1_100_000, 2025: 2_345_500, 2026: 500_000}
     assert decided_kronor_by_year(db_session) == granted
@@ -62,13 +58,9 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "Undertecknad" not in page
     assert "Vägval" not in office.get("/ansokningar?ar=alla").words
     assert (
-        office.get(f"/ansokningar/{running_initiative.application_id}").location
-        == f"/insatser/{running_initiative.id}"
+        office.get(f"/ansokningar/{running_initiative.application_id}").location == f"/insatser/{running_initiative.id}"
     )
-    assert (
-        office.get(f"/ansokningar/{running_initiative.application_id}/overenskommelse").status_code
-        == 404
-    )
+    assert office.get(f"/ansokningar/{running_initiative.application_id}/overenskommelse").status_code == 404
     assert new_client().get(f"/beviljade-insatser/{running_initiative.id}").status_code == 404
     assert "Inget är beviljat" not in new_client().get("/beviljade-insatser").words
     assert "importerade insatser är inte med" in office.get("/ansokningar/statistik").words
@@ -76,32 +68,21 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
     assert ended_initiative not in payments.list_with_missing_payments(db_session)
     send_due_reminders(db_session)
-    assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == (
-        [],
-        [],
-    )
+    assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == ([], [])
     assert "Vägval Björkå finns redan" in upload_for_import(office, TEXT).words
 
     undo_import(office, result_page)
     history_text = office.get(result_page.request.path).words
     assert "importerade beviljade insatser (4 nya rader)" in history_text
     assert "ångrade importen 2025-11-03 av beviljade insatser" in history_text
-    assert (decided_kronor_by_year(db_session), register.find_case(db_session, "2024-31")) == (
-        {},
-        None,
-    )
+    assert (decided_kronor_by_year(db_session), register.find_case(db_session, "2024-31")) == ({}, None)
     assert db_session.scalar(select(func.count(Application.id))) == 0
     submit_review(office, upload_for_import(office, TEXT))
     assert decided_kronor_by_year(db_session) == granted
 
 
 def test_decision_paragraph_links_to_the_imported_minutes(db_session, office):
-    submit_review(
-        office,
-        upload_for_import(
-            office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
-        ),
-    )
+    submit_review(office, upload_for_import(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
     initiative_url = f"/insatser/{queries.list_all_initiatives(db_session)[0].id}"
     page = office.get(initiative_url)
     (minutes_url,) = (anchor.get("href") for anchor in page.tree.iter("a") if anchor.text == "§ 5")
@@ -114,24 +95,12 @@ def test_decision_paragraph_links_to_the_imported_minutes(db_session, office):
 def test_each_initiative_gets_its_own_case_outside_the_number_series(db_session, office):
     rows = [
         "Insats;Ägare;2025;Dnr",
-        *(
-            f"{n};Björkå kommun;90 000;{d}"
-            for n, d in zip("ABCD", ("2025-01", "2025-01", "", ""), strict=True)
-        ),
+        *(f"{n};Björkå kommun;90 000;{d}" for n, d in zip("ABCD", ("2025-01", "2025-01", "", ""), strict=True)),
     ]
     submit_review(office, upload_for_import(office, kind="initiatives", text="\n".join(rows)))
     imported = queries.list_all_initiatives(db_session)
-    assert [initiative.case.number for initiative in imported] == [
-        "2025-01",
-        "2025-01-1",
-        "Insats-1",
-        "Insats-2",
-    ]
-    for page in (
-        f"/insatser/{imported[0].id}",
-        f"/insatser/{imported[0].id}/pengar",
-        "/ansokningar/ram",
-    ):
+    assert [initiative.case.number for initiative in imported] == ["2025-01", "2025-01-1", "Insats-1", "Insats-2"]
+    for page in (f"/insatser/{imported[0].id}", f"/insatser/{imported[0].id}/pengar", "/ansokningar/ram"):
         assert "Tidigare beslut" in office.get(page).words
 
 
@@ -139,16 +108,9 @@ def test_same_name_in_a_later_period_is_a_separate_initiative(db_session, office
     for period in ("2024-01-01–2024-12-31", "2026-01-01–2026-12-31"):
         submit_review(
             office,
-            upload_for_import(
-                office,
-                kind="initiatives",
-                text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr.",
-            ),
+            upload_for_import(office, kind="initiatives", text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr."),
         )
-    assert [initiative.state for initiative in queries.list_all_initiatives(db_session)] == [
-        "ended",
-        "agreed",
-    ]
+    assert [initiative.state for initiative in queries.list_all_initiatives(db_session)] == ["ended", "agreed"]
 
 
 class ImportedStory(Story):
@@ -170,9 +132,7 @@ class ImportedStory(Story):
             "Vägen vidare, Älvby kommun. 1/3 2016–31/12 2018. Beviljat 150 tkr per år. "
             "Styrelsen 12/2 2016 § 5, dnr 2016/0003."
         )
-        self.done = submit_review(
-            self.office, upload_for_import(self.office, kind="initiatives", text=pasted)
-        )
+        self.done = submit_review(self.office, upload_for_import(self.office, kind="initiatives", text=pasted))
         self.first, self.home = self.initiative.application, f"/insatser/{self.initiative.id}"
 
     def fill(self, client, url, **field_values):
@@ -181,9 +141,7 @@ class ImportedStory(Story):
         return page
 
 
-def test_contact_of_imported_initiative_can_report_request_and_change(
-    db_session, clock, new_client, sign_in, outbox
-):
+def test_contact_of_imported_initiative_can_report_request_and_change(db_session, clock, new_client, sign_in, outbox):
     story = ImportedStory(db_session, clock, new_client, sign_in)
     office, owner, home = story.office, story.owner, story.home
     goal = {"goals-0-goal": "Fler i arbete", "goals-0-target": "40 %", "direction": "structural"}
@@ -199,26 +157,15 @@ def test_contact_of_imported_initiative_can_report_request_and_change(
     assert "Fler i arbete" in owner.get(link, follow_redirects=True).words
 
     earlier, now = (Key("Medfinansiering", year).field for year in (2016, 2017))
+    story.fill(office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"})
     story.fill(
-        office, f"{home}/pengar/tidigare", day="2016-04-01", note="Bokfört", **{earlier: "150 000"}
-    )
-    story.fill(
-        owner,
-        f"{home}/rekvirera",
-        purpose="Löner",
-        signatory="Per Ek",
-        giro="Bankgiro 5050-1055",
-        **{now: "150 000"},
+        owner, f"{home}/rekvirera", purpose="Löner", signatory="Per Ek", giro="Bankgiro 5050-1055", **{now: "150 000"}
     )
     assert payments.list_requests(db_session, story.initiative)[0].ore == 150_000 * KR
 
     story.on("2018-01-10")
     report = send_report(db_session, story.actor, story.initiative, accept=True)
-    assert (report.number, str(report.starts_on), str(report.ends_on)) == (
-        2,
-        "2017-07-01",
-        "2017-12-31",
-    )
+    assert (report.number, str(report.starts_on), str(report.ends_on)) == (2, "2017-07-01", "2017-12-31")
     assert office.post(f"{home}/mal", data=goal).status_code == 422
 
     change = story.send(story.write("time", ends_on="2019-06-30"))
@@ -233,18 +180,13 @@ def test_contact_of_imported_initiative_can_report_request_and_change(
 
 
 @pytest.mark.parametrize("register_first", [True, False])
-def test_an_initiative_and_the_register_share_a_case_however_its_number_is_written(
-    db_session, office, register_first
-):
+def test_an_initiative_and_the_register_share_a_case_however_its_number_is_written(db_session, office, register_first):
     grant = "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2025;100 000;2025-02-14 § 3;2025/7"
     cases = "Dnr;Ärende;Datum;I/U;Från\n2025-07;Ansökan om Vägen;2025-01-02;In;Af"
 
     for pasted in (cases, grant) if register_first else (grant, cases):
         submit_review(
-            office,
-            upload_for_import(
-                office, kind="register" if pasted == cases else "initiatives", text=pasted
-            ),
+            office, upload_for_import(office, kind="register" if pasted == cases else "initiatives", text=pasted)
         )
         assert counters.get_last(db_session, "case:2025") == 7
 

@@ -30,18 +30,14 @@ FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 
 
 def import_register(session):
-    reading = read_file(
-        "diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"]
-    )
+    reading = read_file("diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"])
     move = drafting.add_to_draft(session, actor=None, readings=[reading])
     saving.save_import(session, actor=None, move=move)
     return move
 
 
 @pytest.mark.both_databases
-def test_batched_cases_get_records_log_and_counters_and_can_be_undone(
-    db_session, office, monkeypatch
-):
+def test_batched_cases_get_records_log_and_counters_and_can_be_undone(db_session, office, monkeypatch):
     monkeypatch.setattr(register_import, "_BATCH_SIZE", 2)
 
     move = import_register(db_session)
@@ -61,9 +57,7 @@ def test_batched_cases_get_records_log_and_counters_and_can_be_undone(
     assert len(audit_log.list_state_changes(db_session, cases[0])) == 1
     assert counters.get_last(db_session, build_counter_name(2015)) == 17
     with db_session.begin_nested() as attempt:
-        record = register_services.register_record(
-            db_session, actor=None, case_id=cases[0].id, content="Anteckning"
-        )
+        record = register_services.register_record(db_session, actor=None, case_id=cases[0].id, content="Anteckning")
         assert record.serial == 3
         attempt.rollback()
 

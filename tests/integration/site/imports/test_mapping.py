@@ -30,9 +30,7 @@ def test_nothing_is_saved_until_statuses_are_mapped_and_totals_confirmed(db_sess
 
     answered = map_choice(office, review, db_session, "Vilande", "yes")
     mapped = map_choice(office, answered, db_session, "Äskat 2026", "2026")
-    assert (
-        "Kontrollera summorna" in submit_review(office, answered).words
-    )  # those that it showed are old
+    assert "Kontrollera summorna" in submit_review(office, answered).words  # those that it showed are old
     assert initiatives.list_all_initiatives(db_session) == []
 
     submit_review(office, mapped)
@@ -46,9 +44,7 @@ def test_command_lists_unread_parts_and_accepts_mappings(app, tmp_path):
     (path := tmp_path / "insatser.csv").write_text(LIST)
 
     def run(*options):
-        return app.test_cli_runner().invoke(
-            args=["import", "initiatives", str(path), "--json", *options]
-        )
+        return app.test_cli_runner().invoke(args=["import", "initiatives", str(path), "--json", *options])
 
     plain = run()
     assert [entry["kronor"] for entry in json.loads(plain.stdout)["unread"]] == [650_000, 300_000]

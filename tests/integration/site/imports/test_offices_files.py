@@ -19,8 +19,7 @@ from tests.factories.moving import DATA, submit_review, upload_for_import
 
 FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
 OF_KIND = {
-    kind: [path for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*")) if path.suffix != ".json"]
-    for kind in KINDS
+    kind: [path for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*")) if path.suffix != ".json"] for kind in KINDS
 }
 FILES = [pytest.param(kind, path, id=path.name) for kind in KINDS for path in OF_KIND[kind]]
 

@@ -33,9 +33,7 @@ BO = "Bo Alm\tLedamot\tFK\tbo@fk.example\t2025-01-01\n"
 
 
 def imported_names(session) -> list[str]:
-    return [
-        person.name for person in accounts.list_people(session) if person.name != "Tuva Lindelöf"
-    ]
+    return [person.name for person in accounts.list_people(session) if person.name != "Tuva Lindelöf"]
 
 
 def test_board_is_seated_from_the_list_and_former_members_are_left_out(db_session, office):
@@ -84,9 +82,7 @@ def test_all_row_errors_are_shown_at_once_and_nothing_is_saved_until_fixed(db_se
     second_chair = "Eva Lund\tOrdförande\tAF\teva@af.example\t2025-01-01\n"
     bad_day = "Per Ås\tErs. 1\tFK\tper@fk.example\t31/2 2025\n"
     stranger = "Ulf Ro\tLedamot\tFacket\tulf@x.example\t2025-01-01\n"
-    refused = submit_review(
-        office, upload_for_import(office, text=HEAD + ASA + second_chair + bad_day + stranger)
-    )
+    refused = submit_review(office, upload_for_import(office, text=HEAD + ASA + second_chair + bad_day + stranger))
 
     assert "Eva Lund: Åsa Ek är redan ordförande" in refused.words
     assert "Per Ås: Datumet 31/2 2025 finns inte" in refused.words
@@ -114,9 +110,7 @@ def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, off
     }
     assert (
         "Inget nytt, 3 fanns redan"
-        in submit_review(
-            office, upload_for_import(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")
-        ).words
+        in submit_review(office, upload_for_import(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")).words
     )
 
 
@@ -140,18 +134,13 @@ def test_unreadable_files_are_named_and_the_rest_is_imported(db_session, office)
     assert "Välj minst en fil" in upload_for_import(office, ("Thumbs.db", b"x")).words
     assert "spara den som Excel-arbetsbok" in upload_for_import(office, old).words
     assert "Välj vad du vill importera" in office.post(START, data={"text": "hej"}).words
-    assert (
-        "går inte att läsa som personer"
-        in upload_for_import(office, text="hej", kind="people").words
-    )
+    assert "går inte att läsa som personer" in upload_for_import(office, text="hej", kind="people").words
     assert db_session.scalar(select(Move)) is None
 
     review = upload_for_import(office, old, text=HEAD + ASA)
     assert "kunde läsas in Lista.xls" in review.words
     more = submit_review(office, review, "more")
-    review = office.post(
-        more.request.path, data={"text": HEAD + BO, "kind": "people"}, follow_redirects=True
-    )
+    review = office.post(more.request.path, data={"text": HEAD + BO, "kind": "people"}, follow_redirects=True)
     review = submit_review(office, review, f"without:{db_session.scalar(select(Move)).parts[1].id}")
     nothing = submit_review(office, review, **{"0.left_out": "y"})
     assert "ingenting att spara" in nothing.words
@@ -161,9 +150,7 @@ def test_unreadable_files_are_named_and_the_rest_is_imported(db_session, office)
 
 
 def test_draft_is_deleted_when_cancelled_or_stale(db_session, clock, office):
-    given_up, forgotten = (
-        upload_for_import(office, text=HEAD + ASA).request.path for _ in range(2)
-    )
+    given_up, forgotten = (upload_for_import(office, text=HEAD + ASA).request.path for _ in range(2))
     office.post(f"{given_up}/avbryt")
     drafting.discard_stale_drafts(db_session)
     assert [office.get(url).status_code for url in (given_up, forgotten)] == [404, 200]
@@ -183,9 +170,7 @@ def low_row_limits(monkeypatch):
 @pytest.mark.both_databases
 def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, low_row_limits):
     many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(drafts.MAX_SYNCHRONOUS_ROWS))
-    review = upload_for_import(
-        office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n"
-    )
+    review = upload_for_import(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
     assert "Sida 1 av 3" in review.words
     assert "Personer: 26." in review.words
 
@@ -206,9 +191,7 @@ def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, lo
 def test_dependents_of_an_import_are_listed_and_block_undo(db_session, office):
     first = submit_review(office, upload_for_import(office, text=HEAD + ASA + BO)).request.path
     later = "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n"
-    second = submit_review(
-        office, upload_for_import(office, ("presidiet.csv", later.encode()))
-    ).request.path
+    second = submit_review(office, upload_for_import(office, ("presidiet.csv", later.encode()))).request.path
     assert "Importen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
     office.post(f"{second}/ta-tillbaka")
     assert office.get(f"{first}/ta-tillbaka").heading == "Ångra importen?"
@@ -230,10 +213,7 @@ def test_new_person_does_not_inherit_the_log_of_an_undone_one(db_session, office
     office.post(f"{imported.request.path}/ta-tillbaka")
     submit_review(office, upload_for_import(office, text=HEAD + BO))
 
-    assert (
-        "Åsa"
-        not in office.get(f"/forbundet/personer/{accounts.list_people(db_session)[0].id}").words
-    )
+    assert "Åsa" not in office.get(f"/forbundet/personer/{accounts.list_people(db_session)[0].id}").words
     assert "Ångrad" in office.get(START).words
 
 
@@ -241,9 +221,7 @@ def test_command_reports_errors_and_saves_nothing(app, db_session, office):
     db_session.commit()
     run = app.test_cli_runner().invoke
     twice = run(args=["import", "people", "-"], input=HEAD + ASA + BO.replace("Ledamot", "Ordf"))
-    unread = run(
-        args=["import", "people", "-", "--check"], input=HEAD + ASA.replace("-01\n", "-41\n")
-    )
+    unread = run(args=["import", "people", "-", "--check"], input=HEAD + ASA.replace("-01\n", "-41\n"))
 
     assert (twice.exit_code, unread.exit_code) == (1, 1)
     assert "Rad 3, Bo Alm: Fel. Åsa Ek är redan ordförande" in twice.stderr
@@ -262,9 +240,7 @@ def test_a_file_is_checked_but_not_saved_before_there_is_an_association(app):
 
 def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, office, outbox):
     shared = "Eva Lund\tLedamot\tAF\tbo@fk.example\t2026-01-01\n"
-    submit_review(
-        office, upload_for_import(office, text=HEAD + ASA + BO + shared + "Per Ås\tErs 1\tFK\t\t\n")
-    )
+    submit_review(office, upload_for_import(office, text=HEAD + ASA + BO + shared + "Per Ås\tErs 1\tFK\t\t\n"))
     page = office.get("/forbundet/personer/bjud-in")
     assert "e-postadress saknas Per Ås" in page.words
 
@@ -280,11 +256,7 @@ def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, off
 def test_new_person_form_suggests_the_next_seat(db_session, office):
     board = organisation.get_board(db_session).id
     page = office.get(f"/forbundet/organ/{board}/personer/ny")
-    for name, changed in (
-        ("Ek", {"valid_from": "2023-01-01"}),
-        ("Alm", {}),
-        ("Ås", {"do": "done"}),
-    ):
+    for name, changed in (("Ek", {"valid_from": "2023-01-01"}), ("Alm", {}), ("Ås", {"do": "done"})):
         data = page.form() | {"given_name": "Bo", "family_name": name} | changed
         page = office.post(page.request.full_path, data=data, follow_redirects=True)
 
@@ -298,9 +270,7 @@ def test_new_person_form_suggests_the_next_seat(db_session, office):
     assert {seat.valid_from for seat in seats} == {date(2023, 1, 1)}
 
 
-def test_used_seat_blocks_undo_but_a_redundant_seat_does_not(
-    db_session, office, new_client, sign_in
-):
+def test_used_seat_blocks_undo_but_a_redundant_seat_does_not(db_session, office, new_client, sign_in):
     login = people.create_login(db_session, people.create_person(db_session, "Bo Alm"))
     own_import_url, other_import_url = (
         submit_review(office, upload_for_import(office, text=f"{name}, sekreterare")).request.path
@@ -310,10 +280,7 @@ def test_used_seat_blocks_undo_but_a_redundant_seat_does_not(
     sign_in(bo, login)
     bo.post("/forbundet/personer/ny", data={"given_name": "Åsa", "family_name": "Ek"})
 
-    assert (
-        "Bo Alm har kallats, deltagit eller arbetat"
-        in office.get(f"{other_import_url}/ta-tillbaka").words
-    )
+    assert "Bo Alm har kallats, deltagit eller arbetat" in office.get(f"{other_import_url}/ta-tillbaka").words
     assert office.post(f"{own_import_url}/ta-tillbaka").status_code == 303
     assert office.get(f"{own_import_url}/ta-tillbaka").location == own_import_url
     with pytest.raises(DomainError, match="not_saved"):
@@ -323,10 +290,7 @@ def test_used_seat_blocks_undo_but_a_redundant_seat_does_not(
 def test_a_scan_and_too_many_files_are_refused(db_session, office):
     scan = Canvas(BytesIO())
     scan.showPage()
-    assert (
-        "är inskannad"
-        in upload_for_import(office, ("a.pdf", scan.getpdfdata()), kind="people").words
-    )
+    assert "är inskannad" in upload_for_import(office, ("a.pdf", scan.getpdfdata()), kind="people").words
 
     readings = [Reading("a", refusal="b")] * (drafts.MAX_FILES + 1)
     with pytest.raises(DomainError, match="too_many"):
@@ -344,9 +308,7 @@ def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, l
 
 
 def test_an_older_page_undoes_no_correction_in_fields_that_it_left_alone(office):
-    first = upload_for_import(
-        office, text="Förnamn;Efternamn;E-post\nÅsa;Ek;a@b.example\nBo;Al;b@b.example\n"
-    )
+    first = upload_for_import(office, text="Förnamn;Efternamn;E-post\nÅsa;Ek;a@b.example\nBo;Al;b@b.example\n")
     submit_review(office, first, "page:1", **{"0.given_name": "Ylva", "1.left_out": "y"})
 
     both = submit_review(office, first, "page:1", **{"0.family_name": "Lind"})
@@ -355,9 +317,7 @@ def test_an_older_page_undoes_no_correction_in_fields_that_it_left_alone(office)
     assert [name[-10:] for name in both.form() if name.endswith("left_out")] == ["1.left_out"]
 
 
-def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(
-    app, db_session, office, tmp_path
-):
+def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(app, db_session, office, tmp_path):
     db_session.commit()
     (tmp_path / "a.txt").write_text(HEAD + ASA)
     (tmp_path / "b.txt").write_text("")
@@ -376,21 +336,13 @@ def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
     review = upload_for_import(office, text=text, kind="minutes")
     place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
 
-    assert (
-        submit_review(office, review, f"add:minutes:{place}").form().keys() == review.form().keys()
-    )
+    assert submit_review(office, review, f"add:minutes:{place}").form().keys() == review.form().keys()
     longer = submit_review(office, review, f"add:paragraph:{place}")
-    result_page = submit_review(
-        office, longer, **{"0-3.number": "§ 2", "0-3.heading": "Val av justerare"}
-    )
+    result_page = submit_review(office, longer, **{"0-3.number": "§ 2", "0-3.heading": "Val av justerare"})
 
     assert result_page.heading == "Importen är sparad"
     saved = db_session.scalars(select(EarlierMinutes)).one()
-    assert [paragraph.heading for paragraph in saved.paragraphs] == [
-        "Öppnande",
-        "Val av justerare",
-        "Avslutning",
-    ]
+    assert [paragraph.heading for paragraph in saved.paragraphs] == ["Öppnande", "Val av justerare", "Avslutning"]
 
 
 def test_command_explains_an_empty_folder_wrong_kind_or_missing_kind(app, tmp_path):
@@ -438,9 +390,7 @@ def test_value_missing_in_every_row_can_be_entered_once(office):
 
 def test_the_kronor_are_seen_without_unfolding_anything(office):
     review = upload_for_import(
-        office,
-        kind="initiatives",
-        text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000",
+        office, kind="initiatives", text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000"
     )
 
     assert "Beviljat per år 2025: 720 000 kr 2026: 500 000 kr" in " ".join(review.words.split())
@@ -522,9 +472,7 @@ def test_one_file_can_be_undone_while_the_others_remain(db_session, office):
         office, upload_for_import(office, ("styrelsen.csv", (HEAD + ASA).encode()), later, minutes)
     )
     undo_board_url, _, undo_minutes_url = (
-        anchor.get("href")
-        for anchor in result_page.tree.iter("a")
-        if "/filer/" in anchor.get("href")
+        anchor.get("href") for anchor in result_page.tree.iter("a") if "/filer/" in anchor.get("href")
     )
 
     assert "presidiet.csv bygger på" in office.post(undo_board_url).words

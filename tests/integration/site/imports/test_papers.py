@@ -41,9 +41,7 @@ def import_register(client, *files, text=""):
 
 
 def import_minutes(client, *files, text="", **changed):
-    return submit_review(
-        client, upload_for_import(client, *files, text=text, kind="minutes"), **changed
-    )
+    return submit_review(client, upload_for_import(client, *files, text=text, kind="minutes"), **changed)
 
 
 def undo_import(client, result_page):
@@ -51,12 +49,7 @@ def undo_import(client, result_page):
 
 
 def next_paragraph_number(session) -> int:
-    return (
-        counters.get_last(
-            session, counter_name(series_of(organisation.get_board(session).id, 2025))
-        )
-        + 1
-    )
+    return counters.get_last(session, counter_name(series_of(organisation.get_board(session).id, 2025))) + 1
 
 
 def first_minutes_url(session) -> str:
@@ -97,10 +90,7 @@ def test_minutes_are_stored_unchanged_and_appear_in_lists_and_search(db_session,
 
 def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, office):
     first = import_minutes(office, MINUTES)
-    assert (
-        "Filen finns redan"
-        in upload_for_import(office, ("kopia.docx", MINUTES.read_bytes()), kind="minutes").words
-    )
+    assert "Filen finns redan" in upload_for_import(office, ("kopia.docx", MINUTES.read_bytes()), kind="minutes").words
 
     second = import_minutes(office, SIGNED, **{"0.last_number": "9"})
 
@@ -113,9 +103,7 @@ def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, offi
     assert next_paragraph_number(db_session) == 8
 
 
-def test_imported_minutes_are_visible_only_to_the_bodys_readers(
-    db_session, office, new_client, sign_in
-):
+def test_imported_minutes_are_visible_only_to_the_bodys_readers(db_session, office, new_client, sign_in):
     people.create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     import_minutes(office, text="Protokoll, arbetsutskottet 2025-03-03\n§ 1 Lokalfrågan")
     url, board = first_minutes_url(db_session), organisation.get_board(db_session)
@@ -127,10 +115,7 @@ def test_imported_minutes_are_visible_only_to_the_bodys_readers(
 
     def finds(client) -> list[bool]:
         lists = ("/sok?q=lokalfrågan", "/sammantraden", f"{DECISIONS}/2025")
-        return [
-            client.get(url).status_code == 200,
-            *(url in client.get(list_url).text for list_url in lists),
-        ]
+        return [client.get(url).status_code == 200, *(url in client.get(list_url).text for list_url in lists)]
 
     assert finds(auditor) == [True] * 4
     assert finds(member) == finds(anybody) == [False] * 4
@@ -139,19 +124,14 @@ def test_imported_minutes_are_visible_only_to_the_bodys_readers(
 def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_get(
     db_session, office, new_client, sign_in
 ):
-    text = (
-        "Protokoll 2025-03-03\nOm Eva\n§ 8 Klagomål, Eva (sekretess)\n§ 9 Lön\nFör 19121212-1212."
-    )
+    text = "Protokoll 2025-03-03\nOm Eva\n§ 8 Klagomål, Eva (sekretess)\n§ 9 Lön\nFör 19121212-1212."
     import_minutes(office, text=text)
     person = people.create_person(db_session)
     people.create_seat(db_session, person, Role.REGULAR, body=organisation.get_board(db_session))
     member = new_client()
     sign_in(member, people.create_login(db_session, person, password=None))
 
-    page, (file,) = (
-        member.get(first_minutes_url(db_session)),
-        files_on(office.get(first_minutes_url(db_session))),
-    )
+    page, (file,) = (member.get(first_minutes_url(db_session)), files_on(office.get(first_minutes_url(db_session))))
 
     assert "§ 8 Sekretess" in page.words
     assert not any(word in page.text for word in ("Eva", "1212-1212", file))
@@ -166,16 +146,12 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     assert reads_wages(member) == [True] * 3
     (minutes,) = legacy_minutes.list_minutes_of_year(db_session, 2025)
     mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
-    register_services.mark_case(
-        db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark
-    )
+    register_services.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
     assert (reads_wages(member), reads_wages(office)) == ([False] * 3, [True] * 3)
 
 
 @pytest.mark.parametrize(("answer", "is_marked"), [("nej", False), ("ja", True)])
-def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
-    db_session, office, answer, is_marked
-):
+def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(db_session, office, answer, is_marked):
     scan = BytesIO()
     Image.new("L", (20, 20)).save(scan, "PDF")
     review = upload_for_import(office, ("Skannat 2025-02-14.pdf", scan.getvalue()), kind="minutes")
@@ -192,18 +168,14 @@ def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
         assert refusal in review.words
     submit_review(office, review, **{"0.held_on": "2025-02-14", "0.body": "styrelsen"})
 
-    assert (
-        office.get(files_on(office.get(first_minutes_url(db_session)))[0]).data == scan.getvalue()
-    )
+    assert office.get(files_on(office.get(first_minutes_url(db_session)))[0]).data == scan.getvalue()
     [record] = register.list_records(db_session, db_session.scalars(select(Case.id)).one())
     assert bool(record.provision) is is_marked
     assert "avläst" not in office.get(first_minutes_url(db_session)).words
     assert next_paragraph_number(db_session) == 8
 
 
-def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_guess(
-    app, db_session, office
-):
+def test_the_series_continues_after_the_confirmed_paragraph_and_never_after_a_guess(app, db_session, office):
     text = "Protokoll styrelsen 2025-02-14\n§ 1 Val\n§ 2 Utdrag\n§ 88 Bidrag"
     db_session.commit()
     command = app.test_cli_runner().invoke(args=["import", "minutes", "-"], input=text)
@@ -238,16 +210,11 @@ def test_the_search_calls_only_a_ticked_paragraph_a_decision(office):
 
     hits = office.get("/sok?q=vägval&visa=beslut").tree.xpath("//ol[@class='search-hits']/li")
 
-    assert {hit[1].text_content(): hit[0].text for hit in hits} == {
-        "§ 1 Vägval": "Beslut",
-        "§ 2 Vägval": "Paragraf",
-    }
+    assert {hit[1].text_content(): hit[0].text for hit in hits} == {"§ 1 Vägval": "Beslut", "§ 2 Vägval": "Paragraf"}
 
 
 def test_parsed_decision_counts_only_while_confirmed(db_session, office, new_client, sign_in):
-    text = (
-        "Protokoll styrelsen 2025-02-14\n§ 1 Val\nBeslut: att utse Bo\n§ 2 Lokal\nBeslut: att hyra"
-    )
+    text = "Protokoll styrelsen 2025-02-14\n§ 1 Val\nBeslut: att utse Bo\n§ 2 Lokal\nBeslut: att hyra"
     import_minutes(office, text=text, **{"0-0.confirmed": "ja"})
     url = first_minutes_url(db_session)
 
@@ -281,9 +248,7 @@ def test_a_decision_that_release_2_saved_opens_whole_and_survives_a_correction(d
     paragraph.blocks, paragraph.background, paragraph.clauses = [], "Bakgrund", ["avslå", "bevilja"]
     db_session.commit()
     url = first_minutes_url(db_session)
-    assert decisions_on(office.get(url)) == [
-        "Avläst ur filen, inte bekräftat som beslut: att avslå att bevilja"
-    ]
+    assert decisions_on(office.get(url)) == ["Avläst ur filen, inte bekräftat som beslut: att avslå att bevilja"]
 
     form = office.get(f"{url}/paragraf/1").form()
     office.post(f"{url}/paragraf/1", data=form | {"decision": "att bevilja", "confirmed": "y"})
@@ -293,16 +258,12 @@ def test_a_decision_that_release_2_saved_opens_whole_and_survives_a_correction(d
     assert "Bakgrund att avslå att bevilja" in page.words
 
 
-def test_rule_num_paragraph_number_already_used_in_klubba_is_refused(
-    db_session, clock, client, sign_in
-):
+def test_rule_num_paragraph_number_already_used_in_klubba_is_refused(db_session, clock, client, sign_in):
     world = people.create_world(db_session)
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     sign_in(client, world.director)
 
-    refused = import_minutes(
-        client, text=f"Protokoll styrelsen {meeting.held_on.year}-01-10\n§ 2 Budget"
-    )
+    refused = import_minutes(client, text=f"Protokoll styrelsen {meeting.held_on.year}-01-10\n§ 2 Budget")
 
     assert "§ 2 har redan getts i Klubba, i Styrelsen" in refused.words
     assert legacy_minutes.list_minutes(db_session) == []
@@ -316,9 +277,7 @@ def test_year_archive_contains_the_original_imported_file(db_session, office, tm
     exported = archive.export_package(db_session, year=2025, out=tmp_path)
 
     assert exported.package.missing == ()
-    assert [path.read_bytes() for path in exported.path.rglob("original.*")] == [
-        MINUTES.read_bytes()
-    ]
+    assert [path.read_bytes() for path in exported.path.rglob("original.*")] == [MINUTES.read_bytes()]
 
 
 @pytest.mark.both_databases
@@ -337,24 +296,14 @@ def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, off
     assert register_services.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
 
 
-def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refused(
-    db_session, office
-):
+def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refused(db_session, office):
     first = "2025/1;Remiss;Brev;2025-01-02;In;\n"
     import_register(office, text=HEAD + first)
-    later = import_register(
-        office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n"
-    )
+    later = import_register(office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n")
     case = register.get_case_by_number(db_session, "2025/1")
-    assert [record.counterpart for record in register.list_records(db_session, case.id)] == [
-        "Framgår inte",
-        "Regionen",
-    ]
+    assert [record.counterpart for record in register.list_records(db_session, case.id)] == ["Framgår inte", "Regionen"]
 
-    refused = import_register(
-        office,
-        text=HEAD + "2025/1;Annat;Avtal;250302;Uppr;\n2025-22;A;;;;\n2025-23;B;;;;",
-    )
+    refused = import_register(office, text=HEAD + "2025/1;Annat;Avtal;250302;Uppr;\n2025-22;A;;;;\n2025-23;B;;;;")
     assert "2025/1 är redan ett annat ärende här: Remiss" in refused.words
     assert "Fyll i när ärendet öppnades" in refused.words
     assert "redan valt mönstret" in refused.words
@@ -366,19 +315,13 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
 @pytest.mark.both_databases
 def test_rule_o7_undone_cases_are_voided_and_can_be_imported_again(db_session, office):
     saved = import_register(office, REGISTER, MINUTES, GRANTS, CALENDAR)
-    minutes_url, case = (
-        first_minutes_url(db_session),
-        register.get_case_by_number(db_session, "2025-02"),
-    )
+    minutes_url, case = (first_minutes_url(db_session), register.get_case_by_number(db_session, "2025-02"))
     assert audit_chain.seal_new_rows(db_session)
 
     assert undo_import(office, saved).status_code == 200
 
     assert not audit_chain.verify(db_session).findings
-    assert [office.get(url).status_code for url in (minutes_url, f"/diarium/{case.id}")] == [
-        404,
-        404,
-    ]
+    assert [office.get(url).status_code for url in (minutes_url, f"/diarium/{case.id}")] == [404, 404]
     assert register.list_unvoided_cases(db_session) == []
     assert db_session.get_one(Case, case.id).struck_at
     assert "makulerade det importerade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
@@ -388,10 +331,7 @@ def test_rule_o7_undone_cases_are_voided_and_can_be_imported_again(db_session, o
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     import_register(office, PRINTED, MINUTES)
-    assert (next_paragraph_number(db_session), counters.get_last(db_session, "case:2025")) == (
-        8,
-        13,
-    )
+    assert (next_paragraph_number(db_session), counters.get_last(db_session, "case:2025")) == (8, 13)
 
 
 def test_undo_keeps_later_numbers_and_is_blocked_by_a_case_in_use(db_session, office):
@@ -402,9 +342,7 @@ def test_undo_keeps_later_numbers_and_is_blocked_by_a_case_in_use(db_session, of
 
     saved = import_register(office, REGISTER)
     case = register.get_case_by_number(db_session, "2025-07")
-    register_services.register_record(
-        db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3)
-    )
+    register_services.register_record(db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3))
 
     assert "2025-07 har fått en ny handling" in undo_import(office, saved).words
     with pytest.raises(DomainError, match="built_on"):
@@ -418,12 +356,7 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
 
     numbers = [case.number for case in register.list_unvoided_cases(db_session)]
     assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
-    assert (
-        legacy_minutes.map_decisions_by_citation(db_session, [day := date(2025, 2, 14)])[
-            day, 2
-        ].heading
-        == "Val"
-    )
+    assert legacy_minutes.map_decisions_by_citation(db_session, [day := date(2025, 2, 14)])[day, 2].heading == "Val"
 
 
 def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):
@@ -432,7 +365,4 @@ def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_se
     import_register(office, text="Dnr;Datum;I/U;Ärende\n19-006;2019-03-03;Uppr;Plan")
 
     assert register.find_case(db_session, "19-006")
-    assert (
-        register_services.open_case(db_session, actor=None, heading="Nästa").number[:5]
-        == first.number[:5]
-    )
+    assert register_services.open_case(db_session, actor=None, heading="Nästa").number[:5] == first.number[:5]

@@ -38,9 +38,7 @@ def member(db_session, world):
     return user
 
 
-def test_privacy_notice_names_the_controller_and_contact(
-    client, new_client, world, sign_in, db_session
-):
+def test_privacy_notice_names_the_controller_and_contact(client, new_client, world, sign_in, db_session):
     sign_in(client, world.director)
     form = client.get("/forbundet/installningar").form()
     typed = {"data_protection_officer": "Siv Ek\nombud@alvbygden.example"}
@@ -67,23 +65,12 @@ def test_user_can_view_and_download_their_own_data(client, sign_in, member):
 
 
 @pytest.mark.both_databases
-def test_export_includes_emails_to_a_former_address_until_it_changed(
-    db_session, world, clock, client, sign_in
-):
+def test_export_includes_emails_to_a_former_address_until_it_changed(db_session, world, clock, client, sign_in):
     person, old = create_person(db_session, "Gun Gäst", email="gun@a.example"), "gun@a.example"
-    email_args = {
-        "recipient": old,
-        "body": "Hej",
-        "subject_type": "person",
-        "subject_id": person.id,
-    }
+    email_args = {"recipient": old, "body": "Hej", "subject_type": "person", "subject_id": person.id}
     queue_mail(db_session, heading="Till Gun", **email_args).sent_at = clock.move(days=1)
     facts = PersonFacts(given_name="Gun", family_name="Gäst", email="gun@b.example")
-    person_args = {
-        "actor": cycle.office(world),
-        "person_id": person.id,
-        "version": person.version_id,
-    }
+    person_args = {"actor": cycle.office(world), "person_id": person.id, "version": person.version_id}
     edit_person(db_session, **person_args, facts=facts)
     clock.move(days=1)
     queue_mail(db_session, heading="Till efterträdaren", **email_args)
@@ -96,9 +83,7 @@ def test_export_includes_emails_to_a_former_address_until_it_changed(
     assert "Till efterträdaren" not in export_text
 
 
-def test_office_export_for_a_person_without_login_is_logged(
-    client, sign_in, db_session, world, member
-):
+def test_office_export_for_a_person_without_login_is_logged(client, sign_in, db_session, world, member):
     requester = create_person(db_session, "Gun Gäst", email="gun@alvbygden.example")
     queue_mail(
         db_session,
@@ -118,10 +103,7 @@ def test_office_export_for_a_person_without_login_is_logged(
     assert "Svar på din fråga" in page.words
     assert file.data.startswith(b"PK")
     log_sentence = "tog fram en kopia av det som finns lagrat om Gun Gäst"
-    assert [row.sentence for row in audit_log.list_entries(db_session, requester)][:2] == [
-        log_sentence,
-        log_sentence,
-    ]
+    assert [row.sentence for row in audit_log.list_entries(db_session, requester)][:2] == [log_sentence, log_sentence]
     others = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "Fråga om hyran" not in others.words
 
@@ -132,14 +114,10 @@ def test_member_cannot_export_another_persons_data(client, sign_in, world, membe
     assert client.get(f"/personuppgifter/om/{world.director.person_id}").status_code == 403
 
 
-def test_the_copy_names_the_applications_where_somebody_is_a_contact(
-    client, sign_in, db_session, world, member
-):
+def test_the_copy_names_the_applications_where_somebody_is_a_contact(client, sign_in, db_session, world, member):
     application = create_application(db_session)
     contact = {"role": "contact", "name": "K. Berg", "email": member.email, "telephone": "0920-1"}
-    contacts = db_session.query(ApplicationSection).filter_by(
-        application_id=application.id, key="contacts"
-    )
+    contacts = db_session.query(ApplicationSection).filter_by(application_id=application.id, key="contacts")
     contacts.one().content = {"people": [contact]}
     audit_log.record(
         db_session,
@@ -156,19 +134,11 @@ def test_the_copy_names_the_applications_where_somebody_is_a_contact(
     assert "skrev i delen Budget Ansökan Vägen vidare" in export_text
 
 
-def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
-    client, sign_in, db_session, world, member
-):
+def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(client, sign_in, db_session, world, member):
     application = create_application(db_session)
-    contacts = db_session.query(ApplicationSection).filter_by(
-        application_id=application.id, key="contacts"
-    )
+    contacts = db_session.query(ApplicationSection).filter_by(application_id=application.id, key="contacts")
     other = {"role": "contact", "name": "Åke Östberg", "email": "ake@kommun.example"}
-    member_contact = {
-        "role": "contact",
-        "name": member.person.name,
-        "email": "annan@kommun.example",
-    }
+    member_contact = {"role": "contact", "name": member.person.name, "email": "annan@kommun.example"}
     contacts.one().content = {"people": [other, member_contact]}
     queue_mail(
         db_session,
@@ -196,8 +166,6 @@ def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(
     assert "annan@kommun.example" in in_list.words
     assert "Inget mer hittades" in nobody.words
     log_sentence = "tog fram en kopia av det som finns lagrat om åke östberg"
-    assert log_sentence in [
-        row.sentence for row in audit_log.list_entries(db_session, world.association)
-    ]
+    assert log_sentence in [row.sentence for row in audit_log.list_entries(db_session, world.association)]
     full_export = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "annan@kommun.example" in full_export.words

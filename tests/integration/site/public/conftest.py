@@ -34,9 +34,7 @@ def publish(db_session, world, meeting):
             public_minutes.mask_by_hand(db_session, **meeting_args, **by_hand)
         treatment = public_minutes.load_masking_review(db_session, meeting.id)
         for finding in treatment.left:
-            public_minutes.decide_finding(
-                db_session, key=finding.key, verdict=Verdict.MASK, **meeting_args
-            )
+            public_minutes.decide_finding(db_session, key=finding.key, verdict=Verdict.MASK, **meeting_args)
         sha256 = public_minutes.load_masking_review(db_session, meeting.id).sha256
         public_minutes.publish_minutes(db_session, sha256=sha256, unpublish_on=None, **meeting_args)
         db_session.flush()

@@ -68,9 +68,7 @@ def test_no_notices_are_sent_before_confirmation(client, db_session, world, outb
     assert db_session.scalars(select(Subscription)).one().told_until is None
 
 
-def test_each_notice_gives_one_email_that_links_to_it(
-    client, db_session, world, subscription_link, outbox, clock
-):
+def test_each_notice_gives_one_email_that_links_to_it(client, db_session, world, subscription_link, outbox, clock):
     create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     clock.move(hours=1)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
@@ -96,11 +94,7 @@ def test_reposted_notice_is_emailed_with_its_new_last_day(
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     services.queue_notice_emails(db_session)
     [posting] = queries.list_meeting_postings(db_session, meeting.id)
-    posting_args = {
-        "actor": cycle.office(world),
-        "meeting_id": meeting.id,
-        "posting_id": posting.id,
-    }
+    posting_args = {"actor": cycle.office(world), "meeting_id": meeting.id, "posting_id": posting.id}
     notice_board.mark_broken(db_session, **posting_args)
     clock.move(days=1)
     notice_board.repost_notice(db_session, posted_on=now.today(), **posting_args)
@@ -112,9 +106,7 @@ def test_reposted_notice_is_emailed_with_its_new_last_day(
     assert deadline_texts[0] != deadline_texts[1]
 
 
-def test_unsubscribing_deletes_the_address_and_its_emails(
-    client, db_session, subscription_link, outbox
-):
+def test_unsubscribing_deletes_the_address_and_its_emails(client, db_session, subscription_link, outbox):
     assert "Avsluta prenumerationen på beslut" in client.get(subscription_link).heading
 
     page = press_link_button(client, subscription_link)
@@ -147,9 +139,7 @@ def test_undeliverable_address_is_deleted(db_session, subscription_link, outbox)
     assert count_subscriptions(db_session) == 0
 
 
-def test_repeated_requests_get_the_same_response_and_are_rate_limited(
-    client, db_session, world, outbox, clock
-):
+def test_repeated_requests_get_the_same_response_and_are_rate_limited(client, db_session, world, outbox, clock):
     answers = {subscribe(client, email).location for email in (EVA, EVA.upper(), f" {EVA} ")}
 
     assert answers == {f"{ASK}/brevet"}
@@ -172,9 +162,7 @@ def test_invalid_address_is_rejected(client, world, outbox):
     assert outbox() == []
 
 
-def test_turning_the_feature_off_hides_the_form_and_deletes_subscriptions(
-    client, db_session, subscription_link, clock
-):
+def test_turning_the_feature_off_hides_the_form_and_deletes_subscriptions(client, db_session, subscription_link, clock):
     assert ASK in client.get("/beslut").text
     db_session.add(Setting(name="decisions_by_mail", value=False, changed_at=now.now()))
     db_session.commit()
@@ -187,9 +175,7 @@ def test_turning_the_feature_off_hides_the_form_and_deletes_subscriptions(
         services.request_subscription(db_session, email=EVA, network="")
 
 
-def test_subscription_key_is_not_stored_in_plain_text_in_the_outbox(
-    db_session, subscription_link, outbox
-):
+def test_subscription_key_is_not_stored_in_plain_text_in_the_outbox(db_session, subscription_link, outbox):
     stored = db_session.execute(text("SELECT body FROM outbox_message")).scalars().all()
 
     assert stored
@@ -197,9 +183,7 @@ def test_subscription_key_is_not_stored_in_plain_text_in_the_outbox(
     assert outbox()[-1].created_at > now.now() - timedelta(days=1)
 
 
-def test_second_confirmation_changes_nothing_and_only_newer_notices_are_sent(
-    db_session, world, outbox, clock
-):
+def test_second_confirmation_changes_nothing_and_only_newer_notices_are_sent(db_session, world, outbox, clock):
     cycle.create_attested_minutes(db_session, world)
     clock.move(minutes=1)
     services.request_subscription(db_session, email=EVA, network="")

@@ -26,9 +26,7 @@ def post_from(client, ip_address, path, **data):
 
 def test_forgotten_passwords_are_counted_by_network_and_by_login(client, world, clock, outbox):
     path = "/logga-in/glomt-losenord"
-    statuses = [
-        post_from(client, f"2001:db8::{n}", path, email=f"{n}@a.example") for n in range(21)
-    ]
+    statuses = [post_from(client, f"2001:db8::{n}", path, email=f"{n}@a.example") for n in range(21)]
     assert statuses == [200] * 20 + [429]
     assert post_from(client, "2001:db8:0:1::1", path, email="a@a.example") == 200
 
@@ -57,9 +55,7 @@ def test_sign_ups_are_counted_by_ipv6_network_and_for_the_installation(
     assert len(outbox()) == 12
 
 
-def test_searches_and_seal_checks_are_limited_except_for_the_office(
-    office, new_client, clock, monkeypatch
-):
+def test_searches_and_seal_checks_are_limited_except_for_the_office(office, new_client, clock, monkeypatch):
     visitor = new_client()
     lower_limit(monkeypatch, rate_limits, "SEARCHES")
     lower_limit(monkeypatch, rate_limits, "SEAL_CHECKS", 1)

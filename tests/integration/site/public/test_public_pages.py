@@ -14,11 +14,7 @@ from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
-from tests.integration.funding.rulings.test_revisions import (
-    FULL_GRANT,
-    record_later_paragraph,
-    revise,
-)
+from tests.integration.funding.rulings.test_revisions import FULL_GRANT, record_later_paragraph, revise
 from tests.support.second_factor import build_signing_credentials
 
 HEADLINE = "Vägen vidare får 600\u00a0000\u00a0kr"
@@ -57,18 +53,14 @@ def test_grant_links_to_its_paragraph_and_the_404_page_has_the_menu(client, gran
     assert 'href="/anslagstavla"' in client.get("/finns-inte").text
 
 
-def test_in_a_new_year_the_list_is_last_years_until_something_is_decided(
-    client, granted, publish, clock
-):
+def test_in_a_new_year_the_list_is_last_years_until_something_is_decided(client, granted, publish, clock):
     publish()
     clock.stop(f"{granted.decided_on.year + 1}-01-05T12:00")
 
     assert decision_url(granted) in main_links(client.get("/beslut"))
 
 
-def test_a_notice_leads_to_its_published_decision_in_one_click(
-    client, db_session, granted, meeting, publish
-):
+def test_a_notice_leads_to_its_published_decision_in_one_click(client, db_session, granted, meeting, publish):
     publish()
     notice = notice_url(db_session, meeting)
 
@@ -104,9 +96,7 @@ def test_rule_k20_decision_page_shows_the_decision_and_how_to_appeal(
     assert f"/protokoll/{meeting.day.year}/{meeting.day}{anchor}" in main_links(page)
 
 
-def test_only_the_grant_is_public_between_announcement_and_publication(
-    client, db_session, granted, meeting
-):
+def test_only_the_grant_is_public_between_announcement_and_publication(client, db_session, granted, meeting):
     url = decision_url(granted)
 
     start, page = client.get("/"), client.get(url)
@@ -171,12 +161,8 @@ def test_rule_gdpr_masked_amount_appears_on_no_public_page(client, granted, publ
     assert client.get(GRANTS[1]).json["grants"][0]["amountAwarded"] is None
 
 
-def test_a_line_says_that_its_paragraph_is_corrected(
-    client, db_session, world, granted, meeting, publish
-):
-    correction = CorrectionRequest.of(
-        "Ansökan om medfinansiering", "Ansökan om medel", "Fel rubrik."
-    )
+def test_a_line_says_that_its_paragraph_is_corrected(client, db_session, world, granted, meeting, publish):
+    correction = CorrectionRequest.of("Ansökan om medfinansiering", "Ansökan om medel", "Fel rubrik.")
     correction_args = {
         "actor": world.actor(world.chair, Role.CHAIR),
         "meeting": meeting,
@@ -185,17 +171,13 @@ def test_a_line_says_that_its_paragraph_is_corrected(
     }
     sha256 = corrections.prepare_correction(db_session, **correction_args).sha256
     credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
-    corrections.sign_correction(
-        db_session, **correction_args, sha256=sha256, credentials=credentials
-    )
+    corrections.sign_correction(db_session, **correction_args, sha256=sha256, credentials=credentials)
     publish()
 
     assert client.get("/beslut").words.count("Paragrafen har rättats") == 1
 
 
-def test_unpublished_decision_leaves_every_list_and_returns_410(
-    client, db_session, world, granted, meeting, publish
-):
+def test_unpublished_decision_leaves_every_list_and_returns_410(client, db_session, world, granted, meeting, publish):
     publish()
     public_minutes.unpublish_meeting(
         db_session, actor=cycle.office(world), meeting_id=meeting.id, reason="Fel uppgifter."

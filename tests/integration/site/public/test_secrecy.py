@@ -169,11 +169,7 @@ def test_marking_a_case_unpublishes_frozen_documents_until_a_reason_is_given(
     assert visitor.get(public_report).status_code == 200
 
     # Mail is asked about by itself.
-    addresses = {
-        name: "k@k.example"
-        for name in office.get(f"{report}/skicka").form()
-        if name.startswith("address_")
-    }
+    addresses = {name: "k@k.example" for name in office.get(f"{report}/skicka").form() if name.startswith("address_")}
     sent = len(outbox())
     assert submit(office, f"{report}/skicka", **addresses).status_code == 422
     assert len(outbox()) == sent
@@ -184,9 +180,7 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
     office = open_browser(demonstrated, "helena")
     initiative = f"/insatser/{find_initiative(demonstrated, NAME)[0]}"
     money = f"{initiative}/pengar"
-    source, target, *_ = re.findall(
-        r'<option value="([^"]+)"', office.get(f"{money}/omfordela").text
-    )
+    source, target, *_ = re.findall(r'<option value="([^"]+)"', office.get(f"{money}/omfordela").text)
     entries = {
         "omfordela": {"source": source, "target": target, "amount": "100"},
         "tidigare": {source: "100", "day": "2018-10-01"},
@@ -202,12 +196,7 @@ def test_notes_on_money_in_a_marked_case_are_closed_to_the_board(demonstrated):
 
     mark_confidential(demonstrated, office, NAME)
 
-    assert (
-        crawl_for_leaks(
-            demonstrated, substitute, [*starts, "/oversikt"], [NOTE], per_route=PER_ROUTE
-        )
-        == []
-    )
+    assert crawl_for_leaks(demonstrated, substitute, [*starts, "/oversikt"], [NOTE], per_route=PER_ROUTE) == []
     assert all(substitute.get(address).status_code == 200 for address in starts)
     for name in ("helena", "margareta", "fatima"):
         text = open_browser(demonstrated, name).get(money).text
@@ -236,9 +225,7 @@ def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_s
 def test_the_web_register_masks_a_secret_name_in_another_cases_record(db_session, director):
     initiative = reports.create_initiative(db_session, director, NAME)
     other = register.open_case(db_session, actor=director, heading="Konferens")
-    record = register.register_record(
-        db_session, actor=director, case_id=other.id, content=f"Inbjudan till {NAME}"
-    )
+    record = register.register_record(db_session, actor=director, case_id=other.id, content=f"Inbjudan till {NAME}")
     record.is_public = True
     secret = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
 
@@ -248,9 +235,7 @@ def test_the_web_register_masks_a_secret_name_in_another_cases_record(db_session
     assert contents - {""} == {f"Inbjudan till {UNNAMED}"}
 
 
-def test_surveys_and_calls_stop_naming_a_confidential_initiative(
-    office, new_client, db_session, director
-):
+def test_surveys_and_calls_stop_naming_a_confidential_initiative(office, new_client, db_session, director):
     initiative = reports.create_initiative(db_session, director, NAME, year=2017)
     text = "Bygg vidare på det som STEGEN VIDARES deltagare efterfrågar."
     facts = calls.CallFacts(f"Efter {NAME}", text, text, date(2017, 1, 1), None, open_to_all=True)

@@ -44,16 +44,10 @@ def add_record(db_session, director):
 
     def add(content, text=None):
         names = {"kind": "handling", "title": content, "filename": f"{content}.txt"}
-        file = text and files.store(
-            db_session, actor=director, media_type="text/plain", content=text.encode(), **names
-        )
+        file = text and files.store(db_session, actor=director, media_type="text/plain", content=text.encode(), **names)
         db_session.flush()
         record = register.register_record(
-            db_session,
-            actor=director,
-            case_id=case.id,
-            content=content,
-            file_version_ids=[file.id] if file else [],
+            db_session, actor=director, case_id=case.id, content=content, file_version_ids=[file.id] if file else []
         )
         db_session.flush()
         return record
@@ -103,17 +97,12 @@ def test_an_anonymous_request_is_a_task_from_its_first_day_until_it_is_answered(
     assert "6 kap. 3 §" not in message.body
     assert (request.outcome, request.case.state) == (Outcome.GIVEN, CaseState.CLOSED)
     records = register_queries.list_records(db_session, request.case_id)
-    assert [(row.direction, row.counterpart) for row in records] == [
-        ("in", "Anonym"),
-        ("out", domain.REQUESTER),
-    ]
+    assert [(row.direction, row.counterpart) for row in records] == [("in", "Anonym"), ("out", domain.REQUESTER)]
     assert list_due_days() == []
     assert office.get(PATH).status_code == office.get(page).status_code == 200
 
 
-def test_partial_release_sends_the_masked_copy_and_never_the_original(
-    office, add_record, ask, outbox
-):
+def test_partial_release_sends_the_masked_copy_and_never_the_original(office, add_record, ask, outbox):
     request, page = ask(add_record("Intyg", "Anna är sjuk"))
     copy = {"outcome": "partly_given", "file": (BytesIO(b"XXX"), "maskad.txt")}
 
@@ -127,9 +116,7 @@ def test_partial_release_sends_the_masked_copy_and_never_the_original(
 
 
 @pytest.mark.parametrize("is_marked", [True, False], ids=["mark", "personnummer"])
-def test_secrecy_is_assessed_again_for_every_request(
-    office, db_session, director, add_record, ask, outbox, is_marked
-):
+def test_secrecy_is_assessed_again_for_every_request(office, db_session, director, add_record, ask, outbox, is_marked):
     record = add_record("Intyg", "Intyg" if is_marked else "Gäller 121212-1212")
     if is_marked:
         mark = Confidentiality(LAW, "Förbundet", date(2017, 2, 1))
@@ -144,9 +131,7 @@ def test_secrecy_is_assessed_again_for_every_request(
         assert len(outbox()) == sent + 1
 
 
-def test_paper_or_oversized_records_must_be_delivered_by_hand(
-    office, add_record, ask, outbox, monkeypatch
-):
+def test_paper_or_oversized_records_must_be_delivered_by_hand(office, add_record, ask, outbox, monkeypatch):
     paper, large = add_record("Brev"), add_record("Bok", "Lång text")
     request, page = ask(paper, large)
     form = BY_EMAIL | {"outcome": "given", "record_ids": [paper.id, large.id]}
@@ -161,16 +146,12 @@ def test_paper_or_oversized_records_must_be_delivered_by_hand(
     assert (request.outcome, outbox()) == (Outcome.GIVEN, [])
 
 
-def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(
-    office, db_session, add_record, ask, outbox
-):
+def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(office, db_session, add_record, ask, outbox):
     record = add_record("Intyg")
     request, page = ask(record)
     for action in ("ask", "forward"):
         office.post(page, data={"do": action})
-    assert (
-        office.post(f"{page}/overklagande", data={"received_on": "2017-02-15"}).status_code == 422
-    )
+    assert office.post(f"{page}/overklagande", data={"received_on": "2017-02-15"}).status_code == 422
     assert request.steps == (Step.ANSWER,)
     office.post(f"{page}/svar", data=REFUSAL)
     office.post(page, data={"do": "ask"})
@@ -195,10 +176,7 @@ def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(
     for day, status in (("2017-02-14", 422), ("2017-02-16", 422), ("2017-02-15", 303)):
         assert office.post(f"{page}/overklagande", data={"received_on": day}).status_code == status
     office.post(f"{page}/handlingar", data={"remove": record.id})
-    assert set(db_session.scalars(queries.select_awaited_record_ids())) > {
-        record.id,
-        request.record_id,
-    }
+    assert set(db_session.scalars(queries.select_awaited_record_ids())) > {record.id, request.record_id}
     assert request.steps == (Step.FORWARD,)
     assert office.get(page).status_code == 200
     office.post(page, data={"do": "forward"})
@@ -247,10 +225,7 @@ def test_a_record_is_not_erased_while_a_request_waits_and_is_listed_as_erased_af
     for service, target in (
         (erasure.erase_record, {"record_id": paper.id}),
         (erasure.erase_record, {"record_id": lease.id}),
-        (
-            erasure.erase_file,
-            {"record_id": lease.id, "file_version_id": lease.files[0].file_version_id},
-        ),
+        (erasure.erase_file, {"record_id": lease.id, "file_version_id": lease.files[0].file_version_id}),
     ):
         with pytest.raises(DomainError) as refusal:
             service(db_session, **target, **erase_args)
@@ -264,9 +239,7 @@ def test_a_record_is_not_erased_while_a_request_waits_and_is_listed_as_erased_af
     assert f"{lease.number} Gallrad" in office.get(page).words
 
 
-def test_a_queued_email_is_stopped_when_its_attachment_is_erased(
-    office, db_session, director, add_record, ask, outbox
-):
+def test_a_queued_email_is_stopped_when_its_attachment_is_erased(office, db_session, director, add_record, ask, outbox):
     lease, offer = add_record("Hyresavtal", "Hyra"), add_record("Offert", "Pris")
     _, page = ask(lease, offer)
     form = BY_EMAIL | {"outcome": "given", "record_ids": [lease.id, offer.id]}
@@ -297,9 +270,6 @@ def test_only_the_office_and_the_board_can_be_named_as_deciders(office, db_sessi
     office.post(f"{page}/svar", data=REFUSAL)
     form = office.get(f"{page}/beslut").form() | DECISION | {"ground": "Delegationsordningen"}
 
-    for person_id, status in (
-        *((person.id, 422) for person in outsiders),
-        (world.chair.person_id, 303),
-    ):
+    for person_id, status in (*((person.id, 422) for person in outsiders), (world.chair.person_id, 303)):
         response = office.post(f"{page}/beslut", data=form | {"decided_by_id": person_id})
         assert response.status_code == status

@@ -75,9 +75,7 @@ def dispose_all(db_session, world, director, clock):
         clock.stop(f"{2018 + term.years}-01-01T00:30")
         ids = [item.id for item in due.list_due_items(db_session, key, term)]
         credentials = build_signing_credentials(db_session, world.director, PASSWORD)
-        disposing.dispose_items(
-            db_session, actor=director, key=key, item_ids=ids, credentials=credentials
-        )
+        disposing.dispose_items(db_session, actor=director, key=key, item_ids=ids, credentials=credentials)
         db_session.commit()
         assert due.list_due_items(db_session, key, term) == []
         db_session.commit()
@@ -93,9 +91,7 @@ def test_rule_o7_nothing_is_erased_without_a_term_and_a_confirmation(
     ongoing = add_letter(is_closed=False)
     page = f"{PATH}/ovriga-arenden/gallra"
     with pytest.raises(DomainError, match="no_term"):
-        disposing.dispose_items(
-            db_session, actor=director, key=Disposable.OTHER_CASES, item_ids=[1], credentials={}
-        )
+        disposing.dispose_items(db_session, actor=director, key=Disposable.OTHER_CASES, item_ids=[1], credentials={})
     term = {"years": "1", "decision": TERM.decision, "decided_on": "2017-01-20"}
     office.post(f"{PATH}/ovriga-arenden/frist", data=term)
     clock.stop("2019-02-15T12:00")
@@ -112,11 +108,7 @@ def test_rule_o7_nothing_is_erased_without_a_term_and_a_confirmation(
     assert office.post(page, data=credentials | {"item_ids": letter.id}).status_code == 303
 
     (act,) = db_session.scalars(select(Erasure))
-    assert (act.erased_by, act.ground, act.subject) == (
-        director.name,
-        "plan",
-        "handling 2017/0001-1",
-    )
+    assert (act.erased_by, act.ground, act.subject) == (director.name, "plan", "handling 2017/0001-1")
     assert act.reference == "Handlingar i övriga ärenden, 1 år (Styrelsen, § 12, 2017-01-20)"
     assert (spared.erased_at, outbox()[-1].recipient) == (None, world.chair.person.email)
     db_session.commit()
@@ -188,9 +180,7 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
     initiative, user = economy.create_financed_initiative(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
-    amounts = RequestContent(
-        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
-    )
+    amounts = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
     request = requesting.save_request(
         db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
     )
@@ -201,9 +191,7 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
     clock.stop("2025-01-02T10:00")
     assert due.list_due_items(db_session, Disposable.PAYMENTS, term) == []
 
-    requesting.refuse_request(
-        db_session, actor=director, row=request, version=request.version_id, note="Sen"
-    )
+    requesting.refuse_request(db_session, actor=director, row=request, version=request.version_id, note="Sen")
 
     build_signing_credentials(db_session, world.director, PASSWORD)
     page = as_user(world.director).get(f"{PATH}/rekvisitioner/gallra")
@@ -219,18 +207,12 @@ def test_the_plan_proposes_only_what_waits_for_a_decision():
     assert lines["Användarkonton"] == lines["Prenumerationer"] == "Gäller redan"
 
 
-def test_requested_records_and_application_cases_are_not_due(
-    db_session, director, add_letter, dispose_all
-):
+def test_requested_records_and_application_cases_are_not_due(db_session, director, add_letter, dispose_all):
     free, awaited = add_letter("Ett"), add_letter("Två")
     application = create_application(db_session, state=ApplicationState.SUBMITTED)
-    register.register_record(
-        db_session, actor=director, case_id=application.case_id, content="Brev"
-    )
+    register.register_record(db_session, actor=director, case_id=application.case_id, content="Brev")
     register.close_case(db_session, actor=director, case_id=application.case_id)
-    request = requests.receive_request(
-        db_session, actor=director, received_on=date(2017, 2, 15), subject="Brevet"
-    )
+    request = requests.receive_request(db_session, actor=director, received_on=date(2017, 2, 15), subject="Brevet")
     requests.add_records(db_session, actor=director, request_id=request.id, record_ids=[awaited.id])
 
     assert dispose_all(Disposable.OTHER_CASES) == [free.id]
@@ -250,15 +232,11 @@ def test_request_is_erased_with_its_name_address_and_emails(db_session, director
 
 
 @pytest.mark.both_databases
-def test_sent_emails_are_erased_after_their_term(
-    db_session, world, dispose_all, outbox, client, sign_in
-):
+def test_sent_emails_are_erased_after_their_term(db_session, world, dispose_all, outbox, client, sign_in):
     meeting = meetings.create_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
     subject_args = {"subject_type": "association", "subject_id": 1}
-    refused = mail.queue_mail(
-        db_session, recipient=f"{NAME}@a.example", heading=NAME, body="", **subject_args
-    )
+    refused = mail.queue_mail(db_session, recipient=f"{NAME}@a.example", heading=NAME, body="", **subject_args)
     *summonses, _ = outbox()
     for message in summonses:
         mail.mark_sent(message)
@@ -276,9 +254,7 @@ def test_sent_emails_are_erased_after_their_term(
 
 
 @pytest.mark.both_databases
-def test_idle_draft_is_deleted_with_its_files_and_a_submitted_one_is_kept(
-    db_session, director, dispose_all
-):
+def test_idle_draft_is_deleted_with_its_files_and_a_submitted_one_is_kept(db_session, director, dispose_all):
     sent = create_application(db_session, state=ApplicationState.SUBMITTED)
     on_paper = create_application(db_session, on_paper=True)
     draft = create_application(db_session, answers=full_answers(initiative={"name": NAME}))
@@ -294,9 +270,7 @@ def test_idle_draft_is_deleted_with_its_files_and_a_submitted_one_is_kept(
 
 
 @pytest.mark.oidc
-def test_a_disposal_is_confirmed_with_eid(
-    db_session, world, director, as_user, clock, add_letter, provider
-):
+def test_a_disposal_is_confirmed_with_eid(db_session, world, director, as_user, clock, add_letter, provider):
     key, record = Disposable.OTHER_CASES, add_letter()
     services.set_term(db_session, actor=director, key=key, term=TERM)
     bind(db_session, world.director)

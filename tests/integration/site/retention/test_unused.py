@@ -75,10 +75,7 @@ def test_p3_an_unused_login_and_an_unconfirmed_address_leave_no_trace(db_session
 
 @pytest.mark.parametrize("reason", ["wrote", "asked", "seated", "invited", "returned"])
 def test_a_login_that_was_used_for_something_stays(db_session, clock, new_client, nora, reason):
-    now, application_args = (
-        kernel_clock.now(),
-        {"application_id": db_session.scalar(select(Application.id))},
-    )
+    now, application_args = (kernel_clock.now(), {"application_id": db_session.scalar(select(Application.id))})
     if reason == "wrote":
         section = {"key": "initiative", "content": {"name": "Idé"}, "saved_by": "Nora"}
         db_session.add(ApplicationSection(saved_at=now, **application_args, **section))

@@ -107,9 +107,7 @@ def test_a_file_without_text_is_found_by_its_name(db_session, office):
 
 
 @pytest.mark.both_databases
-def test_members_find_only_annexes_that_were_sent(
-    db_session, world, director, office, as_user, annex
-):
+def test_members_find_only_annexes_that_were_sent(db_session, world, director, office, as_user, annex):
     member, chair = as_user(world.board_users[3]), as_user(world.chair)
     meeting_args = {"actor": director, "meeting": annex[1].meeting}
     run_worker(db_session)
@@ -118,9 +116,7 @@ def test_members_find_only_annexes_that_were_sent(
 
     meetings.send_summons(db_session, world, meeting_args["meeting"])
     late = office_files.pdf("Ett växthus till")
-    annexes.add_annex(
-        db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **meeting_args
-    )
+    annexes.add_annex(db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **meeting_args)
     run_worker(db_session)
 
     assert sorted(download(office)) == sorted([REPORT, late])
@@ -149,10 +145,7 @@ def test_a_later_mark_hides_an_annex_from_members(db_session, world, office, as_
     for row in (item.case, twin, twin.case):
         assert len(search(member)) == 1
         row.confidentiality_provision = MARK.provision
-        row.confidentiality_authority, row.confidentiality_marked_on = (
-            MARK.authority,
-            MARK.marked_on,
-        )
+        row.confidentiality_authority, row.confidentiality_marked_on = (MARK.authority, MARK.marked_on)
         assert_hidden()
         row.confidentiality_provision = row.confidentiality_authority = ""
         row.confidentiality_marked_on = None
@@ -193,9 +186,7 @@ def test_a_file_that_is_erased_while_it_is_read_leaves_no_trace(db_session, dire
     traces.assert_erased("Växthuset")
 
 
-def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(
-    db_session, office, clock, monkeypatch
-):
+def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(db_session, office, clock, monkeypatch):
     register_file(db_session, REPORT)
     db_session.commit()
     with monkeypatch.context() as patch:

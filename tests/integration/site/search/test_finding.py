@@ -36,9 +36,7 @@ def find(db_session, world):
 
     def search(text: str, *kinds: Kind, page: int = 1) -> list[tuple[Kind, str]]:
         db_session.commit()
-        results = queries.search_index(
-            db_session, actor, queries.parse_query(db_session, text), kinds, page=page
-        )
+        results = queries.search_index(db_session, actor, queries.parse_query(db_session, text), kinds, page=page)
         assert results.numbers.total() >= len(results.hits)
         return [(kind, document.heading) for kind, document in results.hits]
 
@@ -73,29 +71,18 @@ def test_words_are_found_in_every_inflection(db_session, find):
 
     assert len(families) >= 40
     assert found_count / expected_count >= 0.93
-    assert (
-        unrelated_count / expected_count < 0.2
-    )  # "förbund" also finds "samordningsförbund", which is as it shall
+    assert unrelated_count / expected_count < 0.2  # "förbund" also finds "samordningsförbund", which is as it shall
 
 
 @pytest.mark.parametrize(
     ("heading", "search_texts"),
     [
-        (
-            "Ansökan om 480\u00a0000 kronor",
-            ("480 000", "480000", "480 tkr", "0,48 mkr", "480 000 kr"),
-        ),
-        (
-            "Sammanträde 24 februari 2017",
-            ("2017-02-24", "24/2 2017", "februari 2017", "24 feb 2017"),
-        ),
+        ("Ansökan om 480\u00a0000 kronor", ("480 000", "480000", "480 tkr", "0,48 mkr", "480 000 kr")),
+        ("Sammanträde 24 februari 2017", ("2017-02-24", "24/2 2017", "februari 2017", "24 feb 2017")),
         ("Beslut enligt § 63", ("§ 63", "§63", "63")),
         ("Ungdomsinsatser i Malå", ("insats", "insatserna", "ungdom", "ungdomsins", "malå")),
         ("Återremiss och avslag", ("återremittera", "återremitteras", "avslå", "avslår")),
-        (
-            "Yttrande från Åsa Lindhé-Öberg",
-            ("lindhé", "öberg", "ÅSA", "lind", "yttranden från Åsa"),
-        ),
+        ("Yttrande från Åsa Lindhé-Öberg", ("lindhé", "öberg", "ÅSA", "lind", "yttranden från Åsa")),
     ],
 )
 def test_the_same_thing_is_found_however_it_is_written(db_session, find, heading, search_texts):
@@ -185,11 +172,7 @@ def test_edited_case_is_found_only_by_its_new_words(db_session, find):
     assert find("föräldrakursen")
 
     register.edit_case(
-        db_session,
-        actor=None,
-        case_id=edited_case.id,
-        version=edited_case.version_id,
-        heading="Språkkafé",
+        db_session, actor=None, case_id=edited_case.id, version=edited_case.version_id, heading="Språkkafé"
     )
 
     assert find("föräldrakursen") == []
@@ -207,9 +190,7 @@ def test_a_person_who_is_removed_is_found_no_more(db_session, find):
     assert db_session.scalars(person_entries.where(SearchEntry.subject_id == person.id)).all() == []
 
 
-def test_a_paragraph_gets_its_number_in_the_index_when_the_minutes_are_frozen(
-    db_session, world, find
-):
+def test_a_paragraph_gets_its_number_in_the_index_when_the_minutes_are_frozen(db_session, world, find):
     meeting = cycle.create_closed_meeting(db_session, world)
     assert find("§ 1", Kind.PARAGRAPH) == []
 
@@ -226,9 +207,7 @@ def test_draft_is_found_only_by_its_writers(db_session, world, find):
     assert find("hemligt") == []
     db_session.commit()
     words = queries.parse_query(db_session, "hemligt")
-    applicant_actor = people.Actor(
-        1, applicant.id, applicant.name, frozenset({(Role.APPLICANT, None)})
-    )
+    applicant_actor = people.Actor(1, applicant.id, applicant.name, frozenset({(Role.APPLICANT, None)}))
     assert queries.search_index(db_session, applicant_actor, words).numbers == {Kind.APPLICATION: 1}
     assert queries.search_index(db_session, None, words).numbers == {}
 

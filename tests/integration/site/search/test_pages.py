@@ -60,8 +60,7 @@ def test_an_empty_result_says_what_to_try(office, client, new_client):
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize(
-    "typed",
-    ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99],
+    "typed", ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99]
 )
 def test_any_query_returns_a_page(office, typed):
     assert office.get(f"/sok?q={typed}&visa=inget&sida=-3").status_code == 200

@@ -66,10 +66,7 @@ def test_user_finds_exactly_what_their_pages_show(demonstrated, who):
         findable_keys = list_findable_keys(session, actor)
         all_documents = list(list_all_documents(session))
     with demonstrated.test_request_context():
-        urls = {
-            (kind, document.id): routes._build_hit(kind, document, []).href
-            for kind, document in all_documents
-        }
+        urls = {(kind, document.id): routes._build_hit(kind, document, []).href for kind, document in all_documents}
 
     pages: dict[str, str] = {}
     mismatches = []

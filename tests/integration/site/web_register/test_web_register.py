@@ -45,9 +45,7 @@ def tick(office, *records):
     return office.post(REVIEW, data=form)
 
 
-def test_public_register_is_off_until_turned_on(
-    office, new_client, db_session, director, add_record
-):
+def test_public_register_is_off_until_turned_on(office, new_client, db_session, director, add_record):
     stranger = new_client()
     tick(office, add_record("Fråga om lokaler"))
     add_record("Klagomål")
@@ -65,9 +63,7 @@ def test_public_register_is_off_until_turned_on(
     assert stranger.get("/publikt-diarium/2016").status_code == 404
 
 
-def test_typed_words_wait_for_a_tick_and_only_organisations_are_named(
-    office, db_session, world, add_record
-):
+def test_typed_words_wait_for_a_tick_and_only_organisations_are_named(office, db_session, world, add_record):
     member = world.members[0].name
     records = add_record("Yttrande", member), add_record("Brev")
     hidden = [PublicRow("2017/0002-1", DAY), PublicRow("2017/0001-1", DAY)]
@@ -111,16 +107,12 @@ def test_generated_record_text_is_public_without_review(db_session, world):
     assert (row.direction, row.counterpart, row.content[:8]) == ("Utgående", "", "Kallelse")
 
 
-def test_a_correction_or_an_erasure_takes_the_words_off_the_web(
-    office, db_session, director, add_record
-):
+def test_a_correction_or_an_erasure_takes_the_words_off_the_web(office, db_session, director, add_record):
     corrected, erased = add_record("Brev"), add_record("Intyg")
     tick(office, corrected, erased)
 
     facts = RecordFacts(RecordDirection.IN, DAY, "Anna", "Brev om Anna")
-    register.correct_record(
-        db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts
-    )
+    register.correct_record(db_session, actor=director, case_id=corrected.case_id, serial=1, facts=facts)
     ground = Ground(GroundKind.NOT_A_RECORD, "Annas intyg")
     erase_record(db_session, actor=director, record_id=erased.id, ground=ground)
 

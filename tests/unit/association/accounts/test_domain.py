@@ -48,9 +48,7 @@ def test_keys_hold_only_signs_that_every_database_sorts_alike(name: str) -> None
         ("O'Neill", "ONeill"),
     ],
 )
-def test_letters_from_elsewhere_sort_as_the_nearest_swedish_ones(
-    name: str, equivalent: str
-) -> None:
+def test_letters_from_elsewhere_sort_as_the_nearest_swedish_ones(name: str, equivalent: str) -> None:
     assert sort_key(name) == sort_key(equivalent)
 
 

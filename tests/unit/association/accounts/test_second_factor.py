@@ -22,9 +22,7 @@ from app.association.accounts.domain import (
 
 def test_a_step_is_half_a_minute_since_1970():
     assert compute_totp_counter(datetime(1970, 1, 1, 0, 0, 59, tzinfo=UTC)) == 1
-    assert (
-        compute_totp_counter(datetime(2005, 3, 18, 1, 58, 31, tzinfo=UTC)) == 37037037
-    )  # RFC 6238
+    assert compute_totp_counter(datetime(2005, 3, 18, 1, 58, 31, tzinfo=UTC)) == 37037037  # RFC 6238
 
 
 @pytest.mark.parametrize("typed", ["123 456", " 123-456 ", "123456", "123–456"])

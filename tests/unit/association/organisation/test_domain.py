@@ -77,11 +77,7 @@ def test_rule_f1_all_four_party_types_are_members() -> None:
 
 
 def test_rule_f9_every_member_has_a_regular_and_a_substitute() -> None:
-    seats = [
-        s
-        for s in build_full_board()
-        if s.member_organisation_id != 4 and s.person_id not in {3, 13}
-    ]
+    seats = [s for s in build_full_board() if s.member_organisation_id != 4 and s.person_id not in {3, 13}]
     assert list_warnings(MEMBERS, seats) == [
         "F9: Region Älvlandet saknar ledamot och ersättare i styrelsen.",
         "F9: Älvby kommun saknar ledamot och ersättare i styrelsen.",
@@ -128,10 +124,7 @@ def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
             "F11: Mandatperioden för Person 3 går ut 2019-03-31, men uppdraget gäller "
             "från 2015-04-01 till och med 2020-01-01."
         ),
-        (
-            "F11: Mandatperioden för Person 4 gick ut 2016-03-31, men uppdraget gäller "
-            "från 2012-05-01 tills vidare."
-        ),
+        ("F11: Mandatperioden för Person 4 gick ut 2016-03-31, men uppdraget gäller från 2012-05-01 tills vidare."),
     ]
 
 
@@ -204,9 +197,7 @@ def test_a_right_organisation_number_is_written_with_its_hyphen(text: str) -> No
     assert number[6] == "-"
 
 
-@pytest.mark.parametrize(
-    "text", ["222000-0001", "22200000", "222000-00000", "22200A-0000", "", "٢٢٢٠٠٠٠٠٠٠"]
-)
+@pytest.mark.parametrize("text", ["222000-0001", "22200000", "222000-00000", "22200A-0000", "", "٢٢٢٠٠٠٠٠٠٠"])
 def test_a_wrong_check_digit_is_refused_beside_the_number(text: str) -> None:
     with pytest.raises(DomainError) as refused:
         normalize_organisation_number(text)
@@ -245,9 +236,7 @@ def test_only_settings_that_differ_are_stored() -> None:
         ({"term_starts": "02-29"}, "term_starts", "04-01"),
     ],
 )
-def test_invalid_setting_is_refused_with_a_field_error(
-    values: dict[str, object], field: str, words: str
-) -> None:
+def test_invalid_setting_is_refused_with_a_field_error(values: dict[str, object], field: str, words: str) -> None:
     with pytest.raises(DomainError) as refused:
         check_charter(replace(Charter(), **values))  # type: ignore[arg-type]
     assert refused.value.field == field
@@ -259,15 +248,10 @@ def test_invalid_setting_is_refused_with_a_field_error(
     [
         (Charter(), ("§ {nummer}", "{år}/{nummer:4}")),
         (replace(Charter(), case_pattern="SF-{year}-{serial}"), ("§ {nummer}", "SF-{år}-{nummer}")),
-        (
-            replace(Charter(), paragraph_pattern="§ {number:03d}"),
-            ("§ {nummer:3}", "{år}/{nummer:4}"),
-        ),
+        (replace(Charter(), paragraph_pattern="§ {number:03d}"), ("§ {nummer:3}", "{år}/{nummer:4}")),
     ],
 )
-def test_patterns_convert_between_swedish_display_and_stored_form(
-    stored: Charter, expected: tuple[str, str]
-) -> None:
+def test_patterns_convert_between_swedish_display_and_stored_form(stored: Charter, expected: tuple[str, str]) -> None:
     displayed = to_display_patterns(stored)
     assert (displayed.paragraph_pattern, displayed.case_pattern) == expected
     assert to_stored_patterns(displayed) == stored
@@ -283,9 +267,7 @@ def test_rule_num_the_pattern_of_paragraph_numbers_is_the_associations_own(patte
     check_charter(Charter(paragraph_pattern=pattern))
 
 
-@pytest.mark.parametrize(
-    "who", ["Styrelsen", "Förbundsstyrelsen", "Samordningsförbundet", "Förbundet"]
-)
+@pytest.mark.parametrize("who", ["Styrelsen", "Förbundsstyrelsen", "Samordningsförbundet", "Förbundet"])
 def test_a_committee_speaks_for_itself(who):
     charter = Charter(decision_words=f"{who} beslutar:", proposal_words=f"{who} föreslås besluta:")
     spoken = charter.adapt_to_body("Arbetsutskottet")
@@ -300,6 +282,4 @@ def test_rule_f11_ending_seat_with_a_successor_is_not_flagged():
     heir = build_seat(9, Role.REGULAR, 2, valid_from=date(2019, 2, 1), valid_to=date(2023, 3, 31))
     assert group_ending_seats([*leaving, heir], date(2019, 1, 15)) == {last: ["Person 1"]}
     late = replace(heir, valid_from=date(2019, 2, 2))
-    assert group_ending_seats([*leaving, late], date(2019, 1, 15)) == {
-        last: ["Person 1", "Person 2"]
-    }
+    assert group_ending_seats([*leaving, late], date(2019, 1, 15)) == {last: ["Person 1", "Person 2"]}

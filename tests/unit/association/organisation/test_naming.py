@@ -18,7 +18,4 @@ from app.association.organisation.domain import format_genitive, format_mid_sent
     ],
 )
 def test_body_name_in_text_drops_its_abbreviation(name, expected, genitive):
-    assert (format_mid_sentence(name), format_genitive(format_mid_sentence(name))) == (
-        expected,
-        genitive,
-    )
+    assert (format_mid_sentence(name), format_genitive(format_mid_sentence(name))) == (expected, genitive)

@@ -18,10 +18,7 @@ from app.association.organisation.domain import (
 from app.kernel.core.errors import DomainError
 
 BOARD, GROUP = 1, 2
-PATTERNS = (
-    BodyPattern(BOARD, 2025, "§ {number}/{year}"),
-    BodyPattern(BOARD, 2027, "Nvsf {number}"),
-)
+PATTERNS = (BodyPattern(BOARD, 2025, "§ {number}/{year}"), BodyPattern(BOARD, 2027, "Nvsf {number}"))
 CHARTER = Charter(paragraph_pattern="§ {number}", paragraph_patterns=PATTERNS)
 
 
@@ -66,9 +63,7 @@ def test_rule_num_only_series_that_would_read_in_another_way_are_renumbered():
     assert list_reformatted_series(PATTERNS, PATTERNS[1:], used_series) == [(BOARD, 2026)]
     same = BodyPattern(BOARD, 2026, "§ {number}/{year}")
     assert list_reformatted_series(PATTERNS, [*PATTERNS, same], used_series) == []
-    assert list_reformatted_series((), [BodyPattern(GROUP, 2020, "LSG {number}")], used_series) == [
-        (GROUP, 2026)
-    ]
+    assert list_reformatted_series((), [BodyPattern(GROUP, 2020, "LSG {number}")], used_series) == [(GROUP, 2026)]
 
 
 @pytest.mark.parametrize(
@@ -84,10 +79,7 @@ def test_rule_num_what_is_accepted_as_a_pattern_leaves_no_braces_in_a_number(wri
 
 
 def test_rule_num_broken_pattern_can_be_replaced_without_renumbering():
-    broken, mended = (
-        BodyPattern(BOARD, 2026, "§ {number:x}"),
-        BodyPattern(BOARD, 2026, "§ {number}"),
-    )
+    broken, mended = (BodyPattern(BOARD, 2026, "§ {number:x}"), BodyPattern(BOARD, 2026, "§ {number}"))
     assert list_reformatted_series([broken], [mended], [(BOARD, 2026)]) == []
 
 

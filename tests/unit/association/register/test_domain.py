@@ -9,13 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.association.register import domain
-from app.association.register.domain import (
-    CaseEvent,
-    CaseState,
-    Confidentiality,
-    RecordDirection,
-    RecordFacts,
-)
+from app.association.register.domain import CaseEvent, CaseState, Confidentiality, RecordDirection, RecordFacts
 from app.kernel.core import days, errors
 from app.kernel.core.errors import DomainError
 
@@ -89,12 +83,7 @@ def test_a_number_by_another_pattern_is_not_read():
 
 
 def build_record_facts(**values) -> RecordFacts:
-    facts = {
-        "direction": RecordDirection.IN,
-        "dated": TODAY,
-        "counterpart": "Norrsele kommun",
-        "content": "Yttrande",
-    }
+    facts = {"direction": RecordDirection.IN, "dated": TODAY, "counterpart": "Norrsele kommun", "content": "Yttrande"}
     return RecordFacts(**{**facts, **values})
 
 
@@ -108,15 +97,11 @@ def build_record_facts(**values) -> RecordFacts:
     ],
 )
 def test_rule_o2_a_record_lacks_none_of_its_statutory_facts(values, field: str):
-    assert (
-        catch_refusal(domain.check_record, build_record_facts(**values), today=TODAY).field == field
-    )
+    assert catch_refusal(domain.check_record, build_record_facts(**values), today=TODAY).field == field
 
 
 def test_rule_o2_internal_record_needs_no_counterpart():
-    domain.check_record(
-        build_record_facts(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY
-    )
+    domain.check_record(build_record_facts(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY)
 
 
 LATE = [
@@ -139,9 +124,7 @@ LATE = [
 
 @pytest.mark.parametrize(("dated", "registered_on", "late"), LATE)
 @pytest.mark.parametrize("direction", [RecordDirection.IN, RecordDirection.OUT])
-def test_rule_o1_incoming_or_outgoing_record_is_due_by_the_next_working_day(
-    dated, registered_on, late, direction
-):
+def test_rule_o1_incoming_or_outgoing_record_is_due_by_the_next_working_day(dated, registered_on, late, direction):
     assert domain.count_days_late(direction, dated=dated, registered_on=registered_on) == late
     assert (registered_on <= domain.compute_registration_deadline(dated)) == (late == 0)
 
@@ -187,9 +170,7 @@ def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
 )
 def test_a_case_is_closed_and_opened_again(state, event, target):
     if target is None:
-        assert catch_refusal(domain.CASE_MACHINE.next_state, state, event, None).code.endswith(
-            "not_allowed"
-        )
+        assert catch_refusal(domain.CASE_MACHINE.next_state, state, event, None).code.endswith("not_allowed")
     else:
         assert domain.CASE_MACHINE.next_state(state, event, None) is target
 
@@ -223,15 +204,7 @@ def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
 
 
 @pytest.mark.parametrize(
-    "text",
-    [
-        "2017/3",
-        "Dnr 2017/0003",
-        "2017-0003",
-        "2017 / 3",
-        "ärende 2017/3.",
-        "Diarienr: 2017\u20110003",
-    ],
+    "text", ["2017/3", "Dnr 2017/0003", "2017-0003", "2017 / 3", "ärende 2017/3.", "Diarienr: 2017\u20110003"]
 )
 def test_a_case_is_found_however_its_number_is_written(text):
     assert domain.normalize_search_text("{year}/{serial:04d}", text) == "2017/0003"

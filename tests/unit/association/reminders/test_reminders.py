@@ -6,10 +6,7 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from app.association.reminders.domain import (
-    ReminderPlan,
-    is_digest_due,
-)
+from app.association.reminders.domain import ReminderPlan, is_digest_due
 
 ASKED, DUE = date(2017, 2, 15), date(2017, 3, 1)
 BEFORE, AFTER = date(2017, 2, 26), date(2017, 3, 3)

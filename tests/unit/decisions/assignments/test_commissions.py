@@ -52,12 +52,7 @@ def build_row(**values: Any) -> CommissionRow:
 
 @pytest.mark.parametrize(
     ("what", "words"),
-    [
-        ("Att ta fram  en plan.", "ta fram en plan"),
-        ("ta fram en plan", "ta fram en plan"),
-        (" att ", ""),
-        ("", ""),
-    ],
+    [("Att ta fram  en plan.", "ta fram en plan"), ("ta fram en plan", "ta fram en plan"), (" att ", ""), ("", "")],
 )
 def test_task_is_normalised_for_use_in_a_sentence(what, words):
     assert normalize_task(what) == words
@@ -65,9 +60,7 @@ def test_task_is_normalised_for_use_in_a_sentence(what, words):
 
 def test_the_clause_says_to_whom_what_and_by_when():
     clause = format_commission_clause("förbundschefen", "ta fram en plan", date(2017, 5, 31))
-    assert clause == (
-        "uppdra till förbundschefen att ta fram en plan och återrapportera senast den 31 maj 2017"
-    )
+    assert clause == ("uppdra till förbundschefen att ta fram en plan och återrapportera senast den 31 maj 2017")
     assert format_commission_clause("kansliet", "ringa", None) == "uppdra till kansliet att ringa"
 
 
@@ -159,12 +152,7 @@ def test_list_has_open_and_reported_commissions_but_no_unattested():
     assert context["oppna"][0]["senast"] == "2017-05-31"
     [reported] = context["redovisade"]
     assert (reported["redovisat"], reported["redovisning"]) == ("2017-05-02", "Klart.")
-    assert (
-        build_list_context([build_row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0][
-            "senast"
-        ]
-        == ""
-    )
+    assert build_list_context([build_row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0]["senast"] == ""
     empty = build_list_context([], HEAD, body="x", today=TODAY)
     assert UPPDRAGSLISTA.properties(empty, clock.now()).identifier == "2017-06-12"
 

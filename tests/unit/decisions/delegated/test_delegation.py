@@ -6,13 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.decisions.delegated.domain import (
-    DecisionFacts,
-    DecisionKind,
-    build_counter_name,
-    check_decision,
-    format_label,
-)
+from app.decisions.delegated.domain import DecisionFacts, DecisionKind, build_counter_name, check_decision, format_label
 from app.kernel.core.errors import DomainError
 
 TODAY = date(2017, 2, 15)

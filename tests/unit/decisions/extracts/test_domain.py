@@ -44,11 +44,7 @@ NOON = datetime(2016, 11, 21, 12, tzinfo=UTC)
 def test_the_register_suggests_an_address_where_names_agree(line, address, others) -> None:
     suggestion = suggest_delivery(line, CONTACTS)
 
-    assert (suggestion.way, suggestion.address, suggestion.others) == (
-        DeliveryMethod.MAIL,
-        address,
-        others,
-    )
+    assert (suggestion.way, suggestion.address, suggestion.others) == (DeliveryMethod.MAIL, address, others)
 
 
 def test_what_is_put_in_the_own_file_is_suggested_not_to_be_sent() -> None:
@@ -80,10 +76,7 @@ def test_a_line_means_the_applicant_by_the_word_or_the_name(line, organisation, 
         (None, DeliveryState.OPEN),
         (DeliveryFacts(DeliveryMethod.MAIL), DeliveryState.QUEUED),
         (DeliveryFacts(DeliveryMethod.MAIL, last_error="450"), DeliveryState.RETRYING),
-        (
-            DeliveryFacts(DeliveryMethod.MAIL, failed_at=NOON, last_error="550"),
-            DeliveryState.FAILED,
-        ),
+        (DeliveryFacts(DeliveryMethod.MAIL, failed_at=NOON, last_error="550"), DeliveryState.FAILED),
         (DeliveryFacts(DeliveryMethod.MAIL, sent_at=NOON), DeliveryState.SENT),
         (DeliveryFacts(DeliveryMethod.LETTER), DeliveryState.PRINTED),
         (DeliveryFacts(DeliveryMethod.LETTER, posted_on=date(2016, 11, 21)), DeliveryState.POSTED),
@@ -112,9 +105,7 @@ def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() ->
     assert set(MARKS) == set(DeliveryState) - by_mail
 
 
-def build_test_email(
-    *paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"
-):
+def build_test_email(*paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"):
     return render_extract_email(
         paragraphs,
         association="Samordningsförbundet Älvbygden",
@@ -131,18 +122,13 @@ def build_test_email(
 def test_email_states_the_decision_of_each_paragraph() -> None:
     email = build_test_email(
         DecidedParagraph("§ 5", "Val", "Samordningsförbundet beslutar", ("välja Åsa Öberg",)),
-        DecidedParagraph(
-            "§ 6", "Budget", "Samordningsförbundet beslutar", ("anta budgeten", "återkomma")
-        ),
+        DecidedParagraph("§ 6", "Budget", "Samordningsförbundet beslutar", ("anta budgeten", "återkomma")),
         DecidedParagraph("§ 7", "Information", "", ()),
     )
 
     assert email.heading == "Protokollsutdrag §§ 5–6, sammanträdet den 18 november 2016"
     assert "§ 5 Val\nSamordningsförbundet beslutar att välja Åsa Öberg.\n" in email.body
-    assert (
-        "§ 6 Budget\nSamordningsförbundet beslutar\n– att anta budgeten\n– att återkomma"
-        in email.body
-    )
+    assert "§ 6 Budget\nSamordningsförbundet beslutar\n– att anta budgeten\n– att återkomma" in email.body
     assert "\n§ 7 Information\n" in email.body
     assert "Protokollet justerades den 21 november 2016." in email.body
     assert "Med vänlig hälsning\nSamordningsförbundet Älvbygden\n\n--\n" in email.body
@@ -153,9 +139,7 @@ def test_the_mail_about_a_paragraph_without_a_decision_does_not_tell_how_to_appe
 
 
 def test_rule_a5_email_about_any_decision_explains_how_to_appeal() -> None:
-    email = build_test_email(
-        DecidedParagraph("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact=""
-    )
+    email = build_test_email(DecidedParagraph("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact="")
 
     assert "Så överklagar du\nSkriv till förvaltningsrätten." in email.body
     assert "\n\n\n" not in email.body

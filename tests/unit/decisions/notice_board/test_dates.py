@@ -51,9 +51,7 @@ from app.kernel.core.days import is_day_off
         ("2026-12-20", "2027-01-11", "posted before the turn of the year, ends after it: Monday"),
     ],
 )
-def test_k20_the_appeal_period_ends_on_a_working_day(
-    posted_on: str, last_day: str, why: str
-) -> None:
+def test_k20_the_appeal_period_ends_on_a_working_day(posted_on: str, last_day: str, why: str) -> None:
     days = domain.compute_period(date.fromisoformat(posted_on))
 
     assert days.last_day == date.fromisoformat(last_day), why
@@ -98,9 +96,7 @@ def test_k19_the_notice_is_due_on_the_second_day_after_attestation() -> None:
 
 def test_k19_a_notice_is_never_due_on_a_day_off() -> None:
     assert domain.compute_posting_deadline(date(2026, 12, 18)) == date(2026, 12, 21)  # a Friday
-    assert domain.compute_posting_deadline(date(2026, 12, 22)) == date(
-        2026, 12, 28
-    )  # julafton and the days after
+    assert domain.compute_posting_deadline(date(2026, 12, 22)) == date(2026, 12, 28)  # julafton and the days after
 
 
 def test_a_notice_is_taken_down_at_swedish_midnight() -> None:
@@ -115,9 +111,7 @@ TOLERANCE = timedelta(hours=12)
 
 
 def build_spans(*pairs: tuple[float, float]) -> list[Span]:
-    return [
-        Span(NOON + timedelta(hours=start), NOON + timedelta(hours=end)) for start, end in pairs
-    ]
+    return [Span(NOON + timedelta(hours=start), NOON + timedelta(hours=end)) for start, end in pairs]
 
 
 @pytest.mark.parametrize(
@@ -140,17 +134,11 @@ def build_spans(*pairs: tuple[float, float]) -> list[Span]:
 def test_k20_gaps_beyond_the_tolerance_are_found(
     spans: list[Span], until: float, expected: tuple[float, float] | None
 ) -> None:
-    limits: dict[str, Any] = {
-        "posted_at": NOON,
-        "until": NOON + timedelta(hours=until),
-        "tolerance": TOLERANCE,
-    }
+    limits: dict[str, Any] = {"posted_at": NOON, "until": NOON + timedelta(hours=until), "tolerance": TOLERANCE}
 
     gaps = domain.find_display_gaps(spans, **limits)
 
-    expected_gaps = (
-        [domain.Pause(*(NOON + timedelta(hours=h) for h in expected))] if expected else []
-    )
+    expected_gaps = [domain.Pause(*(NOON + timedelta(hours=h) for h in expected))] if expected else []
     assert list(gaps) == expected_gaps
     assert domain.find_display_gaps(spans, gaps, **limits) == ()
 
@@ -164,9 +152,7 @@ def test_k20_the_hour_of_summer_time_is_no_pause() -> None:
 def test_k20_a_notice_that_was_seen_all_the_time_was_shown_every_day() -> None:
     until = NOON + timedelta(hours=48)
 
-    display = domain.compute_display_record(
-        build_spans((-5, 20), (21, 48)), posted_at=NOON, until=until
-    )
+    display = domain.compute_display_record(build_spans((-5, 20), (21, 48)), posted_at=NOON, until=until)
 
     assert (display.days, display.days_seen) == (3, 3)
     assert display.longest == timedelta(hours=1)
@@ -179,18 +165,12 @@ def test_k20_a_notice_that_was_seen_all_the_time_was_shown_every_day() -> None:
 def test_k20_unseen_days_and_pauses_are_counted() -> None:
     until = NOON + timedelta(hours=72)
 
-    display = domain.compute_display_record(
-        build_spans((1, 2), (60, 61)), posted_at=NOON, until=until
-    )
+    display = domain.compute_display_record(build_spans((1, 2), (60, 61)), posted_at=NOON, until=until)
     never = domain.compute_display_record([], posted_at=NOON, until=until)
     nothing = domain.compute_display_record([], posted_at=NOON, until=NOON)
 
     assert (display.days, display.days_seen) == (4, 2)
-    assert [pause.length for pause in display.pauses] == [
-        timedelta(hours=1),
-        timedelta(hours=58),
-        timedelta(hours=11),
-    ]
+    assert [pause.length for pause in display.pauses] == [timedelta(hours=1), timedelta(hours=58), timedelta(hours=11)]
     assert (never.days_seen, never.longest) == (0, timedelta(hours=72))
     assert nothing.sentence == "Visad 0 dagar av 0, längsta uppehåll under en minut."
 

@@ -77,11 +77,7 @@ def test_ended_question_allows_no_events(state, event):
 
 @pytest.mark.parametrize(
     ("heading", "reason", "considered", "field"),
-    [
-        ("Kurs", "Bråttom", False, "considered"),
-        (" ", "Bråttom", True, "heading"),
-        ("Kurs", " ", True, "reason"),
-    ],
+    [("Kurs", "Bråttom", False, "considered"), (" ", "Bråttom", True, "heading"), ("Kurs", " ", True, "reason")],
 )
 def test_rule_pc_the_safer_ways_are_thought_of_first(heading, reason, considered, field):
     with pytest.raises(DomainError) as refused:

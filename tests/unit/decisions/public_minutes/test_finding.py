@@ -118,9 +118,7 @@ def test_swedish_telephone_numbers_are_found_however_they_are_written(number):
     assert (kind, text[start:end]) == (Kind.TELEPHONE, number)
 
 
-@pytest.mark.parametrize(
-    "text", ["0910", "070-12 34", "+46 70 12", "000-123 45 67", "070123456789"]
-)
+@pytest.mark.parametrize("text", ["0910", "070-12 34", "+46 70 12", "000-123 45 67", "070123456789"])
 def test_what_is_too_short_or_too_long_is_no_telephone_number(text):
     assert find_sensitive_spans(text) == []
 
@@ -141,15 +139,9 @@ def _number(year: int, month: int, day: int, last: int) -> str:
 
 
 numbers = st.builds(
-    _number,
-    st.integers(0, 99),
-    st.integers(1, 12),
-    st.integers(1, 28) | st.integers(61, 88),
-    st.integers(0, 999),
+    _number, st.integers(0, 99), st.integers(1, 12), st.integers(1, 28) | st.integers(61, 88), st.integers(0, 999)
 )
-around = st.text(
-    st.characters(blacklist_categories=("Cs", "Nd"), blacklist_characters="-+‐‑–−"), max_size=20
-)
+around = st.text(st.characters(blacklist_categories=("Cs", "Nd"), blacklist_characters="-+‐‑–−"), max_size=20)
 
 
 @given(numbers, st.sampled_from(["", "-", "+", " ", "–", "\u00a0"]), around, around)
@@ -174,11 +166,7 @@ def test_finding_has_its_location_and_surrounding_text():
     (finding,) = list_findings(data)
 
     assert finding.where == "§ 57, Bakgrund"
-    assert (finding.before, finding.text, finding.after) == (
-        "Anna Persson, ",
-        "811228-9874",
-        ", har sökt.",
-    )
+    assert (finding.before, finding.text, finding.after) == ("Anna Persson, ", "811228-9874", ", har sökt.")
     assert list_remaining_personal_numbers(data) == ["§ 57, Bakgrund"]
 
 

@@ -101,15 +101,12 @@ def test_text_beside_a_mask_keeps_its_formatting():
     blocks = parse_prose(f"{text}\nNamn | Tel\nBo | 070-123 45 67", marked=True)
     data = public(paragraph(bakgrund=blocks))
     decisions = [
-        Decision(finding.key, finding.kind, Verdict.MASK, finding.passage, "")
-        for finding in list_findings(data)
+        Decision(finding.key, finding.kind, Verdict.MASK, finding.passage, "") for finding in list_findings(data)
     ]
 
     line, table = apply_masks(data, decisions_in_force(*decisions))["paragrafer"][0]["bakgrund"]
 
-    assert [
-        span for span in split_spans(line["stycke"], line["utseende"]) if span[1:] != PLAIN
-    ] == [
+    assert [span for span in split_spans(line["stycke"], line["utseende"]) if span[1:] != PLAIN] == [
         ("[maskat: telefonnummer]", True, False, ""),
         ("Anna", False, False, "https://x.se"),
         ("i dag", False, True, ""),
@@ -123,17 +120,9 @@ def test_mask_takes_the_formatting_of_the_hidden_text():
 
     [block] = apply_masks(data, decisions_in_force(mask(5, 18)))["paragrafer"][0]["bakgrund"]
 
-    styled = [
-        (span.text, span.bold, span.italic)
-        for span in split_spans(block["stycke"], block["utseende"])
-    ]
+    styled = [(span.text, span.bold, span.italic) for span in split_spans(block["stycke"], block["utseende"])]
     word = "[maskat: telefonnummer]"
-    assert styled == [
-        ("Ring ", False, False),
-        (word, True, False),
-        (" ", False, False),
-        ("nu", False, True),
-    ]
+    assert styled == [("Ring ", False, False), (word, True, False), (" ", False, False), ("nu", False, True)]
 
 
 def test_link_urls_are_screened_and_left_out_of_the_search_text():
@@ -150,13 +139,9 @@ def test_link_urls_are_screened_and_left_out_of_the_search_text():
 
 
 def test_rule_gdpr_a_link_goes_with_its_masked_words():
-    data = public(
-        paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True))
-    )
+    data = public(paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True)))
 
-    assert "stina-ek" not in str(
-        apply_masks(data, decisions_in_force(mask(0, 6, Kind.PERSONAL_DATA)))
-    )
+    assert "stina-ek" not in str(apply_masks(data, decisions_in_force(mask(0, 6, Kind.PERSONAL_DATA))))
 
 
 def test_masked_passage_is_replaced_by_its_reason():
@@ -164,9 +149,7 @@ def test_masked_passage_is_replaced_by_its_reason():
 
     snapshot = apply_masks(data, decisions_in_force(mask(5, 18)))
 
-    assert snapshot["paragrafer"][0]["bakgrund"] == [
-        {"stycke": "Ring [maskat: telefonnummer] i dag."}
-    ]
+    assert snapshot["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring [maskat: telefonnummer] i dag."}]
     assert data["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring 070-123 45 67 i dag."}]
 
 
@@ -193,21 +176,16 @@ def test_rule_gdpr_what_is_masked_in_a_paragraph_is_masked_where_its_correction_
     for row in data["paragrafer"]:
         row["rattelser"] = ["”Bo\u00a0Ek yrkar avslag” ska vara ”Bo Ek yrkar bifall”."]
 
-    masked_paragraph, other = apply_masks(data, decisions_in_force(mask(0, 5, Kind.PERSONAL_DATA)))[
-        "paragrafer"
-    ]
+    masked_paragraph, other = apply_masks(data, decisions_in_force(mask(0, 5, Kind.PERSONAL_DATA)))["paragrafer"]
 
     word = "[maskat: personuppgift]"
-    assert masked_paragraph["rattelser"] == [
-        f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."
-    ]
+    assert masked_paragraph["rattelser"] == [f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."]
     assert other["rattelser"] == data["paragrafer"][1]["rattelser"]
 
 
 def test_rule_o3_wholly_masked_paragraph_keeps_only_number_and_case():
     data = public(
-        paragraph(57, narvaro=["Stängda dörrar."], beslut=["bevilja"], beslut_inledning="Beslut"),
-        paragraph(58),
+        paragraph(57, narvaro=["Stängda dörrar."], beslut=["bevilja"], beslut_inledning="Beslut"), paragraph(58)
     )
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
 
@@ -227,9 +205,7 @@ def test_the_latest_decision_holds_and_what_is_undone_is_undecided_again():
     data = public(background("Ring 070-123 45 67."))
     all_findings = list_findings(data)
     first = Decision(all_findings[0].key, Kind.TELEPHONE, Verdict.MASK, all_findings[0].passage)
-    keep = Decision(
-        all_findings[0].key, Kind.TELEPHONE, Verdict.STAND, all_findings[0].passage, reason="Växel"
-    )
+    keep = Decision(all_findings[0].key, Kind.TELEPHONE, Verdict.STAND, all_findings[0].passage, reason="Växel")
     undone = Decision(all_findings[0].key, Kind.TELEPHONE, Verdict.UNDONE, all_findings[0].passage)
 
     assert list_undecided(all_findings, decisions_in_force()) == all_findings
@@ -245,10 +221,7 @@ def _finding(kind, text="070-123 45 67"):
 def test_rule_gdpr_apparent_personnummer_stays_visible_only_with_an_explanation():
     finding = _finding(Kind.PERSONAL_NUMBER)
 
-    assert catch_error(check_verdict, finding, Verdict.STAND) == (
-        "disclosure.no_other_number",
-        "reason",
-    )
+    assert catch_error(check_verdict, finding, Verdict.STAND) == ("disclosure.no_other_number", "reason")
     check_verdict(finding, Verdict.STAND, reason="Det är en period")
     check_verdict(finding, Verdict.MASK)
 
@@ -256,15 +229,9 @@ def test_rule_gdpr_apparent_personnummer_stays_visible_only_with_an_explanation(
 def test_rule_gdpr_verdicts_require_a_reason_or_a_provision():
     telephone, secret = _finding(Kind.TELEPHONE), _finding(Kind.CONFIDENTIALITY, "")
 
-    assert catch_error(check_verdict, telephone, Verdict.STAND, reason=" ") == (
-        "disclosure.no_reason",
-        "reason",
-    )
+    assert catch_error(check_verdict, telephone, Verdict.STAND, reason=" ") == ("disclosure.no_reason", "reason")
     assert catch_error(check_verdict, secret, Verdict.STAND) == ("disclosure.no_trial", "reason")
-    assert catch_error(check_verdict, secret, Verdict.MASK, provision=" ") == (
-        "disclosure.no_provision",
-        "provision",
-    )
+    assert catch_error(check_verdict, secret, Verdict.MASK, provision=" ") == ("disclosure.no_provision", "provision")
     check_verdict(telephone, Verdict.STAND, reason="Kansliets växel")
     check_verdict(secret, Verdict.STAND, reason="Prövat: inget hemligt.")
     check_verdict(secret, Verdict.MASK, provision=OSL)
@@ -272,14 +239,8 @@ def test_rule_gdpr_verdicts_require_a_reason_or_a_provision():
 
 
 def test_rule_gdpr_reason_and_provision_may_not_reveal_the_masked_text():
-    assert catch_error(check_no_leak, "Storgatan", reason="på storgatan") == (
-        "disclosure.holds_masked",
-        "reason",
-    )
-    assert catch_error(check_no_leak, "", provision="811228-9874") == (
-        "disclosure.holds_number",
-        "provision",
-    )
+    assert catch_error(check_no_leak, "Storgatan", reason="på storgatan") == ("disclosure.holds_masked", "reason")
+    assert catch_error(check_no_leak, "", provision="811228-9874") == ("disclosure.holds_number", "provision")
     check_no_leak("", reason="vad som helst")
 
 
@@ -295,28 +256,16 @@ def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
         Passage(TEXT, 6, 10),
     ]
     assert len(find_occurrences(data, place=0, part="", text="Anna")) == 3
-    assert find_occurrences(data, place=0, part="bakgrund", text="Anna,\u00a0Anna") == [
-        Passage(TEXT, 0, 10)
-    ]
-    assert find_occurrences(data, place=None, part="plats_och_tid", text="Anna") == [
-        Passage("plats_och_tid", 4, 8)
-    ]
-    assert catch_error(find_occurrences, data, place=1, part="beslut", text="Anna") == (
-        "disclosure.not_there",
-        "text",
-    )
-    assert catch_error(find_occurrences, data, place=0, part="", text=" A ") == (
-        "disclosure.too_short",
-        "text",
-    )
+    assert find_occurrences(data, place=0, part="bakgrund", text="Anna,\u00a0Anna") == [Passage(TEXT, 0, 10)]
+    assert find_occurrences(data, place=None, part="plats_och_tid", text="Anna") == [Passage("plats_och_tid", 4, 8)]
+    assert catch_error(find_occurrences, data, place=1, part="beslut", text="Anna") == ("disclosure.not_there", "text")
+    assert catch_error(find_occurrences, data, place=0, part="", text=" A ") == ("disclosure.too_short", "text")
 
 
 def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number_left():
     data = public(background(" ".join(["811228-9874"] * 7)))
     all_findings = list_findings(data)
-    decisions = {
-        finding.key: mask(finding.passage.start, finding.passage.end) for finding in all_findings
-    }
+    decisions = {finding.key: mask(finding.passage.start, finding.passage.end) for finding in all_findings}
 
     with pytest.raises(DomainError) as refused:
         check_publishable(data, all_findings, {})
@@ -331,12 +280,7 @@ def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number
     check_publishable(apply_masks(data, decisions), all_findings, decisions)
 
 
-@given(
-    st.lists(
-        st.sampled_from(["811228-9874", "070-123 45 67", "a@b.example", "Anna", ", ", "\n", "å"]),
-        max_size=12,
-    )
-)
+@given(st.lists(st.sampled_from(["811228-9874", "070-123 45 67", "a@b.example", "Anna", ", ", "\n", "å"]), max_size=12))
 def test_rule_gdpr_masking_all_that_is_found_leaves_nothing_to_find(words):
     data = public(background(" ".join(words)))
     decisions = {
@@ -351,9 +295,7 @@ def test_rule_gdpr_masking_all_that_is_found_leaves_nothing_to_find(words):
 
 def test_every_reason_is_explained_once_in_words():
     word = format_mask(Kind.CONFIDENTIALITY, OSL)
-    data = public(
-        background(f"{format_mask(Kind.EMAIL)} {format_mask(Kind.TELEPHONE)} {word} {word}")
-    )
+    data = public(background(f"{format_mask(Kind.EMAIL)} {format_mask(Kind.TELEPHONE)} {word} {word}"))
 
     mail, telephone, secret = list_mask_explanations(data)
 
@@ -375,9 +317,7 @@ def test_later_version_that_masks_more_is_detected():
     assert not hides_more(hidden, hidden)
     assert not hides_more(unmasked, corrected)
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
-    assert hides_more(
-        public(paragraph()), apply_masks(public(paragraph()), decisions_in_force(whole))
-    )
+    assert hides_more(public(paragraph()), apply_masks(public(paragraph()), decisions_in_force(whole)))
 
 
 def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
@@ -399,10 +339,7 @@ def test_paths_have_labels_and_paragraphs_have_anchors_and_search_text():
     assert build_anchor("Nvsf 88") == "p-Nvsf-88"
     assert build_search_text(data["paragrafer"][0]) == "Ansökan om medel"
     with_decision = paragraph(beslut_inledning="Förbundet beslutar", beslut=["bevilja 90 000 kr"])
-    assert (
-        build_search_text(public(with_decision)["paragrafer"][0])
-        == "Ansökan om medel\nbevilja 90 000 kr"
-    )
+    assert build_search_text(public(with_decision)["paragrafer"][0]) == "Ansökan om medel\nbevilja 90 000 kr"
 
 
 @pytest.mark.parametrize(
@@ -428,9 +365,7 @@ def test_what_was_searched_for_is_marked_in_the_words_around_it():
     assert pieces[0].text == "… "
     assert pieces[-1].text == " …"
     assert len("".join(piece.text for piece in pieces)) < 320
-    assert (
-        "".join(piece.text for piece in highlight_matches("Kort text", ["saknas"])) == "Kort text"
-    )
+    assert "".join(piece.text for piece in highlight_matches("Kort text", ["saknas"])) == "Kort text"
     assert highlight_matches("", ["x"]) == []
     assert [p.text for p in highlight_matches("a b", [" "])] == ["a b"]
 

@@ -71,10 +71,7 @@ def test_the_extension_is_in_small_letters_and_may_be_missing():
     assert get_extension("bilaga") == ""
 
 
-@pytest.mark.parametrize(
-    ("size", "words"),
-    [(1, "1\u00a0kB"), (120_400, "120\u00a0kB"), (2_440_000, "2,4\u00a0MB")],
-)
+@pytest.mark.parametrize(("size", "words"), [(1, "1\u00a0kB"), (120_400, "120\u00a0kB"), (2_440_000, "2,4\u00a0MB")])
 def test_sizes_are_written_for_people(size: int, words: str):
     assert format_size(size) == words
 
@@ -113,6 +110,4 @@ def test_an_annex_keeps_no_number_of_its_own(typed: str, expected: str):
 )
 def test_words_of_people_are_whole_in_the_name_of_a_file(typed: str, expected: str):
     assert clean_filename_part(typed) == expected
-    assert clean_filename(f"Ansökan {expected}.docx") == f"Ansökan {expected}.docx".replace(
-        " .", "."
-    )
+    assert clean_filename(f"Ansökan {expected}.docx") == f"Ansökan {expected}.docx".replace(" .", ".")

@@ -11,13 +11,7 @@ from typing import Any
 
 import pytest
 
-from app.documents.kinds import (
-    KINDS,
-    OMEDELBAR_JUSTERING,
-    PROTOKOLL,
-    PROTOKOLLSUTDRAG,
-    DocumentKind,
-)
+from app.documents.kinds import KINDS, OMEDELBAR_JUSTERING, PROTOKOLL, PROTOKOLLSUTDRAG, DocumentKind
 from app.documents.kinds.meetings import PARAGRAPHS
 from app.documents.word.vocabulary import Entry, Flag, Group, Rows, Text
 
@@ -35,9 +29,7 @@ def sample(kind: DocumentKind) -> dict[str, Any]:
     return data
 
 
-def iter_unknown_names(
-    entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = ""
-) -> Iterator[str]:
+def iter_unknown_names(entries: Mapping[str, Entry], data: Mapping[str, Any], path: str = "") -> Iterator[str]:
     """Names in the data that the vocabulary does not have."""
     for name, value in data.items():
         entry = entries.get(name)

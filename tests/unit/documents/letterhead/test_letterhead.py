@@ -71,9 +71,7 @@ def read_all_parts(content: bytes) -> str:
 
 def has_one_logotype(content: bytes) -> bool:
     [picture] = find(get_header_or_footer(content, "header"), ".//w:drawing/*[.//a:blip]")
-    return find_text(picture, "wp:docPr/@descr") == NAME and int(find_text(picture, "*/@cx")) <= Cm(
-        6
-    )
+    return find_text(picture, "wp:docPr/@descr") == NAME and int(find_text(picture, "*/@cx")) <= Cm(6)
 
 
 def list_template_errors(template: bytes, kind) -> list[str]:
@@ -110,11 +108,7 @@ def test_fonts_colours_margins_header_and_footer_are_taken_over_but_the_paper_st
     assert {document.styles[f"Heading {n}"].font.color.rgb for n in (1, 2)} == {RGBColor(*TEAL)}
     assert (page.left_margin.twips, page.page_width.twips) == (1800, 11906)
     assert sum(column.width.twips for column in document.tables[0].columns) <= 11906 - 3600
-    assert (
-        plain_text(get_header_or_footer(content, "footer"))
-        .strip()
-        .startswith("Samordningsförbundet Björkådalen ·")
-    )
+    assert plain_text(get_header_or_footer(content, "footer")).strip().startswith("Samordningsförbundet Björkådalen ·")
     assert "Björkådalen" in plain_text(get_header_or_footer(content, "header", "default"))
     assert "Storgatan" not in plain_text(get_header_or_footer(content, "footer", "default"))
     assert "Skriv här" not in read_all_parts(content)
@@ -159,11 +153,7 @@ def test_even_pages_keep_their_header_and_no_page_gets_two_numbers():
     content = brand_template(made.build_even_odd_letterhead())
 
     assert "Jämna sidor" in plain_text(get_header_or_footer(content, "header", "even"))
-    assert (
-        plain_text(get_header_or_footer(content, "footer", "default"))
-        .strip()
-        .endswith("900 00 Björkå")
-    )
+    assert plain_text(get_header_or_footer(content, "footer", "default")).strip().endswith("900 00 Björkå")
 
 
 def test_klubbas_lines_begin_below_a_logotype_that_floats():
@@ -174,10 +164,7 @@ def test_klubbas_lines_begin_below_a_logotype_that_floats():
 
 
 def test_text_box_keeps_the_position_of_its_shape():
-    [box] = find(
-        get_header_or_footer(brand_template(made.build_floating_letterhead()), "header"),
-        ".//v:rect",
-    )
+    [box] = find(get_header_or_footer(brand_template(made.build_floating_letterhead()), "header"), ".//v:rect")
 
     assert plain_text(box) == "Tillsammans för arbete och hälsa"
     assert "margin-left:85.0pt;margin-top:39.6pt;width:198.4pt" in box.get("style")
@@ -199,17 +186,10 @@ def test_the_same_look_gives_the_same_bytes():
 
 def test_what_the_office_changed_in_a_template_goes_before_the_letterhead():
     custom_template = docx.Document(BytesIO(read_default_template(PROTOKOLL)))
-    custom_template.styles["Normal"].font.name, custom_template.sections[0].left_margin = (
-        "Verdana",
-        Cm(2),
-    )
-    custom_template.sections[0].header.paragraphs[0].add_run().add_picture(
-        str(made.LOGOTYPE), width=Cm(3)
-    )
+    custom_template.styles["Normal"].font.name, custom_template.sections[0].left_margin = ("Verdana", Cm(2))
+    custom_template.sections[0].header.paragraphs[0].add_run().add_picture(str(made.LOGOTYPE), width=Cm(3))
 
-    content = brand_template(
-        made.FIRST_PAGE.read_bytes(), custom_template=made.to_docx_bytes(custom_template)
-    )
+    content = brand_template(made.FIRST_PAGE.read_bytes(), custom_template=made.to_docx_bytes(custom_template))
 
     document = docx.Document(BytesIO(content))
     assert document.styles["Normal"].font.name == "Verdana"
@@ -220,8 +200,7 @@ def test_what_the_office_changed_in_a_template_goes_before_the_letterhead():
 
 def test_floating_picture_keeps_its_edge_distance_in_landscape():
     content = brand_template(
-        made.build_floating_letterhead(),
-        custom_template=made.in_landscape(read_default_template(PROTOKOLL)),
+        made.build_floating_letterhead(), custom_template=made.in_landscape(read_default_template(PROTOKOLL))
     )
 
     left_offset = find_text(
@@ -246,15 +225,11 @@ def _white() -> bytes:
 def _with_macros() -> bytes:
     plain = b"openxmlformats-officedocument.wordprocessingml.document.main"
     macros = b"ms-word.document.macroEnabled.main"
-    return made.replace_in_part(
-        read_default_template(PROTOKOLL), "[Content_Types].xml", plain, macros
-    )
+    return made.replace_in_part(read_default_template(PROTOKOLL), "[Content_Types].xml", plain, macros)
 
 
 def _narrow() -> bytes:
-    return made.replace_in_part(
-        read_default_template(PROTOKOLL), "word/document.xml", b'left="1418"', b'left="6000"'
-    )
+    return made.replace_in_part(read_default_template(PROTOKOLL), "word/document.xml", b'left="1418"', b'left="6000"')
 
 
 @pytest.mark.parametrize(
@@ -268,11 +243,7 @@ def _narrow() -> bytes:
         (clean_letterhead, _with_macros, "makron"),
         (clean_letterhead, _narrow, "mindre än 10 cm"),
         (clean_template, _with_macros, "makron"),
-        (
-            clean_template,
-            made.build_letterhead_with_external_links,
-            "länkad till.*INCLUDETEXT.*FILENAME",
-        ),
+        (clean_template, made.build_letterhead_with_external_links, "länkad till.*INCLUDETEXT.*FILENAME"),
     ],
 )
 def test_what_cannot_be_used_is_refused_with_its_cause(clean, file, expected_error):

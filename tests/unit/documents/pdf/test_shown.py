@@ -45,9 +45,7 @@ def layered(drawing: bytes, **chosen: object) -> bytes:
     """A page with the layers /Karta and /Namn; the second is off unless ``chosen`` says more."""
     pdf = pikepdf.new()
     pdf.add_blank_page(page_size=(595, 842))
-    karta, namn = (
-        pdf.make_indirect(Dictionary(Type=Name.OCG, Name=name)) for name in ("Karta", "Namn")
-    )
+    karta, namn = (pdf.make_indirect(Dictionary(Type=Name.OCG, Name=name)) for name in ("Karta", "Namn"))
     font = Dictionary(Type=Name.Font, Subtype=Name.Type1, BaseFont=Name.Helvetica)
     resources = Dictionary(
         Font=Dictionary(F1=font),
@@ -55,9 +53,7 @@ def layered(drawing: bytes, **chosen: object) -> bytes:
             Karta=karta,
             Namn=namn,
             Ingen=Dictionary(Type=Name.OCMD, OCGs=Array([karta, namn]), P=Name.AllOff),
-            Utan=pdf.make_indirect(
-                Dictionary(Type=Name.OCMD, VE=Array([Name.And, karta, Array([Name.Not, namn])]))
-            ),
+            Utan=pdf.make_indirect(Dictionary(Type=Name.OCMD, VE=Array([Name.And, karta, Array([Name.Not, namn])]))),
         ),
     )
     figure = pdf.make_stream(b"/OC /Namn BDC " + words("Inuti") + b" EMC " + words("Figur"))
@@ -103,9 +99,7 @@ def test_fields_of_the_same_name_below_others_keep_their_own_values():
         page = pdf.add_blank_page(page_size=(595, 842))
         above = pdf.make_indirect(Dictionary(FT=Name.Tx, T=value, V=value, DA="/Helv 0 Tf 0 g"))
         place = pdf.make_indirect(
-            Dictionary(
-                Type=Name.Annot, Subtype=Name.Widget, Rect=[60, 600, 300, 630], F=4, Parent=above
-            )
+            Dictionary(Type=Name.Annot, Subtype=Name.Widget, Rect=[60, 600, 300, 630], F=4, Parent=above)
         )
         above.Kids, page.Annots = Array([place]), Array([place])
         fields.append(above)
@@ -123,16 +117,8 @@ def test_what_an_unseen_layer_draws_is_gone():
     assert extract_text(flattened) == "GataFrittFigur"
     with pikepdf.open(BytesIO(flattened)) as pdf:
         assert "/OCProperties" not in pdf.Root
-        drawn = [
-            pdf_object.read_bytes()
-            for pdf_object in pdf.objects
-            if isinstance(pdf_object, pikepdf.Stream)
-        ]
-    assert not [
-        stream
-        for stream in drawn
-        if b"Hemligt" in stream or b"Inuti" in stream or b"Bild)" in stream
-    ]
+        drawn = [pdf_object.read_bytes() for pdf_object in pdf.objects if isinstance(pdf_object, pikepdf.Stream)]
+    assert not [stream for stream in drawn if b"Hemligt" in stream or b"Inuti" in stream or b"Bild)" in stream]
 
 
 def test_colours_and_places_set_in_an_unseen_layer_hold_after_it():
@@ -143,9 +129,7 @@ def test_colours_and_places_set_in_an_unseen_layer_hold_after_it():
     assert " ".join(operators) == "BDC rg re n BT Tf Td EMC Tj ET"
 
 
-@pytest.mark.parametrize(
-    ("rule", "is_visible"), [("Ingen", False), ("Utan", True), ("Namn", False), ("Karta", True)]
-)
+@pytest.mark.parametrize(("rule", "is_visible"), [("Ingen", False), ("Utan", True), ("Namn", False), ("Karta", True)])
 def test_rules_about_several_layers_are_followed(rule, is_visible):
     flattened = flatten_pdf(layered(layer(rule, "Text") + words("Slut")))
 
@@ -153,9 +137,7 @@ def test_rules_about_several_layers_are_followed(rule, is_visible):
 
 
 def test_layers_are_off_also_when_the_file_only_names_those_that_are_on():
-    flattened = flatten_pdf(
-        layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF})
-    )
+    flattened = flatten_pdf(layered(layer("Namn", "Text") + words("Slut"), **{"/BaseState": Name.OFF}))
 
     assert extract_text(flattened) == "Slut"
 

@@ -37,9 +37,7 @@ def add_comment(document) -> None:
 
 def add_tracked_deletion(document) -> None:
     namespace = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
-    deletion = (
-        f'<w:del {namespace} w:id="1" w:author="Å"><w:r><w:delText>Anna</w:delText></w:r></w:del>'
-    )
+    deletion = f'<w:del {namespace} w:id="1" w:author="Å"><w:r><w:delText>Anna</w:delText></w:r></w:del>'
     document.add_paragraph("Text")._p.append(parse_xml(deletion))
 
 

@@ -28,8 +28,7 @@ PROPERTIES = Properties(
 )
 FOOTER = "<w:p><w:r><w:t>Justering (sign) Utdragsbestyrkande</w:t></w:r></w:p>"
 PAGES = (
-    '<w:p><w:r><w:instrText xml:space="preserve"> PAGE </w:instrText></w:r>'
-    '<w:fldSimple w:instr=" NUMPAGES "/></w:p>'
+    '<w:p><w:r><w:instrText xml:space="preserve"> PAGE </w:instrText></w:r><w:fldSimple w:instr=" NUMPAGES "/></w:p>'
 )
 STYLES = (
     '<w:docDefaults><w:rPrDefault><w:rPr><w:lang w:val="sv-SE"/></w:rPr></w:rPrDefault>'
@@ -68,12 +67,7 @@ def table(*rows: str) -> str:
 
 
 def word(
-    *body: str,
-    header: str = "",
-    footer: str = "",
-    styles: str = STYLES,
-    kind: str = "main",
-    numbered: bool = True,
+    *body: str, header: str = "", footer: str = "", styles: str = STYLES, kind: str = "main", numbered: bool = True
 ) -> bytes:
     """A Word file of paragraphs and tables."""
     margins = (
@@ -96,9 +90,7 @@ def word(
 def _zipped(parts: Mapping[str, str], kind: str) -> bytes:
     types = {name: f"{_KIND}.{name}+xml" for name in parts}
     types["document"] = f"{_KIND}.document.{kind}+xml"
-    overrides = "".join(
-        f'<Override PartName="/word/{name}.xml" ContentType="{of}"/>' for name, of in types.items()
-    )
+    overrides = "".join(f'<Override PartName="/word/{name}.xml" ContentType="{of}"/>' for name, of in types.items())
     relations = "".join(
         f'<Relationship Id="rId{n}" Type="{_OFFICE}/{name}" Target="{name}.xml"/>'
         for n, name in enumerate([name for name in parts if name != "document"], start=1)
@@ -113,9 +105,7 @@ def _zipped(parts: Mapping[str, str], kind: str) -> bytes:
         f'<Relationships xmlns="{_RELATIONS}"><Relationship Id="rId1" '
         f'Type="{_OFFICE}/officeDocument" Target="word/document.xml"/></Relationships>'
     )
-    files["word/_rels/document.xml.rels"] = (
-        f'<Relationships xmlns="{_RELATIONS}">{relations}</Relationships>'
-    )
+    files["word/_rels/document.xml.rels"] = f'<Relationships xmlns="{_RELATIONS}">{relations}</Relationships>'
     stream = BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
         for name, xml in files.items():
@@ -123,9 +113,7 @@ def _zipped(parts: Mapping[str, str], kind: str) -> bytes:
     return stream.getvalue()
 
 
-def filled(
-    template: bytes, context: Mapping[str, Value], vocabulary: Vocabulary | None = None
-) -> Rendered:
+def filled(template: bytes, context: Mapping[str, Value], vocabulary: Vocabulary | None = None) -> Rendered:
     """Fill a template; without a vocabulary every list repeats and no field is optional."""
     vocabulary = vocabulary or Vocabulary(_infer_entries(context))
     return render(template, context, properties=PROPERTIES, vocabulary=vocabulary)

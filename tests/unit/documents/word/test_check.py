@@ -10,18 +10,7 @@ import pytest
 from app.documents.word import Vocabulary, validate_template
 from app.documents.word.validation import find_leftover_braces
 from app.documents.word.vocabulary import Empty, Flag, Group, Rows, Text
-from tests.unit.documents.word.small_word import (
-    FOOTER,
-    PAGES,
-    STYLES,
-    filled,
-    p,
-    row,
-    table,
-    texts,
-    word,
-    xpath,
-)
+from tests.unit.documents.word.small_word import FOOTER, PAGES, STYLES, filled, p, row, table, texts, word, xpath
 
 MIXED = "stycket blandar fält ur flera listor (gaster, personer) – dela upp det"
 WORDS = Vocabulary(
@@ -46,28 +35,13 @@ def list_template_errors(*body: str, **more: object) -> list[str]:
         ("{{roll}}", "brödtexten, stycke 1: okänt fält ”roll” – menade du ”personer.roll”?"),
         ("{{xyzzy}}", "brödtexten, stycke 1: okänt fält ”xyzzy”"),
         ("{{dnr", "brödtexten, stycke 1: ofullständig klammer i ”{{dnr” – skriv {{fältnamn}}"),
-        (
-            "{{d nr}}",
-            "brödtexten, stycke 1: ofullständig klammer i ”{{d nr}}” – skriv {{fältnamn}}",
-        ),
+        ("{{d nr}}", "brödtexten, stycke 1: ofullständig klammer i ”{{d nr}}” – skriv {{fältnamn}}"),
         ("{dnr}", "brödtexten, stycke 1: enkel klammer kring ”dnr” – skriv {{dnr}}"),
-        (
-            "text {{#personer}}",
-            "brödtexten, stycke 1: märket i ”text {{#personer}}” ska stå ensamt i ett eget stycke",
-        ),
-        (
-            "{{personer}}",
-            "brödtexten, stycke 1: ”personer” är en lista – skriv till exempel {{personer.namn}}",
-        ),
+        ("text {{#personer}}", "brödtexten, stycke 1: märket i ”text {{#personer}}” ska stå ensamt i ett eget stycke"),
+        ("{{personer}}", "brödtexten, stycke 1: ”personer” är en lista – skriv till exempel {{personer.namn}}"),
         ("{{tid}}", "brödtexten, stycke 1: ”tid” är en grupp – skriv till exempel {{tid.plats}}"),
-        (
-            "{{forst}}",
-            "brödtexten, stycke 1: ”forst” är ett villkor – skriv {{#forst}} i ett eget stycke",
-        ),
-        (
-            "{{personer.namn}} {{gaster.namn}}",
-            f"brödtexten, stycke 1: {MIXED}",
-        ),
+        ("{{forst}}", "brödtexten, stycke 1: ”forst” är ett villkor – skriv {{#forst}} i ett eget stycke"),
+        ("{{personer.namn}} {{gaster.namn}}", f"brödtexten, stycke 1: {MIXED}"),
         ("{{#gaster}}", "brödtexten: blocket ”gaster” har inget slutmärke {{/gaster}}"),
         ("{{/gaster}}", "brödtexten: slutmärket {{/gaster}} saknar start"),
     ],
@@ -88,9 +62,7 @@ CHANGED = (
 
 
 def test_comments_and_tracked_changes_are_reported_and_not_rendered() -> None:
-    assert list_template_errors(COMMENTED, p("Hej")) == [
-        "brödtexten, stycke 1: kommentar vid ”{{dnr}}” – ta bort den"
-    ]
+    assert list_template_errors(COMMENTED, p("Hej")) == ["brödtexten, stycke 1: kommentar vid ”{{dnr}}” – ta bort den"]
     assert list_template_errors(p("Hej"), CHANGED) == [
         "brödtexten, stycke 2: spårad ändring i ”{{dnr}} av Helena” – godta eller avvisa den i Word"
     ]
@@ -142,9 +114,7 @@ def test_a_style_that_is_missing_is_named_with_the_nearest_one() -> None:
 @pytest.mark.parametrize("styles", [STYLES.replace("sv-SE", "en-US"), ""])
 def test_the_language_has_to_be_swedish(styles: str) -> None:
     template = word(p("x"), header=PAGES, styles=styles)
-    assert validate_template(template, WORDS) == [
-        "språket i dokumentets standardformat ska vara svenska (sv-SE)"
-    ]
+    assert validate_template(template, WORDS) == ["språket i dokumentets standardformat ska vara svenska (sv-SE)"]
 
 
 def test_page_numbers_are_asked_for() -> None:
@@ -159,10 +129,7 @@ def test_the_marks_of_attestation_are_asked_for_in_every_footer() -> None:
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Justering (sign)”",
         "sidfoten (avsnitt 1, vanliga sidor) saknar ”Utdragsbestyrkande”",
     ]
-    assert (
-        validate_template(word(p("x"), header=PAGES, footer=FOOTER), WORDS, signed_footer=True)
-        == []
-    )
+    assert validate_template(word(p("x"), header=PAGES, footer=FOOTER), WORDS, signed_footer=True) == []
 
 
 def test_a_first_page_of_its_own_needs_its_own_footer() -> None:
@@ -175,9 +142,7 @@ def test_a_first_page_of_its_own_needs_its_own_footer() -> None:
 
 def test_even_pages_of_their_own_need_their_own_footer() -> None:
     template = word(p("x"), header=PAGES, footer=FOOTER)
-    even = _replace_in_part(
-        template, "word/settings.xml", b"/>", b"><w:evenAndOddHeaders/></w:settings>"
-    )
+    even = _replace_in_part(template, "word/settings.xml", b"/>", b"><w:evenAndOddHeaders/></w:settings>")
     errors = validate_template(even, WORDS, signed_footer=True)
     assert "sidfoten (avsnitt 1, jämna sidor) saknar ”Utdragsbestyrkande”" in errors
 
@@ -194,10 +159,7 @@ def test_a_later_section_has_the_footer_of_the_one_before() -> None:
 
 def template_with_margins_first(section: str) -> bytes:
     """Two sections; the last one has no header or footer of its own."""
-    references = (
-        '<w:headerReference w:type="default" r:id="rId3"/>'
-        '<w:footerReference w:type="default" r:id="rId4"/>'
-    )
+    references = '<w:headerReference w:type="default" r:id="rId3"/><w:footerReference w:type="default" r:id="rId4"/>'
     first = section.replace("<w:sectPr/>", f"<w:sectPr>{references}</w:sectPr>")
     template = word(p("x"), first, p("y"), header=PAGES, footer=FOOTER)
     tail = f"<w:sectPr>{references}</w:sectPr></w:body>"
@@ -215,9 +177,7 @@ def test_a_sound_template_is_filled_with_the_sample() -> None:
 
 
 def test_leftover_braces_are_found() -> None:
-    assert find_leftover_braces(word(p("{{dnr}}"))) == [
-        "klamrar står kvar i word/document.xml när mallen har fyllts"
-    ]
+    assert find_leftover_braces(word(p("{{dnr}}"))) == ["klamrar står kvar i word/document.xml när mallen har fyllts"]
 
 
 def _with_title_page(template: bytes) -> bytes:

@@ -15,17 +15,7 @@ from hypothesis import strategies as st
 from app.documents.word import NotWordError, Properties, TemplateError, Vocabulary, render
 from app.documents.word.vocabulary import Empty, Flag, Group, Rows, Text
 from app.kernel.text.cleaning import remove_unprintable
-from tests.unit.documents.word.small_word import (
-    PROPERTIES,
-    filled,
-    p,
-    part,
-    row,
-    table,
-    texts,
-    word,
-    xpath,
-)
+from tests.unit.documents.word.small_word import PROPERTIES, filled, p, part, row, table, texts, word, xpath
 
 OPTIONAL, BY_HAND = Empty.OPTIONAL, Empty.BY_HAND
 ATT = Rows("", {"text": Text("")}, OPTIONAL)
@@ -67,9 +57,7 @@ def test_a_split_token_keeps_the_look_of_its_first_run() -> None:
 
 
 def test_a_row_that_names_a_list_repeats_and_the_header_row_does_not() -> None:
-    template = word(
-        table(row("Namn", header=True), row("{{personer.namn}}, {{rubrik}}")), p("slut")
-    )
+    template = word(table(row("Namn", header=True), row("{{personer.namn}}, {{rubrik}}")), p("slut"))
     content = filled(template, {"rubrik": "R", "personer": [{"namn": "Å"}, {"namn": "Ö"}]}).content
     assert texts(content) == ["Namn", "Å, R", "Ö, R", "slut"]
     assert len(xpath(content, "//w:tr")) == 3
@@ -91,9 +79,7 @@ def test_a_paragraph_that_names_a_list_repeats() -> None:
 
 def test_a_list_of_plain_strings_is_read_as_texts() -> None:
     template = word(p("{{#paragrafer}}"), p("{{paragrafer.att.text}}"), p("{{/paragrafer}}"))
-    rendered = filled(
-        template, {"paragrafer": [{"att": ["ett", "två"]}, {"att": [{"text": "tre"}]}]}
-    )
+    rendered = filled(template, {"paragrafer": [{"att": ["ett", "två"]}, {"att": [{"text": "tre"}]}]})
     assert texts(rendered.content) == ["ett", "två", "tre"]
 
 
@@ -125,9 +111,7 @@ def test_blocks_repeat_nest_and_may_hold_tables() -> None:
         ("^", {}, ["ja"]),
     ],
 )
-def test_a_block_appears_only_when_there_is_something(
-    mark: str, value: str, expected: list[str]
-) -> None:
+def test_a_block_appears_only_when_there_is_something(mark: str, value: str, expected: list[str]) -> None:
     template = word(p(f"{{{{{mark}dnr}}}}"), p("ja"), p("{{/dnr}}"), p("sist"))
     assert texts(filled(template, {"dnr": value}).content) == [*expected, "sist"]
 
@@ -359,9 +343,7 @@ TEMPLATE = word(p("{{rubrik}}"), p("i rad {{rubrik}} slut"), table(row("{{gaster
 @settings(max_examples=150, deadline=None)
 @given(st.text(st.characters(codec=None), max_size=200))
 def test_any_text_survives_the_round_trip_as_text(text: str) -> None:
-    paragraphs = texts(
-        filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content
-    )
+    paragraphs = texts(filled(TEMPLATE, {"rubrik": text, "gaster": [{"namn": text}]}, WORDS).content)
     lines = [line for line in remove_unprintable(text).split("\n") if line.strip()] or ["—"]
     inline = remove_unprintable(text) if remove_unprintable(text).strip() else "—"
     assert paragraphs == [*lines, f"i rad {inline} slut", *lines]

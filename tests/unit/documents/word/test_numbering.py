@@ -28,9 +28,7 @@ def test_bullet_lists_are_not_renumbered() -> None:
 
 
 def test_a_list_outside_any_repetition_is_left_as_it_is() -> None:
-    content = filled(
-        word(p("fast", style="Attsats"), p("{{a}}", style="Attsats")), {"a": "x"}
-    ).content
+    content = filled(word(p("fast", style="Attsats"), p("{{a}}", style="Attsats")), {"a": "x"}).content
     assert xpath(content, NUMBERS) == []
 
 
@@ -46,13 +44,8 @@ def test_two_lists_of_one_part_are_two_instances() -> None:
 
 
 def test_a_number_on_the_paragraph_itself_goes_before_that_of_the_style() -> None:
-    paragraph_properties = (
-        '<w:pPr><w:pStyle w:val="Punkt"/><w:numPr><w:ilvl w:val="0"/><w:numId w:val="4"/>'
-    )
-    paragraph = (
-        f"<w:p>{paragraph_properties}</w:numPr></w:pPr><w:r><w:t>"
-        f"{{{{delar.namn}}}}</w:t></w:r></w:p>"
-    )
+    paragraph_properties = '<w:pPr><w:pStyle w:val="Punkt"/><w:numPr><w:ilvl w:val="0"/><w:numId w:val="4"/>'
+    paragraph = f"<w:p>{paragraph_properties}</w:numPr></w:pPr><w:r><w:t>{{{{delar.namn}}}}</w:t></w:r></w:p>"
     content = filled(word(paragraph), {"delar": [{"namn": "a"}, {"namn": "b"}]}).content
     assert xpath(content, NUMBERS) == ["5", "5"]
 

@@ -16,9 +16,7 @@ def marked(text: str) -> list[dict]:
 
 def list_cell_texts(block: dict) -> list[list[str]]:
     table = parse_table(block)
-    return [
-        [cell_text(cell) for cell in row] for row in (*filter(None, [table.heads]), *table.rows)
-    ]
+    return [[cell_text(cell) for cell in row] for row in (*filter(None, [table.heads]), *table.rows)]
 
 
 def test_lines_become_paragraphs_bullets_and_headings() -> None:
@@ -47,9 +45,7 @@ def test_a_dash_without_a_space_is_text() -> None:
 
 
 def test_text_that_was_stored_before_is_read_as_it_was() -> None:
-    text = (
-        "*Lön* och **hyra** i lokal_a_b\n# 5 av #6\n[se](https://x.se)\nLön\t100\nHyra\t200\n1. a"
-    )
+    text = "*Lön* och **hyra** i lokal_a_b\n# 5 av #6\n[se](https://x.se)\nLön\t100\nHyra\t200\n1. a"
     assert parse_prose(text) == [
         {"stycke": "*Lön* och **hyra** i lokal_a_b"},
         {"mellanrubrik": "5 av #6"},
@@ -109,16 +105,11 @@ def test_bare_urls_and_email_addresses_become_links() -> None:
 
 def test_a_link_without_words_shows_its_address() -> None:
     [block] = marked("[](https://x.se)")
-    assert [*split_spans(block["stycke"], block["utseende"])] == [
-        Span("https://x.se", link="https://x.se")
-    ]
+    assert [*split_spans(block["stycke"], block["utseende"])] == [Span("https://x.se", link="https://x.se")]
 
 
 def test_bullets_nest_by_indentation_or_word_bullet_character() -> None:
-    for text in (
-        "•\tEtt\no\tTvå\n§\tTre\no\tFyra\n•\tFem",
-        "- Ett\n  - Två\n      - Tre\n  - Fyra\n- Fem",
-    ):
+    for text in ("•\tEtt\no\tTvå\n§\tTre\no\tFyra\n•\tFem", "- Ett\n  - Två\n      - Tre\n  - Fyra\n- Fem"):
         assert [(block["punkt"], block.get("niva", 0)) for block in marked(text)] == [
             ("Ett", 0),
             ("Två", 1),
@@ -163,9 +154,7 @@ def test_a_table_without_heads_has_none() -> None:
     assert parse_table(marked("Anna\tPiteå\nBo\tLuleå")[0]).heads == ()
 
 
-@pytest.mark.parametrize(
-    "text", ["Namn | Roll\nAnna | ledamot", "| Namn | Roll |\n|:--|--:|\n| Anna | ledamot |"]
-)
+@pytest.mark.parametrize("text", ["Namn | Roll\nAnna | ledamot", "| Namn | Roll |\n|:--|--:|\n| Anna | ledamot |"])
 def test_a_table_is_written_with_a_bar_between_cells_and_heads_first(text) -> None:
     [block] = marked(text)
     assert parse_table(block).heads
@@ -184,15 +173,11 @@ def test_no_letter_is_lost_whatever_is_written(text) -> None:
     def letters(whole: str) -> list[str]:
         return [sign for sign in whole if sign in "ab"]
 
-    assert letters("".join(str(next(iter(block.values()))) for block in marked(text))) == letters(
-        text
-    )
+    assert letters("".join(str(next(iter(block.values()))) for block in marked(text))) == letters(text)
 
 
 def test_what_was_pasted_into_a_plain_field_keeps_its_tables_and_points_and_no_other_sign() -> None:
-    blocks = parse_prose(
-        "År\tKvinnor\tMän\n2025\t12\t14\n\n1.\tFörst *så*\no\tSedan\nA | B", pasted=True
-    )
+    blocks = parse_prose("År\tKvinnor\tMän\n2025\t12\t14\n\n1.\tFörst *så*\no\tSedan\nA | B", pasted=True)
 
     assert list_cell_texts(blocks[0]) == [["År", "Kvinnor", "Män"], ["2025", "12", "14"]]
     assert parse_table(blocks[0]).amounts == {1, 2}
@@ -214,9 +199,7 @@ def test_lines_hold_the_words_of_every_block(text) -> None:
     def list_block_texts(blocks):
         return [next(iter(block.values())) for block in blocks]
 
-    assert list_block_texts(
-        map(line_to_block, parse_prose_lines(text, marked=True))
-    ) == list_block_texts(marked(text))
+    assert list_block_texts(map(line_to_block, parse_prose_lines(text, marked=True))) == list_block_texts(marked(text))
 
 
 @pytest.mark.parametrize(

@@ -82,9 +82,7 @@ def test_the_same_balances_are_read_however_they_are_printed(text):
 def test_sheets_with_other_accounts_are_one_list_and_a_copy_is_left():
     head, *rows = PLAIN.splitlines()
     sheets = {"Info": "Hej", "Tom": head, "Balans": "\n".join([head, *rows[:2]])}
-    parsed = parse_books_file(
-        workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN)
-    )
+    parsed = parse_books_file(workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN))
 
     assert parsed.years[0].amounts == AMOUNTS
     assert [text.split(",")[0] for text in parsed.unread] == [
@@ -192,14 +190,8 @@ def test_a_row_is_a_sum_by_its_amount_and_every_sum_is_named():
     ("rows", "accounts"),
     [
         ("4010;Insatser;350\n6310;Totalförsäkring;350", {"4010": 350_00, "6310": 350_00}),
-        (
-            "4010;Insatser;400\n4020;Tolk;300\n4999;Kostnader för insatser;700",
-            {"4010": 400_00, "4020": 300_00},
-        ),
-        (
-            "4010;Insatser;200\n4020;Tolk;150\n4030;Resor;350",
-            {"4010": 200_00, "4020": 150_00, "4030": 350_00},
-        ),
+        ("4010;Insatser;400\n4020;Tolk;300\n4999;Kostnader för insatser;700", {"4010": 400_00, "4020": 300_00}),
+        ("4010;Insatser;200\n4020;Tolk;150\n4030;Resor;350", {"4010": 200_00, "4020": 150_00, "4030": 350_00}),
     ],
 )
 def test_the_amounts_decide_what_is_a_sum_whatever_it_is_called(rows, accounts):
@@ -228,17 +220,10 @@ def test_a_column_and_rows_that_are_not_read_are_listed_with_their_amounts():
     )
 
     assert parsed.headings == ["Tillgångar"]
-    assert parsed.unread == [
-        "Rad 5: ”Summa handkassa” och ”250”.",
-        "Rad 8: ”Ej avstämt”.",
-        "Kolumnen ”Budget”: ”-7”.",
-    ]
+    assert parsed.unread == ["Rad 5: ”Summa handkassa” och ”250”.", "Rad 8: ”Ej avstämt”.", "Kolumnen ”Budget”: ”-7”."]
 
 
 def test_two_accounts_called_totals_are_read_although_they_cancel():
     rows = "6310;Totalförsäkring;350\n3990;Totalentreprenad, ersättning;-350"
 
-    assert parse_books_file(f"{PLAIN}{rows}".encode()).years[0].amounts == AMOUNTS | {
-        "6310": 350_00,
-        "3990": -350_00,
-    }
+    assert parse_books_file(f"{PLAIN}{rows}".encode()).years[0].amounts == AMOUNTS | {"6310": 350_00, "3990": -350_00}

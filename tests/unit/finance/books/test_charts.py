@@ -58,9 +58,7 @@ def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
     amounts = {row[COLUMNS[chart]]: row[3] * 100 for row in rows}
     year = Balances(
         closing={account: ore for account, ore in amounts.items() if is_balance_account(account)},
-        results={
-            account: ore for account, ore in amounts.items() if not is_balance_account(account)
-        },
+        results={account: ore for account, ore in amounts.items() if not is_balance_account(account)},
     )
     names = {row[COLUMNS[chart]]: row[2] for row in rows if named}
     return ParsedFile("SIE 4", chart=declared, names=names, years={0: year})

@@ -7,13 +7,7 @@ import pytest
 from app.finance.books.documents import parse_books_file
 from app.finance.books.domain import AccountChart, book_tables, charts
 from app.finance.books.domain.lines import all_lines, build_member_line
-from app.finance.books.domain.outcome import (
-    BookMapping,
-    BookOutcome,
-    KeyFigures,
-    LinePlacement,
-    whole_kronor,
-)
+from app.finance.books.domain.outcome import BookMapping, BookOutcome, KeyFigures, LinePlacement, whole_kronor
 from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, build_funded_activity
 from app.kernel.core.money import sum_by_key
@@ -24,18 +18,14 @@ LINES = all_lines(build_member_line(number, name) for number, name in enumerate(
 STEPS = build_funded_activity("Stegen", initiative_id=7)
 
 
-def outcome(
-    content: bytes, index: int = 0, chosen: dict[str, LinePlacement] | None = None
-) -> BookOutcome:
+def outcome(content: bytes, index: int = 0, chosen: dict[str, LinePlacement] | None = None) -> BookOutcome:
     """Return a year as the suggestions place it."""
     parsed = parse_books_file(content)
     chart, year = charts.detect_chart(parsed), parsed.years[index]
     keys = parsed.list_keys_to_place(0, "6")
     places = {key: LinePlacement(charts.suggest_line(parsed, chart, key, LINES)) for key in keys}
     posts = BookMapping(places | (chosen or {}), LINES, parsed.names, "6").build_posts
-    opening = BookOutcome(
-        0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening))
-    )
+    opening = BookOutcome(0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening)))
     return BookOutcome(0, year.ends_on, 0, compared=False, posts=posts(year), opening=opening)
 
 
@@ -78,25 +68,15 @@ def test_result_and_equity_are_the_same_however_the_year_is_closed(records):
         "", [book_outcome], lambda post: post.line.key == "equity_brought", equity=True
     )
 
-    assert (book_outcome.result, book_outcome.lines["equity_brought"], book_outcome.equity) == (
-        30_000,
-        10_000,
-        40_000,
-    )
+    assert (book_outcome.result, book_outcome.lines["equity_brought"], book_outcome.equity) == (30_000, 10_000, 40_000)
     assert behind.rows[-1].cells[0].text == "100,00"
 
 
 def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_income():
-    parts = (
-        "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
-    )
+    parts = "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
     book_outcome = outcome(sie(OPEN + parts), chosen={"6:a": LinePlacement("structural", STEPS)})
 
-    assert [book_outcome.lines[key] for key in ("state", "structural", "individual")] == [
-        100_000,
-        50_000,
-        20_000,
-    ]
+    assert [book_outcome.lines[key] for key in ("state", "structural", "individual")] == [100_000, 50_000, 20_000]
     assert sum_by_key((post.purpose, post.ore) for post in book_outcome.posts if post.purpose) == {
         STEPS: 50_000,
         UNALLOCATED: 20_000,
@@ -140,17 +120,11 @@ def test_rule_place_an_account_without_a_place_meets_no_line():
     ],
 )
 def test_a_name_says_more_than_a_number_within_its_section(record, key, line):
-    assert (
-        charts.suggest_line(parse_books_file(sie(OPEN + record)), AccountChart.BAS, key, LINES)
-        == line
-    )
+    assert charts.suggest_line(parse_books_file(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
 
 
 def test_a_chart_without_a_name_is_known_by_its_contributions():
-    assert (
-        charts.detect_chart(parse_books_file(sie(OPEN.replace("3980", "3511"))))
-        is AccountChart.KOMMUN_BAS
-    )
+    assert charts.detect_chart(parse_books_file(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
 
 
 def test_an_initiative_is_suggested_only_when_one_is_meant():

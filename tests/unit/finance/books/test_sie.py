@@ -27,10 +27,7 @@ VOUCHER = """#VER A 1 20160315 "Rekvisition"
 @pytest.mark.parametrize(
     "content",
     [
-        *(
-            sie(encoding=encoding)
-            for encoding in ("cp1252", "mac_roman", "utf-8", "utf-8-sig", "utf-16")
-        ),
+        *(sie(encoding=encoding) for encoding in ("cp1252", "mac_roman", "utf-8", "utf-8-sig", "utf-16")),
         sie().replace(b"\n", b"\r\n") + b"\x1a",
         sie().replace(b"\n", b"\r"),
         sie().replace(b" 0 ", b"\t0\t"),
@@ -53,22 +50,13 @@ def test_the_same_books_are_read_however_they_are_written(content):
 def test_file_metadata_is_read_and_unknown_records_are_counted():
     parsed = parse_books_file(
         b'#FLAGGA 0\n#FNAMN Norra f\x94rbundet\n#PROGRAM "Bok \\"ett\\"" 2\n#ORGNR\n#GEN 2017\n'
-        b"#VALUTA SEK\n#VALUTA EUR\n#NYHET 1\n#NYHET 2\nlos text\n#KONTO 4010 19121212-1212"
-        + OPEN.encode()
+        b"#VALUTA SEK\n#VALUTA EUR\n#NYHET 1\n#NYHET 2\nlos text\n#KONTO 4010 19121212-1212" + OPEN.encode()
     )
 
-    assert (parsed.form, parsed.company, parsed.program) == (
-        "SIE 1",
-        "Norra förbundet",
-        'Bok "ett" 2',
-    )
+    assert (parsed.form, parsed.company, parsed.program) == ("SIE 1", "Norra förbundet", 'Bok "ett" 2')
     assert parsed.skipped == {"#NYHET": 2, "Rader utan #": 1}
     assert parsed.remarks == ["Filens valuta är EUR, inte kronor."]
-    assert (parsed.organisation_number, parsed.made_on, checks.estimate_end_date(parsed)) == (
-        "",
-        None,
-        None,
-    )
+    assert (parsed.organisation_number, parsed.made_on, checks.estimate_end_date(parsed)) == ("", None, None)
     assert "1212" not in parsed.names["4010"]
 
 
@@ -83,8 +71,7 @@ def test_accounts_are_text_of_any_length():
     [
         VOUCHER,
         VOUCHER.replace("{\n ", "{").replace("00\n}", "00 }"),
-        '#PSALDO 0 201601 4010 {} 700\n#PSALDO 0 201601 4010 {6 "1"} 200\n'
-        "#PSALDO 0 201602 4010 {6 1} 300\n" + VOUCHER,
+        '#PSALDO 0 201601 4010 {} 700\n#PSALDO 0 201601 4010 {6 "1"} 200\n#PSALDO 0 201602 4010 {6 1} 300\n' + VOUCHER,
         "#OUB 0 4010 {6 1} 500\n#OUB 0 1930 {6 1} 40",
         '#PSALDO 0 201601 4010 {6 1 9 a 1 ""} 500\n#PBUDGET 0 201601 4010 {6 1} 900',
     ],
@@ -93,26 +80,19 @@ def test_an_object_is_a_part_of_its_account_and_is_counted_once(records):
     parsed = parse_books_file(sie(f"{PROJECT}{OPEN}{records}\n"))
 
     assert parsed.years[0].parts == {"6:1": {"4010": 50_000}}
-    assert (parsed.years[0].results["4010"], parsed.format_label("6:1")) == (
-        70_000,
-        "1 Vägen vidare",
-    )
+    assert (parsed.years[0].results["4010"], parsed.format_label("6:1")) == (70_000, "1 Vägen vidare")
     assert not parsed.remarks
 
 
 def test_objects_of_two_dimensions_are_kept_apart():
-    parsed = parse_books_file(
-        sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500')
-    )
+    parsed = parse_books_file(sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500'))
 
     assert list(parsed.used_dimensions().values()) == ["Projekt", "Del", "Kostnadsställe"]
     assert parsed.list_keys_to_place(0, "21")[4:] == ["21:b"]
 
 
 def test_type_2_has_no_objects():
-    parsed = parse_books_file(
-        sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2")
-    )
+    parsed = parse_books_file(sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2"))
 
     assert (parsed.years[0].parts, parsed.skipped) == ({}, {"#PSALDO med objekt": 1})
 
@@ -152,9 +132,7 @@ def test_rule_books_a_year_balances_in_four_ways(records, expected):
     parsed = parse_books_file(sie(records))
 
     assert checks.classify_balance(parsed.years[0]) is expected
-    assert any("40\u00a0kr" in remark for remark in parsed.remarks) == (
-        expected is YearBalance.UNMOVED
-    )
+    assert any("40\u00a0kr" in remark for remark in parsed.remarks) == (expected is YearBalance.UNMOVED)
 
 
 def _build_sie_with_checksum(encoding: str) -> bytes:
@@ -173,9 +151,7 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
         is not None
     )
 
-    destroyed = parse_books_file(
-        _build_sie_with_checksum("cp437").decode(errors="replace").encode()
-    )
+    destroyed = parse_books_file(_build_sie_with_checksum("cp437").decode(errors="replace").encode())
     assert destroyed.checksum is None
     assert "felkodade" in destroyed.remarks[0]
 
@@ -195,10 +171,7 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
         (sie(OPEN + VOUCHER[:-3]), "slutar mitt i en verifikation"),
         (_build_sie_with_checksum("cp437")[:-30], "slutar mitt i rad 13"),
         (_build_sie_with_checksum("cp437").rpartition(b"#")[0], "slutar före sin kontrollsumma"),
-        (
-            _build_sie_with_checksum("cp437").replace(b"Balanserat", b"Annat"),
-            "kontrollsumman ska vara",
-        ),
+        (_build_sie_with_checksum("cp437").replace(b"Balanserat", b"Annat"), "kontrollsumman ska vara"),
         (_build_sie_with_checksum("cp437")[:-1] + b"x\n", "i filen går inte att läsa"),
         (sie("\r" * 1_000_000), "fler än en miljon rader"),
         (sie() + sie(), "På rad 16 börjar ytterligare en SIE-fil"),
@@ -223,11 +196,7 @@ def test_a_broken_financial_year_is_read_but_makes_no_book(refusal):
     assert "2015-07-01–2016-06-30" in refusal(
         content, lambda file_content: checks.trim_for_storage(parse_books_file(file_content))
     )
-    assert (
-        checks.trim_for_storage(parse_books_file(content.replace(b"20160630", b"20161231")))
-        .years[0]
-        .results
-    )
+    assert checks.trim_for_storage(parse_books_file(content.replace(b"20160630", b"20161231"))).years[0].results
 
 
 def test_a_year_before_is_kept_only_when_it_is_sound():
@@ -249,19 +218,14 @@ def test_a_checksum_that_was_never_opened_is_left():
 
 @pytest.mark.parametrize(("end", "remarks"), [("", 1), ("\n", 0)])
 def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
-    assert (
-        len(parse_books_file(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks)
-        == remarks
-    )
+    assert len(parse_books_file(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks) == remarks
 
 
 def test_objects_are_chosen_for_each_dimension():
     vouchers = "#VER A 1 20160301 x\n{\n#TRANS 4010 {1 10 6 a} 400\n#TRANS 4010 {1 10 6 b} 300\n}"
 
     parsed = parse_books_file(
-        sie(f"{OPEN}\n#PSALDO 0 201603 4010 {{1 10}} 650\n{vouchers}").replace(
-            b"#SIETYP 1", b"#SIETYP 4"
-        )
+        sie(f"{OPEN}\n#PSALDO 0 201603 4010 {{1 10}} 650\n{vouchers}").replace(b"#SIETYP 1", b"#SIETYP 4")
     )
 
     parts = {key: amounts["4010"] for key, amounts in parsed.years[0].parts.items()}
@@ -270,19 +234,13 @@ def test_objects_are_chosen_for_each_dimension():
 
 @pytest.mark.parametrize(("made_on", "proposed"), [("20160108", False), ("20160401", True)])
 def test_only_a_late_file_proposes_that_the_year_before_is_whole(made_on, proposed):
-    assert (
-        checks.is_previous_year_likely_complete(parse_books_file(sie(f"#GEN {made_on}{OPEN}")))
-        is proposed
-    )
+    assert checks.is_previous_year_likely_complete(parse_books_file(sie(f"#GEN {made_on}{OPEN}"))) is proposed
 
 
 def test_a_file_that_says_it_ends_in_november_speaks_against_a_whole_year():
     parsed = parse_books_file(sie("\n#OMFATTN 20161130\n#GEN 20170220" + OPEN))
 
-    doubts = [
-        list(checks.list_period_warnings(parsed, 0, day))
-        for day in (date(2016, 11, 30), date(2016, 12, 31))
-    ]
+    doubts = [list(checks.list_period_warnings(parsed, 0, day)) for day in (date(2016, 11, 30), date(2016, 12, 31))]
 
     assert [len(sentences) for sentences in doubts] == [0, 1]
     assert "2016-11-30" in doubts[1][0]

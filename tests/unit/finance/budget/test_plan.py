@@ -6,13 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.domain.lines import (
-    INDIVIDUAL,
-    STATE,
-    STRUCTURAL,
-    all_lines,
-    build_member_line,
-)
+from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, build_member_line
 from app.finance.budget.domain import analysis, pasting
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
@@ -20,10 +14,7 @@ from app.funding.ledger.domain.activities import build_funded_activity
 from app.kernel.core.errors import DomainError
 
 LINES = all_lines([build_member_line(4, "Älvby kommun")])
-STEPS, FREE = (
-    BudgetItem.of(build_funded_activity("Stegen", initiative_id=7)),
-    BudgetItem(INDIVIDUAL),
-)
+STEPS, FREE = (BudgetItem.of(build_funded_activity("Stegen", initiative_id=7)), BudgetItem(INDIVIDUAL))
 
 
 def plan(amounts):
@@ -53,36 +44,21 @@ def test_the_table_adds_up_with_financial_costs_taken_off():
 def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
     before = plan({BudgetItem("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
 
-    assert rules.roll_forward(before, 2027) == {
-        BudgetItem("rent"): (2, 3, 3),
-        STEPS: (20, 10, 0),
-        FREE: (5, 15, 25),
-    }
-    assert rules.roll_forward(plan({BudgetItem("rent"): (4, 0, 0)}), 2027) == {
-        BudgetItem("rent"): (4, 4, 4)
-    }
+    assert rules.roll_forward(before, 2027) == {BudgetItem("rent"): (2, 3, 3), STEPS: (20, 10, 0), FREE: (5, 15, 25)}
+    assert rules.roll_forward(plan({BudgetItem("rent"): (4, 0, 0)}), 2027) == {BudgetItem("rent"): (4, 4, 4)}
 
 
 def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once():
-    planned = {
-        BudgetItem(STRUCTURAL, "Planerad", STEPS.activity): (100_00, 0, 50_00),
-        FREE: (100_00, 100_00, 100_00),
-    }
+    planned = {BudgetItem(STRUCTURAL, "Planerad", STEPS.activity): (100_00, 0, 50_00), FREE: (100_00, 100_00, 100_00)}
     planned[BudgetItem(STRUCTURAL)] = (500_00, 0, 0)
 
     amounts = rules.apply_grants(planned, {STEPS: (300_00, 149_50, 0)})
 
-    assert amounts == {
-        STEPS: (300_00, 150_00, 50_00),
-        FREE: (0, 0, 100_00),
-        BudgetItem(STRUCTURAL): (400_00, 0, 0),
-    }
+    assert amounts == {STEPS: (300_00, 150_00, 50_00), FREE: (0, 0, 100_00), BudgetItem(STRUCTURAL): (400_00, 0, 0)}
 
 
 def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_differs():
-    amounts = rules.apply_contributions(
-        {BudgetItem("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5}
-    )
+    amounts = rules.apply_contributions({BudgetItem("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5})
 
     assert amounts == {
         BudgetItem("contributions"): (0, 0, 9),
@@ -112,9 +88,7 @@ def read(text):
 def sum_pasted_kronor(text):
     kronor_by_label = defaultdict(Counter)
     for row in read(text).rows:
-        kronor_by_label[row.label].update(
-            {year_index: abs(ore) // 100 for year_index, ore in row.amounts.items()}
-        )
+        kronor_by_label[row.label].update({year_index: abs(ore) // 100 for year_index, ore in row.amounts.items()})
     return {name: dict(years) for name, years in kronor_by_label.items()}
 
 
@@ -124,10 +98,7 @@ def sum_pasted_kronor(text):
         "Hyra\t75 000\t76000\t-",
         "Hyra\t−75 000,40 kr\t(76 000)\t\n\nSumma kostnader\t75 000\nÅrets resultat\t-75 000",
         "Budget 2026, tkr\n\n\t2026\t2027\t2028\nKOSTNADER\nHyra\t75\t76",
-        (
-            "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
-            "5010\tHyra\t70\t76\t75\t12\t0"
-        ),
+        ("Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n5010\tHyra\t70\t76\t75\t12\t0"),
         "Mkr\tBudget -25\tBudget -26\tPlan -27\tPlan 28\nHyra\t1\t0,075\t0,076",
         "Kostnader\t75\t76\t0\nHyra\t75\t76\t0\nBelopp i tusental kronor",
         "Hyra\t70 000\t76 000\t0\nHyra\t5 000\nKostnader totalt\t75 000",
@@ -157,10 +128,7 @@ def test_a_row_is_known_by_the_member_alone():
     items_by_name = pasting.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
 
     assert items_by_name["älvby kommun"] == BudgetItem("member-4")
-    assert (
-        items_by_name["individinriktade insatser"]
-        == items_by_name["individinriktade insatser, ej fördelat"]
-    )
+    assert items_by_name["individinriktade insatser"] == items_by_name["individinriktade insatser, ej fördelat"]
 
 
 @pytest.mark.parametrize(
@@ -177,9 +145,7 @@ def test_a_row_is_known_by_the_member_alone():
 def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
     table = read(f"{text}\nBelopp i tkr")
 
-    assert {
-        row.label: pasting.guess_budget_item(row, [], LINES).line for row in table.rows if row.odd
-    } == odd
+    assert {row.label: pasting.guess_budget_item(row, [], LINES).line for row in table.rows if row.odd} == odd
     assert len(table.remarks) == len(odd)
 
 
@@ -201,38 +167,23 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
 
 
 def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
-    own_project, granted = (
-        BudgetItem("structural", "Samordnare"),
-        {BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)},
-    )
+    own_project, granted = (BudgetItem("structural", "Samordnare"), {BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)})
     amounts = {own_project: (900_00, 0, 0), FREE: (300_00, 0, 0)}
-    draft = rules.BudgetPlan(
-        1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"]
-    )
+    draft = rules.BudgetPlan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"])
 
     assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
     over, lacking = (text for _, text in analysis.list_grant_warnings(draft, granted))
     assert ("ram är 300" in over, "ingen egen rad" in lacking) == (True, True)
-    assert not [
-        *analysis.list_grant_warnings(
-            replace(draft, state=BudgetState.ADOPTED, reserved=()), granted
-        )
-    ]
+    assert not [*analysis.list_grant_warnings(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)]
 
 
 def test_plan_years_that_only_grants_have_filled_are_no_plan():
-    amounts = {
-        BudgetItem("rent"): (70_00, 0, 0),
-        BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 100_00, 0),
-    }
+    amounts = {BudgetItem("rent"): (70_00, 0, 0), BudgetItem(INDIVIDUAL, "Lotsen"): (400_00, 100_00, 0)}
     draft = rules.BudgetPlan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES)
 
     assert draft.planned_years == [2026]
     assert rules.roll_forward(draft, 2027)[BudgetItem("rent")] == (70_00, 70_00, 70_00)
-    assert (
-        "Lotsen räknas som tillgängliga för ansökningar"
-        in next(analysis.list_grant_warnings(draft, {}))[1]
-    )
+    assert "Lotsen räknas som tillgängliga för ansökningar" in next(analysis.list_grant_warnings(draft, {}))[1]
 
 
 def test_a_groups_own_row_is_not_counted_beside_its_parts():
@@ -295,7 +246,4 @@ def test_other_years_and_notes_are_listed_and_a_repeated_heading_is_no_amount():
 
     assert [row.label for row in table.rows] == ["Bidrag", "Hyra", "Löner"]
     assert table.passed_over == ["rad 6 (670 000)"]
-    assert table.unread == [
-        "Rad 7: ”Resor” och ”som i fjol”.",
-        "Kolumnen ”Utfall 2025”: ”800 000”.",
-    ]
+    assert table.unread == ["Rad 7: ”Resor” och ”som i fjol”.", "Kolumnen ”Utfall 2025”: ”800 000”."]

@@ -30,17 +30,8 @@ def split(kronor, *keys, basis=Basis.PER_CENT, members=MEMBERS):
 def test_rule_split_gives_the_kronor_that_were_printed_for_2024_and_2023():
     key = ("52", "26 %", "17,0", "5.00 procent")
 
-    assert split(7_500_352, *key) == {
-        2: 3_750_176,
-        3: 1_875_088,
-        4: 975_046,
-        5: 487_523,
-        6: 318_765,
-        7: 93_754,
-    }
-    assert [*split(7_150_000, *key).values()] == [
-        *(3_575_000, 1_787_500, 929_500, 464_750, 303_875, 89_375)
-    ]
+    assert split(7_500_352, *key) == {2: 3_750_176, 3: 1_875_088, 4: 975_046, 5: 487_523, 6: 318_765, 7: 93_754}
+    assert [*split(7_150_000, *key).values()] == [*(3_575_000, 1_787_500, 929_500, 464_750, 303_875, 89_375)]
 
 
 @given(st.integers(1, 10**9), st.lists(st.integers(1, 10**6), min_size=4, max_size=4))
@@ -87,9 +78,7 @@ def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
     today = date(2026, 5, 1)
     assert share.tag(today)[1] == "Inte begärt"
     for month in (2, 5, 8, 11):
-        share = replace(
-            share, requests=(*share.requests, (date(2026, month, 1), share.next_instalment(4)))
-        )
+        share = replace(share, requests=(*share.requests, (date(2026, month, 1), share.next_instalment(4))))
 
     assert [ore for _, ore in share.requests] == [25_000, 25_000, 25_000, 25_300]
     tags = [replace(share, received=ore).tag(today)[1] for ore in (24_900, 25_000, 100_300)]

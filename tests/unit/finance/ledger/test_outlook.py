@@ -4,21 +4,10 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.domain.lines import (
-    INDIVIDUAL,
-    STATE,
-    STRUCTURAL,
-    StatementSection,
-    all_lines,
-    build_member_line,
-)
+from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, StatementSection, all_lines, build_member_line
 from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.finance.ledger.domain.outlook import (
-    OutlookColumn,
-    build_outlook,
-    describe_forecast_accuracy,
-)
+from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, describe_forecast_accuracy
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
 
@@ -31,8 +20,7 @@ PLAN = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, {}, LINES)
 def build_entries(item, day=None, **kronor):
     purpose = find_purpose(LINES[item.line], item.activity)
     return [
-        Entry(Stage(stage), purpose, 2026, 100 * value, stage, day, line=item.line)
-        for stage, value in kronor.items()
+        Entry(Stage(stage), purpose, 2026, 100 * value, stage, day, line=item.line) for stage, value in kronor.items()
     ]
 
 
@@ -89,15 +77,9 @@ def test_what_is_left_of_every_member_is_counted_in_one_way():
     state = build_entries(BudgetItem(STATE), budget=600, granted=600, booked=400)
     other = build_entries(BudgetItem("member-4"), budget=300, granted=300, paid=100, booked=200)
 
-    remaining = [
-        column(outlook(entries, AUTUMN, PLAN), OutlookColumn.LEFT)
-        for entries in (state, state + other)
-    ]
+    remaining = [column(outlook(entries, AUTUMN, PLAN), OutlookColumn.LEFT) for entries in (state, state + other)]
 
-    assert remaining == [
-        {BudgetItem(STATE): 200_00},
-        {BudgetItem(STATE): 600_00, BudgetItem("member-4"): 200_00},
-    ]
+    assert remaining == [{BudgetItem(STATE): 200_00}, {BudgetItem(STATE): 600_00, BudgetItem("member-4"): 200_00}]
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():
@@ -118,9 +100,7 @@ def test_contributions_in_a_lump_are_not_added_to_each_members():
         ({"owner_estimate": 200, "booked": 150}, YEAR_END, 150),
     ],
 )
-def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better(
-    kronor_by_stage, booked_to, forecast
-):
+def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better(kronor_by_stage, booked_to, forecast):
     year_outlook = outlook(build_entries(STEPS, granted=250, **kronor_by_stage), booked_to)
 
     assert column(year_outlook) == {STEPS: 100 * forecast}
@@ -152,9 +132,7 @@ def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome
     ]
     now = outlook([*entries, *build_entries(STEPS, **outcome)], booked_to)
 
-    assert " ".join(
-        describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)).split()
-    ).endswith(expected_ending)
+    assert " ".join(describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)).split()).endswith(expected_ending)
     assert describe_forecast_accuracy(now, outlook(entries, as_of=date(2026, 1, 4))) == ""
 
 
@@ -168,9 +146,7 @@ def test_a_forecast_is_not_judged_until_its_year_is_booked():
 def test_a_name_never_joins_two_activities_but_the_office_is_asked():
     planned = BudgetItem.of(build_project_activity("Stegen", 3))
 
-    year = outlook(
-        [*build_entries(planned, budget=300), *build_entries(STEPS, granted=250)], budget=PLAN
-    )
+    year = outlook([*build_entries(planned, budget=300), *build_entries(STEPS, granted=250)], budget=PLAN)
 
     assert column(year) == {planned: 300_00, STEPS: 250_00}
     assert [(row.item, other) for row, other in year.doubles] == [(planned, STEPS.activity)]
@@ -183,10 +159,7 @@ def test_what_is_returned_has_its_own_column_and_is_not_expected_to_be_spent():
 
 
 def test_whole_books_that_name_no_initiative_give_it_neither_an_outcome_nor_a_forecast():
-    entries = [
-        *build_entries(STEPS, granted=250),
-        *build_entries(BudgetItem(INDIVIDUAL), booked=200),
-    ]
+    entries = [*build_entries(STEPS, granted=250), *build_entries(BudgetItem(INDIVIDUAL), booked=200)]
 
     ledger = outlook(entries, YEAR_END).ledger
 

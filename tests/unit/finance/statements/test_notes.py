@@ -67,10 +67,7 @@ def list_note_captions(all_tables):
 
 
 def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
-    balances, flows = (
-        read_kronor_column(TABLES, "balance_sheet"),
-        read_kronor_column(TABLES, "cash_flow"),
-    )
+    balances, flows = (read_kronor_column(TABLES, "balance_sheet"), read_kronor_column(TABLES, "cash_flow"))
     assert (balances["receivables"], balances["placements"]) == (990_000, 5_300_000)
     assert [flows[row] for row in ("operating", "investing", "equipment", "securities")] == [
         -304_000,
@@ -94,10 +91,7 @@ def test_the_balanskravsresultat_leaves_out_unrealised_gains():
         "unrealised": -300_000,
         "total": -264_000,
     }
-    values = {
-        field.name: replace_nbsp(field.value or "")
-        for field in fields.build_annual_report_fields(TABLES)
-    }
+    values = {field.name: replace_nbsp(field.value or "") for field in fields.build_annual_report_fields(TABLES)}
     assert values["balanskravsresultat"] == "−264 000 kr"
     assert values["balanskravsresultat.i_fjol"] == "32 400 kr"
 
@@ -108,12 +102,7 @@ def test_the_balanskravsresultat_leaves_out_unrealised_gains():
         # The fund falls by 50.
         ({"unrealised_losses": 50, "placements": 450}, 0, 0, 0),
         # It is sold for 530, of which 80 was an unrealised gain of earlier years.
-        (
-            {"fin_income": 110, "unrealised_reversed": -80, "placements": 0, "cash": 530},
-            110,
-            110,
-            420,
-        ),
+        ({"fin_income": 110, "unrealised_reversed": -80, "placements": 0, "cash": 530}, 110, 110, 420),
         # Equipment worth 60 is sold for 85, or for 45.
         ({"sale_gains": 25, "acquisition": 0, "accumulated": 0, "cash": 85}, 0, 0, 85),
         ({"sale_losses": 15, "acquisition": 0, "accumulated": 0, "cash": 45}, -15, 0, 45),
@@ -123,9 +112,7 @@ def test_the_balanskravsresultat_leaves_out_unrealised_gains():
         ({"financial_sale_gains": 40, "financial_assets": 0, "cash": 240}, 0, 0, 240),
     ],
 )
-def test_sales_and_changes_of_value_reach_balanskrav_and_cash_flow(
-    year, adjusted, operating, investing
-):
+def test_sales_and_changes_of_value_reach_balanskrav_and_cash_flow(year, adjusted, operating, investing):
     owned = {"acquisition": 100, "accumulated": -40, "placements": 500, "financial_assets": 200}
     all_tables = build_tables(build_outcome(2024, **owned | year), build_outcome(2023, **owned))
     flows = read_kronor_column(all_tables, "cash_flow")
@@ -137,14 +124,8 @@ def test_sales_and_changes_of_value_reach_balanskrav_and_cash_flow(
 
 def test_a_change_of_value_is_not_guessed_onto_placements_beside_long_term_securities():
     before = build_outcome(2023, placements=500, financial_assets=200)
-    all_tables = build_tables(
-        build_outcome(2024, unrealised_gains=30, placements=510, financial_assets=220), before
-    )
-    assert read_kronor_column(all_tables, "note_placements") == {
-        "opening": 500,
-        "change": 10,
-        "total": 510,
-    }
+    all_tables = build_tables(build_outcome(2024, unrealised_gains=30, placements=510, financial_assets=220), before)
+    assert read_kronor_column(all_tables, "note_placements") == {"opening": 500, "change": 10, "total": 510}
     assert "investments" not in checks.Cells(all_tables).tables
 
 
@@ -178,8 +159,7 @@ def test_a_net_value_is_never_printed_as_an_acquisition_value(line):
 
 def test_notes_are_numbered_as_the_statements_refer_to_them():
     all_tables = build_tables(
-        build_outcome(2024, long_debt=5, **{line: ore // KR for line, ore in NOW.lines.items()}),
-        LAST,
+        build_outcome(2024, long_debt=5, **{line: ore // KR for line, ore in NOW.lines.items()}), LAST
     )
     cells = checks.Cells(all_tables)
     statements = (cells.tables[key] for key in ("income_statement", "balance_sheet", "cash_flow"))
@@ -203,19 +183,9 @@ def test_an_association_with_none_of_it_has_the_five_notes():
 
 
 def test_financial_audit_is_shown_separately_only_when_booked_separately():
-    all_tables = build_tables(
-        build_outcome(2024, financial_audit=50, audit=20), build_outcome(2023, audit=60)
-    )
-    assert read_kronor_column(all_tables, "note_audit") == {
-        "financial_audit": 50,
-        "audit": 20,
-        "total": 70,
-    }
-    assert read_kronor_column(all_tables, "note_audit", 1) == {
-        "financial_audit": None,
-        "audit": None,
-        "total": 60,
-    }
+    all_tables = build_tables(build_outcome(2024, financial_audit=50, audit=20), build_outcome(2023, audit=60))
+    assert read_kronor_column(all_tables, "note_audit") == {"financial_audit": 50, "audit": 20, "total": 70}
+    assert read_kronor_column(all_tables, "note_audit", 1) == {"financial_audit": None, "audit": None, "total": 60}
 
 
 def test_a_part_of_a_year_has_no_notes_on_audit_or_cash_flow():
@@ -227,11 +197,7 @@ def test_a_part_of_a_year_has_no_notes_on_audit_or_cash_flow():
 def test_rule_add_stops_any_wrong_amount_in_the_new_tables():
     new_tables = [table for table in TABLES if table.key.startswith(("note_", "balance_req"))]
     names = [f"{table.key}.{row.key}" for table in new_tables for row in table.rows]
-    unnoticed = [
-        name
-        for name in names
-        if not checks.check_sums(override_cells(TABLES, {(name, 0): 410_000}))
-    ]
+    unnoticed = [name for name in names if not checks.check_sums(override_cells(TABLES, {(name, 0): 410_000}))]
     assert unnoticed == ["note_provisions.pensions"]  # a "varav" is no term of a sum
 
 
@@ -246,26 +212,15 @@ def five_note_tables(all_tables):
     return [table for table in all_tables if table.key[-1].isdigit() or table.key in OLD_STATEMENTS]
 
 
-OLD_STATEMENTS = {
-    "income_statement",
-    "balance_sheet",
-    "cash_flow",
-    "operating",
-    "investments",
-    "costs",
-}
+OLD_STATEMENTS = {"income_statement", "balance_sheet", "cash_flow", "operating", "investments", "costs"}
 
 
 def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
     next_year = build_tables(build_outcome(2025, cash=1), NOW)
     signed = five_note_tables(TABLES)
     assert [*checks.check_against_signed(next_year, signed, 2025)] == []
-    other = override_cells(
-        signed, {("income_statement.fin_cost", 0): -9, ("note_4.suppliers", 0): 9}
-    )
-    assert [
-        fault.key.split(":")[1] for fault in checks.check_against_signed(next_year, other, 2025)
-    ] == [
+    other = override_cells(signed, {("income_statement.fin_cost", 0): -9, ("note_4.suppliers", 0): 9})
+    assert [fault.key.split(":")[1] for fault in checks.check_against_signed(next_year, other, 2025)] == [
         "income_statement.fin_cost",
         "note_4.suppliers",
     ]
@@ -273,9 +228,7 @@ def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
 
 def test_rule_last_notices_a_gain_that_is_no_longer_unrealised():
     signed = override_cells(TABLES, {("balance_requirement.unrealised", 0): 0})
-    (fault,) = checks.check_against_signed(
-        build_tables(build_outcome(2025, cash=1), NOW), signed, 2025
-    )
+    (fault,) = checks.check_against_signed(build_tables(build_outcome(2025, cash=1), NOW), signed, 2025)
     assert fault.key == f"LAST:balance_requirement.unrealised:{-300_000 * KR}"
 
 
@@ -291,9 +244,7 @@ def test_last_years_cash_flow_begins_where_the_year_before_ended():
     assert flows[0].remark == ""
 
 
-@pytest.mark.parametrize(
-    ("ore", "tkr"), [(149_999, 1), (149_950, 1), (150_000, 2), (-150_000, -2), (-49_999, 0)]
-)
+@pytest.mark.parametrize(("ore", "tkr"), [(149_999, 1), (149_950, 1), (150_000, 2), (-150_000, -2), (-49_999, 0)])
 def test_tkr_are_rounded_from_ore_in_one_step(ore, tkr):
     assert thousands.whole_thousands(ore) == tkr
 
@@ -303,27 +254,19 @@ def test_tables_in_tkr_keep_their_ore():
     assert get_row_texts(converted, "balance_requirement.total") == ["−264", "32"]
     assert {table.columns[0] for table in converted} == {"Belopp i tkr"}
     assert snapshots.hash_figures(converted) == snapshots.hash_figures(TABLES)
-    assert [
-        *checks.check_against_signed(
-            build_tables(build_outcome(2025, cash=1), NOW), converted, 2025
-        )
-    ] == []
+    assert [*checks.check_against_signed(build_tables(build_outcome(2025, cash=1), NOW), converted, 2025)] == []
 
 
 def test_a_workbook_in_tkr_holds_thousands():
     table = thousands.convert_exhibit(checks.Cells(TABLES).tables["balance_requirement"])
-    sheet = openpyxl.load_workbook(
-        BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1)))
-    ).active
+    sheet = openpyxl.load_workbook(BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1)))).active
     assert [cell.value for cell in sheet[sheet.max_row]] == ["Balanskravsresultat", -264, 32.4]
 
 
 @pytest.mark.parametrize(("ore", "remark"), [(140_040, thousands.ROUNDING_NOTE), (110_040, "")])
 def test_the_remark_on_rounding_follows_the_unit(ore, remark):
     posts = (AccountPost("1", "", LINES[line], ore) for line in ("rent", "staff"))
-    note = checks.add_rounding_note(
-        checks.Cells(build_tables(build_outcome(2024, *posts))).tables["note_2"]
-    )
+    note = checks.add_rounding_note(checks.Cells(build_tables(build_outcome(2024, *posts))).tables["note_2"])
     assert note.remark == checks.ROUNDING_NOTE
     assert thousands.convert_exhibit(note).remark == remark
 
@@ -333,10 +276,7 @@ def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
     rows = (money, replace(money, key="sum", weight=RowWeight.SUM))
     table = Table("budget", "Budget 2025, kronor", ("Post", "Budget", "Antal"), rows)
     chart = thousands.convert_exhibit(Chart(table, (0,), ""))
-    assert (chart.table.caption, chart.table.remark) == (
-        "Budget 2025, tkr",
-        thousands.ROUNDING_NOTE,
-    )
+    assert (chart.table.caption, chart.table.remark) == ("Budget 2025, tkr", thousands.ROUNDING_NOTE)
     assert get_row_texts([chart.table], "budget.a") == ["1", "1 400"]
     counts = Table("counts", "Deltagare", ("Insats", "Antal"), (Row("a", "A", money.cells[1:]),))
     assert thousands.convert_exhibit(counts) == counts

@@ -18,14 +18,7 @@ from app.finance.books.queries import compute_book_outcome
 from app.finance.statements.domain import checks
 from app.funding.figures.domain.exhibits import Unit
 from app.funding.ledger.domain.activities import build_project_activity
-from tests.factories.statements import (
-    KR,
-    LINES,
-    build_expected,
-    build_tables,
-    override_cells,
-    replace_nbsp,
-)
+from tests.factories.statements import KR, LINES, build_expected, build_tables, override_cells, replace_nbsp
 
 DATA = Path(__file__).parents[3] / "data" / "books"
 REPORTS = json.loads((DATA / "printed.json").read_text(encoding="utf-8"))
@@ -107,12 +100,7 @@ ROUNDED = {
     2024: {("operating.equity", 2), ("note_4.total", 1)},
     2018: {("note_3.own-vat", 0), ("note_3.own-vat", 1), ("note_3.total", 1)},
 }
-WRONG = [
-    (year, name, place)
-    for year, rows in MISPRINTS.items()
-    for name, places in rows.items()
-    for place in places
-]
+WRONG = [(year, name, place) for year, rows in MISPRINTS.items() for name, places in rows.items() for place in places]
 
 
 @cache
@@ -125,8 +113,7 @@ def compute_tables(year):
         year_index=0,
         dimension=dimension,
         placements=[
-            Placement(key=key, line=line, activity_id=int(key[3:]) if ":" in key else None)
-            for key, line in places
+            Placement(key=key, line=line, activity_id=int(key[3:]) if ":" in key else None) for key, line in places
         ],
     )
     both = (
@@ -167,9 +154,7 @@ def read_printed_cells(year):
 
 def compute_cells(year):
     return {
-        (f"{table.key}.{row.key}", column): whole_kronor(cell.value)
-        if cell.unit is Unit.ORE
-        else cell.value
+        (f"{table.key}.{row.key}", column): whole_kronor(cell.value) if cell.unit is Unit.ORE else cell.value
         for table in compute_tables(year)
         for row in table.rows
         for column, cell in enumerate(row.cells)
@@ -180,8 +165,7 @@ def compute_cells(year):
 def test_the_books_give_the_printed_tables_but_for_the_misprints(year):
     computed_cells = compute_cells(year)
     differences = {
-        cell: abs(computed_cells[cell] - printed_amount)
-        for cell, printed_amount in read_printed_cells(year).items()
+        cell: abs(computed_cells[cell] - printed_amount) for cell, printed_amount in read_printed_cells(year).items()
     }
     assert len(differences) > 90
     assert {cell for cell, difference in differences.items() if difference > 1} == {
@@ -200,9 +184,7 @@ def test_rule_add_passes_whole_kronor_in_silence(year):
 
 @pytest.mark.parametrize(("year", "name", "place"), WRONG)
 def test_rule_add_stops_each_misprint_by_itself(year, name, place):
-    wrong = override_cells(
-        compute_tables(year), {(name, place): read_printed_cells(year)[name, place]}
-    )
+    wrong = override_cells(compute_tables(year), {(name, place): read_printed_cells(year)[name, place]})
     label = checks.Cells(wrong).at(name, place).label
     assert any(fault.stops and f"”{label}”" in fault.text for fault in checks.check_sums(wrong))
 

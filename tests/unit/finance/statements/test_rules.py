@@ -11,16 +11,7 @@ from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import KeyFigures
 from app.finance.budget.domain.sharing import MemberShare
 from app.finance.ledger.domain.year_end import reconcile
-from app.finance.statements.domain import (
-    Frozen,
-    PaperKind,
-    Statements,
-    accounts,
-    checks,
-    fields,
-    notes,
-    operations,
-)
+from app.finance.statements.domain import Frozen, PaperKind, Statements, accounts, checks, fields, notes, operations
 from app.finance.statements.domain.initiatives import (
     Participation,
     PreviousParticipation,
@@ -48,14 +39,8 @@ from tests.factories.statements import (
 )
 
 LAST = build_outcome(2023, state=900, rent=800, cash=500)
-NOW = build_outcome(
-    2024, build_initiative_post(1, 600), state=1000, rent=100, cash=900, suppliers=100
-)
-ACTIVITIES = {
-    "Växthuset": initiative(1),
-    "Samkraft": initiative(2),
-    "Ny": build_project_activity("Ny", 3),
-}
+NOW = build_outcome(2024, build_initiative_post(1, 600), state=1000, rent=100, cash=900, suppliers=100)
+ACTIVITIES = {"Växthuset": initiative(1), "Samkraft": initiative(2), "Ny": build_project_activity("Ny", 3)}
 
 
 def expected(heading, **named):
@@ -73,18 +58,10 @@ def map_field_values(document_fields):
 
 def test_assets_and_loans_appear_in_cash_flow_and_investments():
     before = build_outcome(2023, fixed_assets=100, cash=500, provisions=10)
-    now = build_outcome(
-        2024, state=1000, depreciation=30, fixed_assets=270, cash=1470, provisions=30, long_debt=50
-    )
+    now = build_outcome(2024, state=1000, depreciation=30, fixed_assets=270, cash=1470, provisions=30, long_debt=50)
     all_tables = build_tables(now, before)
     rows = ("non_cash", "investing", "financing", "direct", "change")
-    assert [get_row_texts(all_tables, f"cash_flow.{row}")[0] for row in rows] == [
-        "50",
-        "−200",
-        "50",
-        "100",
-        "970",
-    ]
+    assert [get_row_texts(all_tables, f"cash_flow.{row}")[0] for row in rows] == ["50", "−200", "50", "100", "970"]
     assert get_row_texts(all_tables, "investments.invested") == ["200", "–"]
     assert get_row_texts(all_tables, "note_5.direct") == ["100", "0"]
     assert checks.check_sums(all_tables) == []
@@ -105,10 +82,7 @@ def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted()
 
 def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
     part = build_outcome(2024, build_initiative_post(1, 300), month=8, state=500, cash=700)
-    budget, forecast = (
-        expected("Budget 2024", Växthuset=650, Ny=50),
-        expected("Prognos 2024", Växthuset=690),
-    )
+    budget, forecast = (expected("Budget 2024", Växthuset=650, Ny=50), expected("Prognos 2024", Växthuset=690))
     all_tables = build_tables(part, LAST, budget=budget, forecast=forecast)
     assert all_tables[0].columns[1:] == (
         "Utfall jan–aug 2024",
@@ -230,9 +204,7 @@ def build_participation(women, men, *, goal_result=("", "10 av 10, bland dem Ås
     return Participation(
         2024,
         initiatives,
-        compute_participant_results(
-            {1: counts}, merge_with_default_choices([]), year=2024, least=5
-        ),
+        compute_participant_results({1: counts}, merge_with_default_choices([]), year=2024, least=5),
         "",
         (),
     )
@@ -244,29 +216,19 @@ def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_repo
     assert parts[0] == "Utan rapport för året: Samkraft."
     assert get_row_texts(annex_tables, "participants.total") == ["28", "20", "8", "10", "10", "18"]
     assert get_row_texts(annex_tables, "reasons.Arbete") == ["10"]
-    assert get_row_texts(annex_tables, "goals-1.goal-1") == [
-        "Andel: 40 %",
-        "10 av 10 (100 %)",
-        "Uppnått",
-    ]
+    assert get_row_texts(annex_tables, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
     assert (
-        map_field_values(fields.build_participation_fields(build_participation(20, 8)))[
-            "andel.kvinnor"
-        ]
+        map_field_values(fields.build_participation_fields(build_participation(20, 8)))["andel.kvinnor"]
         == "20 av 28 deltagare (71 %)"
     )
 
 
 def test_rule_small_holds_in_the_annex_and_in_the_fields():
-    annex_tables = Statements(
-        PaperKind.ANNUAL, 2024, {"initiatives": build_annex(build_participation(20, 3))}
-    ).tables
+    annex_tables = Statements(PaperKind.ANNUAL, 2024, {"initiatives": build_annex(build_participation(20, 3))}).tables
     assert get_row_texts(annex_tables, "participants.total")[:3] == ["23", "dolt", "dolt"]
     assert checks.Cells(annex_tables).value("participants.total", 2) is None
     field_values = map_field_values(fields.build_participation_fields(build_participation(20, 3)))
-    assert [field_values[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
-        None
-    ] * 3
+    assert [field_values[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [None] * 3
 
 
 @pytest.mark.parametrize(
@@ -282,10 +244,7 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
 )
 def test_rule_small_no_goal_gives_away_what_the_table_hides(men, goal_result, expected):
     assert (
-        get_row_texts(
-            build_annex(build_participation(20, men, goal_result=goal_result))[-1:],
-            "goals-1.goal-1",
-        )[1]
+        get_row_texts(build_annex(build_participation(20, men, goal_result=goal_result))[-1:], "goals-1.goal-1")[1]
         == expected
     )
 
@@ -293,48 +252,31 @@ def test_rule_small_no_goal_gives_away_what_the_table_hides(men, goal_result, ex
 @pytest.mark.parametrize(
     "row",
     [
-        *(
-            f"operating.{row_key}"
-            for row_key in ("initiatives", "administration", "fees", "other_income")
-        ),
-        *(
-            f"cash_flow.{row_key}"
-            for row_key in ("receivables_change", "liabilities_change", "financing")
-        ),
+        *(f"operating.{row_key}" for row_key in ("initiatives", "administration", "fees", "other_income")),
+        *(f"cash_flow.{row_key}" for row_key in ("receivables_change", "liabilities_change", "financing")),
         *("costs.total", "balance_sheet.equity", "note_5.total", "operating.equity"),
     ],
 )
 def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
     more |= {"administration": 11}
-    now = build_outcome(
-        2024, build_initiative_post(1, 600), state=1000, rent=100, suppliers=100, **more
-    )
+    now = build_outcome(2024, build_initiative_post(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(build_tables(now, LAST)).at(row)
     amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
-    accounts_total = (
-        operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount)
-        .rows[-1]
-        .cells[-1]
-        .value
-    )
+    accounts_total = operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
     assert accounts_total == (-cell.value if row == "costs.total" else cell.value)
 
 
 def test_the_assets_have_two_sums_only_when_they_differ():
     def sums(before):
-        all_tables = map(
-            accounts.drop_redundant_asset_sum, build_tables(build_outcome(2024, cash=5), before)
-        )
+        all_tables = map(accounts.drop_redundant_asset_sum, build_tables(build_outcome(2024, cash=5), before))
         return get_row_texts(all_tables, "balance_sheet.current_assets")
 
     assert (sums(LAST), sums(build_outcome(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
 
 
 def test_without_last_years_books_the_balances_are_those_that_the_year_began_with():
-    all_tables = build_tables(
-        build_outcome(2024, state=100, cash=600, opening=build_outcome(2023, cash=500))
-    )
+    all_tables = build_tables(build_outcome(2024, state=100, cash=600, opening=build_outcome(2023, cash=500)))
     assert get_row_texts(all_tables, "balance_sheet.equity") == ["600", "500"]
     assert get_row_texts(all_tables, "balance_sheet.result") == ["100", "–"]
     assert checks.check_sums(all_tables) == []
@@ -350,13 +292,8 @@ def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
 
 def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
     def list_warnings(**named):
-        now, budget = (
-            build_outcome(2024, build_initiative_post(1, 600), individual=70),
-            expected("Budget", **named),
-        )
-        return list_fault_texts(
-            checks.check_unallocated_costs(build_tables(now, budget=budget), 2024)
-        )
+        now, budget = (build_outcome(2024, build_initiative_post(1, 600), individual=70), expected("Budget", **named))
+        return list_fault_texts(checks.check_unallocated_costs(build_tables(now, budget=budget), 2024))
 
     assert list_warnings(Växthuset=650) == []
     assert "70 kr av" in list_warnings(Växthuset=650, Samkraft=80)[0]
@@ -366,20 +303,12 @@ def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
 def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
     def list_warnings(books, kronor):
         return list_fault_texts(
-            checks.check_contributions_booked(
-                books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")]
-            )
+            checks.check_contributions_booked(books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")])
         )
 
-    assert (
-        list_warnings(NOW, 1000)
-        == list_warnings(build_outcome(2024, contributions=400, state=600), 1000)
-        == []
-    )
+    assert list_warnings(NOW, 1000) == list_warnings(build_outcome(2024, contributions=400, state=600), 1000) == []
     (warning,) = list_warnings(NOW, 1200)
-    assert warning.startswith(
-        "Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024"
-    )
+    assert warning.startswith("Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024")
 
 
 def test_main_amounts_changed_since_freezing_are_reported():
@@ -399,24 +328,16 @@ def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
     ]
     participation = replace(build_participation(20, 8), initiatives=both)
     assert not [*list_incomplete_reports(participation, date(2024, 6, 30))]
-    assert (
-        "tiden till den 31 augusti"
-        in next(list_incomplete_reports(participation, date(2024, 8, 31))).text
-    )
+    assert "tiden till den 31 augusti" in next(list_incomplete_reports(participation, date(2024, 8, 31))).text
     (lack,) = list_incomplete_reports(participation, date(2024, 12, 31))
-    assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (
-        True,
-        False,
-    )
+    assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (True, False)
 
 
 def test_a_table_says_when_its_kronor_are_rounded_apart():
     def remark(ore):
         more = build_outcome(2023, rent=1, audit=1)
         costs = replace(more, posts=tuple(post._replace(ore=post.ore + ore) for post in more.posts))
-        return checks.add_rounding_note(
-            notes.build_notes(accounts.Books(costs, None, LINES))[1]
-        ).remark
+        return checks.add_rounding_note(notes.build_notes(accounts.Books(costs, None, LINES))[1]).remark
 
     assert (remark(40), remark(10)) == (checks.ROUNDING_NOTE, "")
 
@@ -434,14 +355,10 @@ def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
 
 def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_then():
     day = date(2023, 12, 31)
-    counts = {
-        key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
-    }
+    counts = {key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))}
     last = compute_participant_results(counts, merge_with_default_choices([]), year=2023, least=5)
     annex_tables = build_annex(
-        replace(
-            build_participation(20, 8), before=PreviousParticipation({**NAMES, 3: "Bron"}, last)
-        )
+        replace(build_participation(20, 8), before=PreviousParticipation({**NAMES, 3: "Bron"}, last))
     )[1:2]
     assert annex_tables[0].columns[-1] == "Deltagare 2023"
     assert get_row_texts(annex_tables, "participants.initiative-3") == [*"––––––", "6"]
@@ -456,33 +373,21 @@ def test_contributions_that_are_booked_together_leave_each_members_unknown():
 def test_rule_last_reports_changed_result_first():
     signed = build_tables(build_outcome(2023, state=900, rent=760, cash=540))
     messages = list_fault_texts(checks.check_against_signed(build_tables(NOW, LAST), signed, 2024))
-    assert [message.partition(" (")[0] for message in messages[:2]] == [
-        "”Årets resultat”",
-        "”Summa eget kapital”",
-    ]
+    assert [message.partition(" (")[0] for message in messages[:2]] == ["”Årets resultat”", "”Summa eget kapital”"]
 
 
 def test_moved_costs_make_frozen_document_stale_but_dropped_sum_does_not():
     frozen = Frozen("Årsredovisning 2023", "/", tuple(build_tables(LAST)))
-    assert not [
-        *checks.check_frozen_is_current(
-            frozen, [*map(accounts.drop_redundant_asset_sum, build_tables(LAST))]
-        )
-    ]
-    (fault,) = checks.check_frozen_is_current(
-        frozen, build_tables(build_outcome(2023, state=900, audit=800, cash=500))
-    )
+    assert not [*checks.check_frozen_is_current(frozen, [*map(accounts.drop_redundant_asset_sum, build_tables(LAST))])]
+    (fault,) = checks.check_frozen_is_current(frozen, build_tables(build_outcome(2023, state=900, audit=800, cash=500)))
     assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
 
 
 @pytest.mark.parametrize(
-    ("starts_on", "stops"),
-    [(date(2024, 1, 1), []), (None, []), (date(2023, 7, 1), [True]), (date(2024, 4, 1), [True])],
+    ("starts_on", "stops"), [(date(2024, 1, 1), []), (None, []), (date(2023, 7, 1), [True]), (date(2024, 4, 1), [True])]
 )
 def test_books_that_do_not_begin_with_the_year_must_be_explained(starts_on, stops):
-    assert [
-        fault.stops for fault in checks.check_calendar_year(replace(NOW, starts_on=starts_on))
-    ] == stops
+    assert [fault.stops for fault in checks.check_calendar_year(replace(NOW, starts_on=starts_on))] == stops
 
 
 def test_negative_financial_income_is_pointed_out():

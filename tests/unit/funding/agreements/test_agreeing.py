@@ -47,21 +47,13 @@ def _budget(**amounts: int) -> ApplicationBudget:
         ({"reports": ()}, ["agreement.no_reports"]),
         ({"reports": (PlannedReport(date(2017, 8, 15)),)}, ["agreement.no_final_report"]),
         (
-            {
-                "reports": (
-                    PlannedReport(date(2017, 8, 15)),
-                    PlannedReport(date(2017, 8, 15), final=True),
-                )
-            },
+            {"reports": (PlannedReport(date(2017, 8, 15)), PlannedReport(date(2017, 8, 15), final=True))},
             ["agreement.report_twice"],
         ),
         ({"reports": (PlannedReport(date(2017, 3, 31), final=True),)}, ["agreement.report_early"]),
         ({"payments": (PlannedPayment(STARTS, 399),)}, ["agreement.payments"]),
         ({"payments": (PlannedPayment(STARTS, 0),)}, ["agreement.payment_positive"]),
-        (
-            {"owner_signatory": "", "our_signatory": ""},
-            ["agreement.no_owner_signatory", "agreement.no_our_signatory"],
-        ),
+        ({"owner_signatory": "", "our_signatory": ""}, ["agreement.no_owner_signatory", "agreement.no_our_signatory"]),
     ],
 )
 def test_rule_agr_everything_that_does_not_add_up_is_named(changes, codes):
@@ -73,11 +65,7 @@ def test_rule_agr_everything_that_does_not_add_up_is_named(changes, codes):
 def test_the_usual_days_and_payments_fit():
     ends = date(2018, 6, 30)
     reports, payments = build_default_reports(STARTS, ends), build_default_payments(GRANTED, STARTS)
-    assert [report.due_on for report in reports] == [
-        date(2017, 8, 15),
-        date(2018, 1, 15),
-        date(2018, 8, 29),
-    ]
+    assert [report.due_on for report in reports] == [date(2017, 8, 15), date(2018, 1, 15), date(2018, 8, 29)]
     assert [report.final for report in reports] == [False, False, True]
     assert payments == (PlannedPayment(STARTS, 300), PlannedPayment(date(2018, 2, 15), 100))
     usual = replace(WHOLE, reports=reports, payments=payments)

@@ -29,9 +29,7 @@ def _actor(role: Role) -> Actor:
 @pytest.mark.parametrize(("state", "event", "role"), list(product(_S, _E, Role)))
 def test_every_state_event_and_role_of_an_agreement(state, event, role):
     """Only the office handles agreements, and only along the arrows; signed is the end."""
-    access = Access(
-        1, ApplicationState.DECIDED, parts={1: WriterPart.SUBMIT}, body_ids=frozenset({7})
-    )
+    access = Access(1, ApplicationState.DECIDED, parts={1: WriterPart.SUBMIT}, body_ids=frozenset({7}))
     may = HANDLE_APPLICATION.allows(_actor(role), access)
     assert may == (role in OFFICE_ROLES)
     target = ALLOWED.get((state, event))
@@ -45,12 +43,6 @@ def test_every_state_event_and_role_of_an_agreement(state, event, role):
 @pytest.mark.parametrize("role", Role)
 def test_rule_frame_who_reads_and_who_writes_the_frame(role):
     """Rule FRAME."""
-    reads = OFFICE_ROLES | {
-        Role.CHAIR,
-        Role.VICE_CHAIR,
-        Role.REGULAR,
-        Role.SUBSTITUTE,
-        Role.AUDITOR,
-    }
+    reads = OFFICE_ROLES | {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.AUDITOR}
     assert SEE_MONEY.allows(_actor(role)) == (role in reads)
     assert MANAGE_FRAME.allows(_actor(role)) == (role in OFFICE_ROLES)

@@ -57,9 +57,7 @@ def test_budgets_are_added_cost_by_cost():
             Cost("premises", "", ASSOCIATION, {"2018": 50}),
         )
     )
-    more = ApplicationBudget(
-        costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),)
-    )
+    more = ApplicationBudget(costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),))
     assert sum_granted_lines([first, more]) == (
         GrantedLine("Samordnare", 2018, 300),
         GrantedLine("Samordnare", 2019, 400),

@@ -35,8 +35,7 @@ def test_nothing_is_required_while_writing(page):
 
 def test_numbers_get_their_usual_form_and_empty_answers_go_away():
     parsed, faults = parse_section(
-        "organisation",
-        {"name": " Medlefors ", "organisation_number": "8947018480", "plusgiro": "", "cfar": " "},
+        "organisation", {"name": " Medlefors ", "organisation_number": "8947018480", "plusgiro": "", "cfar": " "}
     )
 
     assert (parsed, faults) == ({"name": "Medlefors", "organisation_number": "894701-8480"}, ())
@@ -45,12 +44,7 @@ def test_numbers_get_their_usual_form_and_empty_answers_go_away():
 @pytest.mark.parametrize(
     ("key", "raw_answers", "path", "code"),
     [
-        (
-            "organisation",
-            {"organisation_number": "894701-8481"},
-            "organisation_number",
-            "bad_organisation_number",
-        ),
+        ("organisation", {"organisation_number": "894701-8481"}, "organisation_number", "bad_organisation_number"),
         ("organisation", {"bankgiro": "670-6601"}, "bankgiro", "bad_bankgiro"),
         ("organisation", {"bankgiro": 6706600}, "bankgiro", "not_text"),
         ("organisation", {"plusgiro": "12"}, "plusgiro", "bad_plusgiro"),
@@ -68,12 +62,7 @@ def test_numbers_get_their_usual_form_and_empty_answers_go_away():
         ("initiative", {"starts_on": "den 3 april"}, "starts_on", "not_day"),
         ("initiative", {"starts_on": "2017-02-30"}, "starts_on", "not_day"),
         ("initiative", {"starts_on": 20170403}, "starts_on", "not_day"),
-        (
-            "initiative",
-            {"starts_on": "2017-04-03", "ends_on": "2017-04-02"},
-            "ends_on",
-            "ends_before_start",
-        ),
+        ("initiative", {"starts_on": "2017-04-03", "ends_on": "2017-04-02"}, "ends_on", "ends_before_start"),
         ("target_group", {"women": "många"}, "women", "not_whole"),
         ("target_group", {"women": True}, "women", "not_whole"),
         ("target_group", {"women": -1}, "women", "negative"),
@@ -99,9 +88,7 @@ def test_rule_f4_a_personnummer_in_any_free_text_is_refused_with_the_reason():
 def test_rule_f6_a_personnummer_in_a_row_is_refused_at_its_place():
     rows = [{"goal": "Bättre hälsa"}, {"goal": "811228-9874 i arbete"}]
 
-    assert list_fault_codes("goals", {"goals": rows}) == [
-        (("goals", 1, "goal"), "application.personal_number")
-    ]
+    assert list_fault_codes("goals", {"goals": rows}) == [(("goals", 1, "goal"), "application.personal_number")]
 
 
 def test_a_telephone_number_is_never_taken_for_a_personnummer():
@@ -141,9 +128,7 @@ def test_a_row_that_ends_before_it_starts_is_refused():
 
 
 def test_a_municipality_is_named_once():
-    parsed, _ = parse_section(
-        "initiative", {"municipalities": ["Norsjö", "", "Skellefteå", "Norsjö"]}
-    )
+    parsed, _ = parse_section("initiative", {"municipalities": ["Norsjö", "", "Skellefteå", "Norsjö"]})
 
     assert parsed == {"municipalities": ["Norsjö", "Skellefteå"]}
     assert parse_section("initiative", {"municipalities": [""]})[0] == {}
@@ -163,10 +148,7 @@ def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
     parsed, _ = parse_section("budget", VAGEN_VIDARE["budget"])
     parsed_budget = read_budget(parsed)
 
-    assert (parsed_budget.total_cost, parsed_budget.total_financing) == (
-        1_424_373_400,
-        1_424_373_400,
-    )
+    assert (parsed_budget.total_cost, parsed_budget.total_financing) == (1_424_373_400, 1_424_373_400)
     assert parsed_budget.total_applied == 60_000_000
     assert serialize_budget(parsed_budget) == parsed
 
@@ -207,16 +189,8 @@ def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
             ("periods", 1),
             "no_period_name",
         ),
-        (
-            {"financing": [{"ore": 1, "form": "cash"}]},
-            ("financing", 0, "financier"),
-            "no_financier",
-        ),
-        (
-            {"financing": [{"ore": 1, "financier": "Norsjö"}]},
-            ("financing", 0, "form"),
-            "no_financing_form",
-        ),
+        ({"financing": [{"ore": 1, "form": "cash"}]}, ("financing", 0, "financier"), "no_financier"),
+        ({"financing": [{"ore": 1, "financier": "Norsjö"}]}, ("financing", 0, "form"), "no_financing_form"),
         (
             {"financing": [{"financier": "811228-9874", "form": "cash"}]},
             ("financing", 0, "financier"),
@@ -224,11 +198,7 @@ def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
         ),
         ({"applied": {"i år": 100}}, ("applied", 0, "year"), "bad_year"),
         ({"applied": [{"year": "", "ore": 100}]}, ("applied", 0, "year"), "bad_year"),
-        (
-            {"applied": [{"year": "2017", "ore": 1}, {"year": "2017", "ore": 2}]},
-            ("applied", 1, "year"),
-            "same_year",
-        ),
+        ({"applied": [{"year": "2017", "ore": 1}, {"year": "2017", "ore": 2}]}, ("applied", 1, "year"), "same_year"),
         ({"applied": {"2017": "mycket"}}, ("applied", 0, "ore"), "not_money"),
     ],
 )
@@ -286,16 +256,11 @@ def test_a_budget_of_nothing_is_empty(given):
     assert not any(parsed.values())
 
 
-@pytest.mark.parametrize(
-    ("value", "expected", "faults"), [(5, 5, 0), ("5", None, 1), (None, None, 0)]
-)
+@pytest.mark.parametrize(("value", "expected", "faults"), [(5, 5, 0), ("5", None, 1), (None, None, 0)])
 def test_an_amount_in_euro_is_whole(value, expected, faults):
     collected_faults = AnswerErrorList()
 
-    assert (
-        parse_answer(Field("euro", "Belopp", FieldType.EURO), value, ("euro",), collected_faults)
-        == expected
-    )
+    assert parse_answer(Field("euro", "Belopp", FieldType.EURO), value, ("euro",), collected_faults) == expected
     assert len(collected_faults) == faults
 
 

@@ -18,13 +18,7 @@ from app.funding.agreements.domain import (
 from app.funding.applications.domain import DecisionKind, changes
 from app.funding.applications.domain.changes import Change, Grant, Topic
 from app.funding.applications.domain.tailoring import Rhythm
-from app.funding.rulings.domain import (
-    Matter,
-    Ruling,
-    build_change_lines,
-    normalise_end_date,
-    validate_ruling,
-)
+from app.funding.rulings.domain import Matter, Ruling, build_change_lines, normalise_end_date, validate_ruling
 from app.kernel.core.errors import DomainError
 
 LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
@@ -37,9 +31,7 @@ def list_problems(topic, paid=None, **answers) -> list[str]:
     days = {name: answers.pop(name) for name in ("starts_on", "ends_on") if name in answers}
     amounts = changes.build_initial_amounts(change) | answers if change.has_amounts else {}
     content = {"change": days, "amounts": amounts, "organisation": answers}
-    return [
-        " ".join(lack.text.split()) for lack in changes.check_change(change, content, paid or {})
-    ]
+    return [" ".join(lack.text.split()) for lack in changes.check_change(change, content, paid or {})]
 
 
 @pytest.mark.parametrize(
@@ -60,11 +52,7 @@ def list_problems(topic, paid=None, **answers) -> list[str]:
         ("lines", {"ore_2018_2": 0, "ore_2017_2": 20_000}, "Varje års summa"),
         ("end", {"ends_on": "2018-12-31"}, "slutdatum före 2018-12-31"),
         ("end", {"ends_on": "2017-12-31"}, "700 kr är budgeterat för 2018"),
-        (
-            "owner",
-            {"name": "Älvby kommun", "organisation_number": "222000-1933"},
-            "redan insatsägare",
-        ),
+        ("owner", {"name": "Älvby kommun", "organisation_number": "222000-1933"}, "redan insatsägare"),
     ],
 )
 def test_change_must_match_its_topic(topic, answers, error):
@@ -76,10 +64,7 @@ def test_rule_change_what_is_paid_is_not_taken_away():
     paid = {("Resor", 2018): 5_000}
     early = {"ends_on": "2017-12-31", "ore_2018_1": 0}
     assert list_problems("end", paid, ore_2018_2=5_000, **early) == []
-    for (error,) in (
-        list_problems("end", paid, ore_2018_2=4_999, **early),
-        list_problems("cancel", paid),
-    ):
+    for (error,) in (list_problems("end", paid, ore_2018_2=4_999, **early), list_problems("cancel", paid)):
         assert error.startswith("För Resor 2018 är 50 kr redan utbetalt")
 
 
@@ -89,23 +74,15 @@ def test_the_whole_form_refuses_what_it_would_not_carry_out():
         "organisation": {"organisation_number": "894701-8480"},
     }
     problems = changes.check_full_form_change(BEFORE, content, inherited_starts_on=BEFORE.starts_on)
-    assert [problem.field for problem in problems] == [
-        "organisation_number",
-        "starts_on",
-        "ends_on",
-    ]
+    assert [problem.field for problem in problems] == ["organisation_number", "starts_on", "ends_on"]
 
 
 def test_less_than_is_reported_as_used_is_pointed_out():
-    (remark,) = changes.list_change_warnings(
-        Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100}
-    )
+    (remark,) = changes.list_change_warnings(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
     assert (remark.level, remark.text[:16]) == ("warning", "Resor 2018 sänks")
 
 
-@pytest.mark.parametrize(
-    ("ends_on", "code"), [(date(2019, 7, 1), "end_outside"), (date(2018, 12, 31), "after_end")]
-)
+@pytest.mark.parametrize(("ends_on", "code"), [(date(2019, 7, 1), "end_outside"), (date(2018, 12, 31), "after_end")])
 def test_the_boards_own_end_has_to_fit(ends_on, code):
     matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
     ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
@@ -116,9 +93,7 @@ def test_the_boards_own_end_has_to_fit(ends_on, code):
 
 def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
     _, page = changes.build_change_pages(Change(Topic.MONEY, BEFORE), ())
-    labels = {
-        field.name: field.label for field in changes.label_new_cost_fields(page, {"text_3": "Tolk"})
-    }
+    labels = {field.name: field.label for field in changes.label_new_cost_fields(page, {"text_3": "Tolk"})}
     assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
     assert labels["ore_2018_1"] == "Personal, 2018"
 
@@ -158,10 +133,7 @@ def test_payments_follow_an_early_end():
 
 
 @given(
-    st.dictionaries(
-        st.tuples(st.sampled_from(["Personal", "Tolk"]), st.integers(2017, 2020)),
-        st.integers(1, 200_000),
-    )
+    st.dictionaries(st.tuples(st.sampled_from(["Personal", "Tolk"]), st.integers(2017, 2020)), st.integers(1, 200_000))
 )
 def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     after = replace(BEFORE, lines=tuple(amounts.items()))

@@ -12,27 +12,17 @@ def plain(text):
 
 
 def get_shown_section(content, key):
-    return next(
-        shown_section
-        for shown_section in format_answers(TailoredForm(1), content)
-        if shown_section.key == key
-    )
+    return next(shown_section for shown_section in format_answers(TailoredForm(1), content) if shown_section.key == key)
 
 
 def text_of(content, key, label):
-    return next(
-        plain(answer.words)
-        for answer in get_shown_section(content, key).answers
-        if answer.label == label
-    )
+    return next(plain(answer.words) for answer in get_shown_section(content, key).answers if answer.label == label)
 
 
 def test_answers_are_shown_in_words():
     assert text_of(VAGEN_VIDARE, "organisation", "Antal anställda") == "51–100"
     assert text_of(VAGEN_VIDARE, "initiative", "Startdatum") == "3 april 2017"
-    assert text_of(VAGEN_VIDARE, "initiative", "Kommuner där insatsen pågår") == (
-        "Skellefteå, Norsjö"
-    )
+    assert text_of(VAGEN_VIDARE, "initiative", "Kommuner där insatsen pågår") == ("Skellefteå, Norsjö")
     assert text_of(VAGEN_VIDARE, "purpose", "Insatsen ska").startswith("Finansiera insatser")
     assert text_of(VAGEN_VIDARE, "state_aid", "Har organisationen fått sådant stöd") == "Nej"
 
@@ -80,10 +70,7 @@ def test_a_budget_with_only_costs_shows_by_how_much_it_differs():
 def test_a_budget_with_only_financing_is_shown():
     financing = [{"financier": "Norsjö", "form": "cash", "ore": 100}]
 
-    assert [
-        answer.label
-        for answer in get_shown_section({"budget": {"financing": financing}}, "budget").answers
-    ] == [
+    assert [answer.label for answer in get_shown_section({"budget": {"financing": financing}}, "budget").answers] == [
         "Finansiering",
         "Avstämning",
     ]
@@ -118,8 +105,4 @@ def test_a_changed_amount_is_a_difference_in_the_budget():
 
     (budget,) = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
 
-    assert [field.label for field in budget.fields] == [
-        "Finansiering",
-        "Söks av förbundet",
-        "Avstämning",
-    ]
+    assert [field.label for field in budget.fields] == ["Finansiering", "Söks av förbundet", "Avstämning"]

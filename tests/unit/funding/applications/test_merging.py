@@ -3,19 +3,12 @@
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from app.funding.applications.domain.merging import (
-    build_conflict_rows,
-    compute_fingerprints,
-    merge_answers,
-)
+from app.funding.applications.domain.merging import build_conflict_rows, compute_fingerprints, merge_answers
 from app.funding.applications.domain.tailoring import TailoredForm, find_section
 from app.funding.applications.forms.rows import apply_row_action
 from app.funding.applying.domain import shorten_municipality_name
 
-NEED, INITIATIVE = (
-    find_section(TailoredForm(1), "need"),
-    find_section(TailoredForm(1), "initiative"),
-)
+NEED, INITIATIVE = (find_section(TailoredForm(1), "need"), find_section(TailoredForm(1), "initiative"))
 PURPOSE, BUDGET = find_section(TailoredForm(1), "purpose"), find_section(TailoredForm(1), "budget")
 
 
@@ -32,18 +25,14 @@ PURPOSE, BUDGET = find_section(TailoredForm(1), "purpose"), find_section(Tailore
         ({"need": "a"}, {"need": "a"}, {}, {}, ()),
     ],
 )
-def test_field_changed_by_one_writer_merges_without_conflict(
-    before, mine, theirs, answers, disputed
-):
+def test_field_changed_by_one_writer_merges_without_conflict(before, mine, theirs, answers, disputed):
     merged = merge_answers(NEED, mine, theirs, compute_fingerprints(before))
 
     assert (merged.answers, merged.disputed) == (answers, disputed)
 
 
 def test_without_fingerprints_everything_that_differs_is_asked_about():
-    merged = merge_answers(
-        NEED, {"need": "a", "analysis": "x"}, {"need": "b", "analysis": "x"}, None
-    )
+    merged = merge_answers(NEED, {"need": "a", "analysis": "x"}, {"need": "b", "analysis": "x"}, None)
 
     assert merged.disputed == ("need",)
 
@@ -57,10 +46,7 @@ def test_both_texts_can_be_typed_again():
     mine = {"starts_on": "2017-04-03", "municipalities": ["Norsjö", "Skellefteå"], "kind": "new"}
     theirs = {"starts_on": "2018-04-03", "municipalities": ["Norsjö"], "kind": "esf"}
 
-    assert [
-        (name, own_text, other)
-        for name, _, own_text, other in show_conflict(INITIATIVE, mine, theirs)
-    ] == [
+    assert [(name, own_text, other) for name, _, own_text, other in show_conflict(INITIATIVE, mine, theirs)] == [
         ("kind", "Ny insats", "Medfinansiering av ett ESF-projekt"),
         ("municipalities", "Norsjö\nSkellefteå", "Norsjö"),
         ("starts_on", "2017-04-03", "2018-04-03"),
@@ -71,11 +57,7 @@ def test_both_texts_can_be_typed_again():
 
 def test_a_disputed_budget_is_shown_as_two_whole_versions():
     cost = {"category": "staff", "text": "Lön", "financier": "association"}
-    mine = {
-        "periods": ["2027"],
-        "costs": [cost | {"amounts": {"2027": 10_050}}],
-        "applied": {"2027": 100},
-    }
+    mine = {"periods": ["2027"], "costs": [cost | {"amounts": {"2027": 10_050}}], "applied": {"2027": 100}}
     theirs = {"financing": [{"financier": "Norsjö", "form": "cash", "ore": 0}]}
 
     [(name, _, own_text, other)] = show_conflict(BUDGET, mine, theirs)
@@ -118,9 +100,7 @@ def test_a_kommun_is_known_by_its_place(kommun, place):
     assert shorten_municipality_name(kommun) == place
 
 
-POSTED = MultiDict(
-    [("seen", "x"), ("goals-0-goal", "a"), ("goals-3-goal", "b"), ("goals-3-indicator", "i")]
-)
+POSTED = MultiDict([("seen", "x"), ("goals-0-goal", "a"), ("goals-3-goal", "b"), ("goals-3-indicator", "i")])
 
 
 @pytest.mark.parametrize(
@@ -135,9 +115,7 @@ POSTED = MultiDict(
 def test_rows_move_with_all_that_was_typed_in_them(act, rows):
     moved = apply_row_action(POSTED, act, ["goals"])
 
-    assert sorted((k, v) for k, v in moved.items() if k != "goals-2-new") == sorted(
-        [("seen", "x"), *rows]
-    )
+    assert sorted((k, v) for k, v in moved.items() if k != "goals-2-new") == sorted([("seen", "x"), *rows])
 
 
 @pytest.mark.parametrize("act", ["", "save", "risks:add", "goals:up:2", "goals:fly:0", "goals:up:"])
@@ -178,22 +156,14 @@ def test_a_disputed_table_is_shown_as_two_whole_versions():
     mine, theirs = table("xb cd"), table("ab zd")
     merged = merge_answers(GOALS, mine, theirs, compute_fingerprints(table("ab cd")))
     [(_, _, own_text, other)] = build_conflict_rows(GOALS, merged, mine, theirs)
-    assert (own_text.splitlines()[1:], other.splitlines()[1:]) == (
-        ["x, b", "c, d"],
-        ["a, b", "z, d"],
-    )
+    assert (own_text.splitlines()[1:], other.splitlines()[1:]) == (["x, b", "c, d"], ["a, b", "z, d"])
 
 
 @pytest.mark.parametrize(
     ("page", "before", "mine", "theirs"),
     [
         (BUDGET, {"costs": [1], "applied": 1}, {"costs": [2]}, {"applied": 2}),
-        (
-            find_section(TailoredForm(1), "target_group"),
-            {"women": 1, "men": 1},
-            {"women": 2},
-            {"men": 2},
-        ),
+        (find_section(TailoredForm(1), "target_group"), {"women": 1, "men": 1}, {"women": 2}, {"men": 2}),
     ],
 )
 def test_the_numbers_of_a_page_are_one_value(page, before, mine, theirs):

@@ -18,9 +18,7 @@ def test_a_reported_initiative_is_complete_and_adds_up(seed):
     answers = build_answers(seed)
     budget = read_budget(answers["budget"])
 
-    lacks = check_application(
-        TailoredForm(1), answers, today=seed.starts_on, continues_grant=seed.kind != "new"
-    )
+    lacks = check_application(TailoredForm(1), answers, today=seed.starts_on, continues_grant=seed.kind != "new")
 
     assert [lack for lack in lacks if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing
@@ -34,9 +32,7 @@ def test_the_amounts_are_those_that_the_boards_granted():
 
 def test_vagen_vidare_is_complete_and_adds_up_to_14_243_734_kronor():
     budget = read_budget(VAGEN_VIDARE["budget"])
-    lacks = check_application(
-        TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), continues_grant=False
-    )
+    lacks = check_application(TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), continues_grant=False)
 
     assert [lack for lack in lacks if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing == 1_424_373_400

@@ -145,16 +145,12 @@ def test_all_blocking_reasons_are_reported_at_once(state, event, facts, reasons)
 )
 def test_nothing_moves_on_while_completion_is_awaited(state, event):
     facts = ApplicationFacts(completion_open=True, proposal_made=True)
-    assert APPLICATION_MACHINE.blocking_reasons(state, event, facts) == [
-        "application.completion_open"
-    ]
+    assert APPLICATION_MACHINE.blocking_reasons(state, event, facts) == ["application.completion_open"]
 
 
 def test_rule_dec_only_an_attested_paragraph_decides():
     facts = ApplicationFacts(proposal_made=True)
-    assert APPLICATION_MACHINE.blocking_reasons(S.ON_AGENDA, E.DECIDE, facts) == [
-        "application.not_attested"
-    ]
+    assert APPLICATION_MACHINE.blocking_reasons(S.ON_AGENDA, E.DECIDE, facts) == ["application.not_attested"]
 
 
 C, CE = CompletionState, CompletionEvent
@@ -174,18 +170,12 @@ def test_request_is_answered_by_applicant_or_withdrawn_by_office(state, event, r
 
     needed = SUBMIT_APPLICATION if event is CE.ANSWER else HANDLE_APPLICATION
     facts = access(S.REGISTERED, role, completion_open=True)
-    assert actor(role).may(needed, facts) is (
-        role in ({Role.APPLICANT} if event is CE.ANSWER else OFFICE)
-    )
+    assert actor(role).may(needed, facts) is (role in ({Role.APPLICANT} if event is CE.ANSWER else OFFICE))
 
 
 @pytest.mark.parametrize(
     ("part", "writes", "sends"),
-    [
-        (WriterPart.SUBMIT, True, True),
-        (WriterPart.WRITE, True, False),
-        (WriterPart.COMMENT, False, False),
-    ],
+    [(WriterPart.SUBMIT, True, True), (WriterPart.WRITE, True, False), (WriterPart.COMMENT, False, False)],
 )
 def test_what_a_collaborator_may_do_follows_from_the_part(part, writes, sends):
     facts = access(S.REGISTERED, Role.APPLICANT, part, completion_open=True)

@@ -33,12 +33,8 @@ def list_answer_texts(form, content):
 
 def test_an_answer_about_sus_keeps_its_question():
     content = {"follow_up": {"method": "sus"}}
-    assert list_answer_texts(deserialize_form(1, None), content) == [
-        "SUS, med registrering av deltagare"
-    ]
-    assert list_answer_texts(TailoredForm(), content) == [
-        "Uppföljning Finsam, med uppgifter om deltagarna"
-    ]
+    assert list_answer_texts(deserialize_form(1, None), content) == ["SUS, med registrering av deltagare"]
+    assert list_answer_texts(TailoredForm(), content) == ["Uppföljning Finsam, med uppgifter om deltagarna"]
 
 
 @pytest.mark.parametrize(
@@ -66,9 +62,7 @@ def test_a_ready_form_asks_what_is_needed_and_survives_being_saved_as_shown(star
     assert deserialize_form(form.version, serialize_form(form)) == form
     assert questions.apply_overview_answers(form, questions.get_overview_answers(form)) == form
     for page in questions.list_editable_parts(form):
-        assert (
-            questions.apply_part_answers(form, page, questions.get_part_answers(form, page)) == form
-        )
+        assert questions.apply_part_answers(form, page, questions.get_part_answers(form, page)) == form
 
 
 def test_the_budget_takes_no_questions_that_its_page_would_not_show():
@@ -77,14 +71,8 @@ def test_the_budget_takes_no_questions_that_its_page_would_not_show():
 
 
 def test_only_required_attachments_are_missed():
-    attachments = [
-        CustomQuestion("Stadgar"),
-        CustomQuestion("Avtal"),
-        CustomQuestion("Bild", required=False),
-    ]
-    form = replace(
-        TailoredForm(), custom_questions=tuple((FILES, attachment) for attachment in attachments)
-    )
+    attachments = [CustomQuestion("Stadgar"), CustomQuestion("Avtal"), CustomQuestion("Bild", required=False)]
+    form = replace(TailoredForm(), custom_questions=tuple((FILES, attachment) for attachment in attachments))
     assert list_missing_attachments(form, ["Avtal"]) == attachments[:1]
 
 

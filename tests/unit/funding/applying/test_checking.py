@@ -26,9 +26,7 @@ def list_lacks(content, today=TODAY, *, goes_on=False):
 
 
 def summarise_lacks(content, today=TODAY):
-    return [
-        (lack.section, lack.field, lack.code, lack.level) for lack in list_lacks(content, today)
-    ]
+    return [(lack.section, lack.field, lack.code, lack.level) for lack in list_lacks(content, today)]
 
 
 def test_vagen_vidare_lacks_nothing():
@@ -37,9 +35,7 @@ def test_vagen_vidare_lacks_nothing():
 
 def test_a_new_initiative_whose_start_has_passed_is_pointed_out():
     later = date(2018, 10, 10)
-    assert summarise_lacks(VAGEN_VIDARE, later) == [
-        ("initiative", "starts_on", "start.passed", "warning")
-    ]
+    assert summarise_lacks(VAGEN_VIDARE, later) == [("initiative", "starts_on", "start.passed", "warning")]
     assert list_lacks(VAGEN_VIDARE, later, goes_on=True) == ()
 
 
@@ -51,9 +47,7 @@ def test_an_empty_application_lacks_something_on_every_page_in_the_order_of_the_
 
 
 def test_what_is_required_is_asked_for_by_its_label():
-    missing_answers = list_lacks(
-        complete_answers(organisation={"name": None, "form": None, "bankgiro": None})
-    )
+    missing_answers = list_lacks(complete_answers(organisation={"name": None, "form": None, "bankgiro": None}))
 
     assert [lack.text for lack in missing_answers] == [
         "Fyll i ”Organisationens namn”.",
@@ -66,9 +60,7 @@ def test_what_is_required_is_asked_for_by_its_label():
 
 
 def test_plusgiro_is_as_good_as_bankgiro():
-    assert (
-        list_lacks(complete_answers(organisation={"bankgiro": None, "plusgiro": "4 15 63-8"})) == ()
-    )
+    assert list_lacks(complete_answers(organisation={"bankgiro": None, "plusgiro": "4 15 63-8"})) == ()
 
 
 def test_a_row_is_asked_for_what_it_lacks():
@@ -76,18 +68,13 @@ def test_a_row_is_asked_for_what_it_lacks():
 
     (lack,) = list_lacks(complete_answers(contacts={"people": people}))
 
-    assert (lack.field, lack.text) == (
-        "people-3-email",
-        "Fyll i ”E-postadress” på rad 4 under ”Personer”.",
-    )
+    assert (lack.field, lack.text) == ("people-3-email", "Fyll i ”E-postadress” på rad 4 under ”Personer”.")
 
 
 def test_there_must_be_a_contact_and_a_signatory():
     two = [{"role": "finance", "name": n, "email": f"{n}@x.se"} for n in ("Åsa", "Örjan")]
 
-    assert [
-        code for _, _, code, _ in summarise_lacks(complete_answers(contacts={"people": two}))
-    ] == [
+    assert [code for _, _, code, _ in summarise_lacks(complete_answers(contacts={"people": two}))] == [
         "contacts.no_contact",
         "contacts.no_signatory",
     ]
@@ -129,12 +116,7 @@ def party(kind, name="Part"):
     ],
 )
 def test_rule_f5_two_kommuner_count_as_one_party_type(kinds, enough):
-    codes = [
-        code
-        for _, _, code, _ in summarise_lacks(
-            complete_answers(parties={"parties": list(map(party, kinds))})
-        )
-    ]
+    codes = [code for _, _, code, _ in summarise_lacks(complete_answers(parties={"parties": list(map(party, kinds))}))]
 
     assert codes == ([] if enough else [PARTIES_CODE])
 
@@ -157,9 +139,9 @@ def test_an_activity_outside_the_initiative_is_pointed_out():
     assert summarise_lacks(complete_answers(activities={"plan": [row]})) == [
         ("activities", "plan-0-starts_on", "plan.outside", "warning")
     ]
-    assert summarise_lacks(
-        complete_answers(activities={"plan": [row]}, initiative={"ends_on": None})
-    )[0][0] == ("initiative")
+    assert summarise_lacks(complete_answers(activities={"plan": [row]}, initiative={"ends_on": None}))[0][0] == (
+        "initiative"
+    )
 
 
 def aid(euro, day="2015-01-01"):
@@ -178,12 +160,8 @@ def aid(euro, day="2015-01-01"):
         (aid(300_001, "2013-03-01"), date(2016, 2, 29), ["aid.above_ceiling"]),
     ],
 )
-def test_rule_demin_state_aid_above_the_ceiling_in_three_years_is_pointed_out(
-    answers, today, codes
-):
-    assert [
-        code for _, _, code, _ in summarise_lacks(complete_answers(state_aid=answers), today)
-    ] == codes
+def test_rule_demin_state_aid_above_the_ceiling_in_three_years_is_pointed_out(answers, today, codes):
+    assert [code for _, _, code, _ in summarise_lacks(complete_answers(state_aid=answers), today)] == codes
 
 
 def test_a_budget_without_anything_lacks_costs_and_what_is_applied_for():
@@ -228,9 +206,7 @@ def test_every_page_says_how_far_it_has_come():
     assert (counted.done, counted.total) == (14, 16)
 
 
-@pytest.mark.parametrize(
-    ("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")]
-)
+@pytest.mark.parametrize(("kind", "begins"), [("extension", "En förlängning"), ("change", "En ändring")])
 def test_extension_or_change_requires_earlier_grant(kind, begins):
     content = complete_answers(initiative={"kind": kind})
 
@@ -253,9 +229,7 @@ def test_more_time_may_be_asked_for_without_money():
     (money,) = list_lacks(content, goes_on=True)
 
     assert (money.level, money.text[:29]) == ("warning", "Ni söker inga nya medel. Fyll")
-    assert (
-        compute_section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
-    )
+    assert compute_section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
     assert {lack.code for lack in list_lacks({**complete_answers(), "budget": {}})} == {
         "budget.no_costs",
         "budget.nothing_applied",

@@ -58,10 +58,7 @@ def test_completion_is_asked_for_from_the_submission_until_the_agenda(state):
 
 @pytest.mark.parametrize("points", [[], [("budget", " ")], [*POINTS, ("goals", "")]])
 def test_every_point_says_what_is_missing(points):
-    assert (get_refusal(points=points).code, get_refusal(points=points).field) == (
-        "completion.no_points",
-        "points",
-    )
+    assert (get_refusal(points=points).code, get_refusal(points=points).field) == ("completion.no_points", "points")
 
 
 def test_a_page_that_the_form_does_not_have_is_refused():
@@ -80,10 +77,7 @@ def test_point_text_length_is_limited():
 
 @pytest.mark.parametrize("day", [date(2017, 2, 14), TODAY])
 def test_the_applicant_gets_at_least_a_day(day):
-    assert (get_refusal(due_on=day).code, get_refusal(due_on=day).field) == (
-        "completion.due_past",
-        "due_on",
-    )
+    assert (get_refusal(due_on=day).code, get_refusal(due_on=day).field) == ("completion.due_past", "due_on")
 
 
 def test_every_page_can_be_asked_about_and_the_attachments():
@@ -105,9 +99,7 @@ def test_two_weeks_are_suggested_past_days_off(today, day):
 
 
 class TestMails:
-    letter = CompletionEmail(
-        DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK"
-    )
+    letter = CompletionEmail(DUE, [("Budget", "Lokaler saknas."), ("Bilagor", "Intyget.")], "Ring.", "LÄNK")
 
     def render_request(self, request):
         application = SimpleNamespace(name="Språket", moved_in=False)
@@ -121,25 +113,16 @@ class TestMails:
 
     def test_request_email_has_every_point_and_link(self):
         text = self.render_request(self.letter)
-        assert text.startswith(
-            "Inledning.\n\nBudget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing."
-        )
+        assert text.startswith("Inledning.\n\nBudget\nLokaler saknas.\n\nBilagor\nIntyget.\n\nRing.")
         assert "LÄNK" in text
 
     def test_a_request_without_a_message_leaves_no_hole(self):
-        text = self.render_request(
-            CompletionEmail(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK")
-        )
+        text = self.render_request(CompletionEmail(DUE, [("Budget", "Lokaler saknas.")], "", "LÄNK"))
         assert "\n\n\n" not in text
 
-    @pytest.mark.parametrize(
-        ("is_late", "verb"), [(False, "ska vara hos oss"), (True, "skulle ha kommit")]
-    )
+    @pytest.mark.parametrize(("is_late", "verb"), [(False, "ska vara hos oss"), (True, "skulle ha kommit")])
     def test_the_reminder_says_whether_the_day_has_passed(self, is_late, verb):
         email = render_email(
-            "funding/casework/email/completion_reminder.txt",
-            name="Språket",
-            request=self.letter,
-            is_late=is_late,
+            "funding/casework/email/completion_reminder.txt", name="Språket", request=self.letter, is_late=is_late
         )
         assert f"{verb} senast den 1 mars 2017" in email.text

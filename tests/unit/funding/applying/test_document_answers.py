@@ -25,9 +25,7 @@ def rows_of(part: dict[str, Any], columns: int) -> list[list[str]]:
 def budget(**changes: Any) -> dict[str, Any]:
     return {
         "periods": ["2017", "2018"],
-        "costs": [
-            {"category": "staff", "text": "Projektledare", "amounts": {"2017": 100, "2018": 200}}
-        ],
+        "costs": [{"category": "staff", "text": "Projektledare", "amounts": {"2017": 100, "2018": 200}}],
         "financing": [],
         "applied": {"2017": 100, "2018": 200},
         **changes,
@@ -72,12 +70,7 @@ def test_yes_and_no_and_money_are_words():
 
 def test_vagen_vidare_adds_up_to_what_the_esf_application_says():
     by_period, _, financing, applied = parts_of("budget")
-    assert rows_of(by_period, 4)[-1] == [
-        "Summa kostnader",
-        f"629{SP}843",
-        f"13{SP}613{SP}891",
-        f"14{SP}243{SP}734",
-    ]
+    assert rows_of(by_period, 4)[-1] == ["Summa kostnader", f"629{SP}843", f"13{SP}613{SP}891", f"14{SP}243{SP}734"]
     assert rows_of(financing, 3)[0][:2] == ["Europeiska socialfonden, ESF-stöd", f"66,54{SP}%"]
     assert financing["anmarkning"] == "Kostnader och finansiering går ihop."
     assert rows_of(applied, 2)[-1] == ["Summa", f"600{SP}000"]

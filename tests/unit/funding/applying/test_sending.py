@@ -9,11 +9,7 @@ import pytest
 
 from app.funding.applications.domain.calls import CallDays, CallState, compute_call_state
 from app.funding.applications.domain.tailoring import TailoredForm
-from app.funding.applying.domain import (
-    ExpectedSchedule,
-    build_receipt_sentences,
-    describe_next_steps,
-)
+from app.funding.applying.domain import ExpectedSchedule, build_receipt_sentences, describe_next_steps
 from app.funding.applying.domain.checks import (
     check_application,
     compute_earliest_board_day,
@@ -31,11 +27,7 @@ def test_the_fingerprint_is_of_the_content_and_not_of_the_order_it_came_in():
     content = {"sections": {"a": {"x": 1, "y": "å"}}, "files": []}
     other = {"files": [], "sections": {"a": {"y": "å", "x": 1}}}
     assert to_canonical_json(content) == '{"files":[],"sections":{"a":{"x":1,"y":"å"}}}'.encode()
-    assert (
-        hash_submission(content)
-        == hash_submission(other)
-        == hashlib.sha256(to_canonical_json(content)).hexdigest()
-    )
+    assert hash_submission(content) == hash_submission(other) == hashlib.sha256(to_canonical_json(content)).hexdigest()
 
 
 def test_a_number_that_is_no_number_is_never_frozen():
@@ -65,8 +57,7 @@ def test_warnings_hinder_nobody():
     answers = full_answers(target_group={"age_to": 70})
     assert (
         list_blocking_problems(
-            check_application(TailoredForm(1), answers, today=DAY, continues_grant=False),
-            parties_override=False,
+            check_application(TailoredForm(1), answers, today=DAY, continues_grant=False), parties_override=False
         )
         == ()
     )
@@ -80,9 +71,7 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
     lacks = check_application(
         TailoredForm(1), full_answers(parties={"parties": rows}), today=DAY, continues_grant=False
     )
-    assert [lack.section for lack in list_blocking_problems(lacks, parties_override=False)] == [
-        "parties"
-    ]
+    assert [lack.section for lack in list_blocking_problems(lacks, parties_override=False)] == ["parties"]
     assert list_blocking_problems(lacks, parties_override=True) == ()
 
 
@@ -92,45 +81,25 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
         (ExpectedSchedule(), ""),
         (ExpectedSchedule("LSG"), "Den bereds av LSG."),
         (
-            ExpectedSchedule(
-                "LSG", date(2016, 11, 24), date(2016, 12, 9), said_on=date(2016, 12, 24)
-            ),
+            ExpectedSchedule("LSG", date(2016, 11, 24), date(2016, 12, 9), said_on=date(2016, 12, 24)),
             "Den bereds av LSG.",
         ),
         (
-            ExpectedSchedule(
-                "LSG",
-                date(2016, 11, 24),
-                date(2017, 1, 9),
-                is_prepared=True,
-                said_on=date(2016, 12, 24),
-            ),
-            (
-                "Den har beretts av LSG den 24 november 2016 och väntas tas upp av styrelsen den "
-                "9 januari 2017."
-            ),
+            ExpectedSchedule("LSG", date(2016, 11, 24), date(2017, 1, 9), is_prepared=True, said_on=date(2016, 12, 24)),
+            ("Den har beretts av LSG den 24 november 2016 och väntas tas upp av styrelsen den 9 januari 2017."),
         ),
         (ExpectedSchedule("LSG", date(2017, 2, 10)), "Den bereds av LSG den 10 februari 2017."),
-        (
-            ExpectedSchedule(board_on=date(2017, 2, 24)),
-            "Den väntas tas upp av styrelsen den 24 februari 2017.",
-        ),
+        (ExpectedSchedule(board_on=date(2017, 2, 24)), "Den väntas tas upp av styrelsen den 24 februari 2017."),
         (
             ExpectedSchedule("LSG", date(2017, 2, 10), date(2017, 2, 24)),
-            (
-                "Den bereds av LSG den 10 februari 2017 och väntas tas upp av styrelsen "
-                "den 24 februari 2017."
-            ),
+            ("Den bereds av LSG den 10 februari 2017 och väntas tas upp av styrelsen den 24 februari 2017."),
         ),
     ],
 )
 def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
     assert describe_next_steps(promise) == words
     sentences = build_receipt_sentences("2017/0004", promise)
-    assert sentences[:2] == (
-        "Vi har tagit emot er ansökan.",
-        "Den har fått diarienummer 2017/0004.",
-    )
+    assert sentences[:2] == ("Vi har tagit emot er ansökan.", "Den har fått diarienummer 2017/0004.")
     assert sentences[2:] == ((words,) if words else ())
 
 

@@ -26,15 +26,10 @@ def import_blocks(*blocks, **before):
     return imported.content, [f"{omission.where}. {omission.why}" for omission in imported.left]
 
 
-@pytest.mark.parametrize(
-    "line", ["☒ Annan", "x☐ Annan", "☐ X Annan", "☐ Annan x", "[x] Annan", "annan", "- Annan"]
-)
+@pytest.mark.parametrize("line", ["☒ Annan", "x☐ Annan", "☐ X Annan", "☐ Annan x", "[x] Annan", "annan", "- Annan"])
 def test_a_choice_is_made_in_any_usual_way(line):
     cell = f"☐ Metod X\n☐ Metod Y\n{line}"
-    assert import_blocks("Fler frågor", [["Metod\nVälj ett.", cell]]) == (
-        {MORE: {METHOD.name: "Annan"}},
-        [],
-    )
+    assert import_blocks("Fler frågor", [["Metod\nVälj ett.", cell]]) == ({MORE: {METHOD.name: "Annan"}}, [])
 
 
 def test_answers_are_laid_over_those_that_are_there():
@@ -56,9 +51,7 @@ def test_answers_are_laid_over_those_that_are_there():
 
 @pytest.mark.parametrize("between", [", ", " och ", "; ", " / "])
 def test_several_choices_may_be_listed_on_one_line(between):
-    content, omissions = import_blocks(
-        "Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]]
-    )
+    content, omissions = import_blocks("Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]])
     assert [guess.split("”")[1] for guess in omissions] == ["stödja samverkan", "Ta fram mål"]
     assert content["purpose"] == {"purposes": ["support_cooperation", "goals_and_guidelines"]}
 
@@ -91,9 +84,7 @@ def test_unreadable_answer_is_reported_and_rest_is_imported(title, block, messag
 
 
 def test_an_answer_never_throws_out_an_earlier_one_that_it_disagrees_with():
-    content, [omission] = import_blocks(
-        "Målgrupp", [["Ålder från", "30 år"]], target_group={"age_to": 29}
-    )
+    content, [omission] = import_blocks("Målgrupp", [["Ålder från", "30 år"]], target_group={"age_to": 29})
     assert content == {}
     assert "går inte ihop med det som redan står" in omission
 
@@ -112,9 +103,7 @@ def test_costs_get_a_column_for_each_period_and_sums_are_not_costs():
     assert cost["amounts"] == {"2017": 12_000_000, "2018": 100_050}
 
 
-@pytest.mark.parametrize(
-    ("block", "code"), [("Vi söker 5 kr.", "paper.not_the_form"), ([YEARS], "paper.empty")]
-)
+@pytest.mark.parametrize(("block", "code"), [("Vi söker 5 kr.", "paper.not_the_form"), ([YEARS], "paper.empty")])
 def test_another_document_and_an_empty_form_are_refused(block, code):
     with pytest.raises(DomainError) as refused:
         import_blocks("Budget", block)
@@ -143,9 +132,7 @@ def test_too_long_answer_is_truncated_and_blocks_submission(title, block):
     content, [omission] = import_blocks(title, block)
     assert "Många ord. Många ord." in str(content)
     assert "Början är med" in omission
-    lacks = check_application(
-        TailoredForm(), content, today=date(2017, 2, 1), continues_grant=False
-    )
+    lacks = check_application(TailoredForm(), content, today=date(2017, 2, 1), continues_grant=False)
     assert [lack.level for lack in lacks if lack.code == "cut"] == ["error"]
 
 
@@ -156,13 +143,10 @@ def test_a_cost_that_is_called_a_sum_but_is_none_is_kept():
 
 
 @pytest.mark.parametrize(
-    ("typed", "chosen", "listed"),
-    [("5", None, 1), ("1", None, 1), ("50", "50 eller fler", 1), ("10-49", "10–49", 0)],
+    ("typed", "chosen", "listed"), [("5", None, 1), ("1", None, 1), ("50", "50 eller fler", 1), ("10-49", "10–49", 0)]
 )
 def test_a_number_picks_an_alternative_whole_or_not_at_all(typed, chosen, listed):
-    size = CustomQuestion(
-        "Antal", FieldType.CHOICE, choices=("Färre än 10", "10–49", "50 eller fler")
-    )
+    size = CustomQuestion("Antal", FieldType.CHOICE, choices=("Färre än 10", "10–49", "50 eller fler"))
     pages = list_printed_pages(TailoredForm(custom_questions=((MORE, size),)), [])
 
     brought = parse_filled_form(pages, ["Fler frågor", [["Antal", typed]]], blank=[], before={})

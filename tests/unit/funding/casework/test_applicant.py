@@ -28,11 +28,7 @@ SENT = ApplicantFacts(
     ExpectedSchedule("LSG", date(2017, 2, 10), date(2017, 2, 24)),
 )
 DECIDED = replace(
-    SENT,
-    state=S.DECIDED,
-    promise=ExpectedSchedule(),
-    outcome=ApplicationOutcome.GRANTED,
-    decided_on=date(2017, 2, 24),
+    SENT, state=S.DECIDED, promise=ExpectedSchedule(), outcome=ApplicationOutcome.GRANTED, decided_on=date(2017, 2, 24)
 )
 
 
@@ -121,10 +117,7 @@ def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(pr
         (replace(SENT, state=S.ON_AGENDA, completion_open=True), ApplicantAction.WAIT),
         (replace(DECIDED, letter_sent=True), ApplicantAction.READ_DECISION),
         (DECIDED, ApplicantAction.NOTHING),
-        (
-            replace(DECIDED, agreement=AgreementState.OFFERED, letter_sent=True),
-            ApplicantAction.SIGN,
-        ),
+        (replace(DECIDED, agreement=AgreementState.OFFERED, letter_sent=True), ApplicantAction.SIGN),
         (replace(DECIDED, state=S.CLOSED), ApplicantAction.NOTHING),
         (replace(SENT, state=S.WITHDRAWN), ApplicantAction.NOTHING),
     ],

@@ -26,16 +26,7 @@ TAKEN = {
     E.DECIDE: date(2017, 2, 24),
     E.CLOSE: date(2020, 6, 1),
 }
-LABELS = [
-    "Utkast",
-    "Inskickad",
-    "Registrering",
-    "Beredning",
-    "Styrelsen",
-    "Beslut",
-    "Överenskommelse",
-    "Klar",
-]
+LABELS = ["Utkast", "Inskickad", "Registrering", "Beredning", "Styrelsen", "Beslut", "Överenskommelse", "Klar"]
 
 
 def build_journey(state: S, **values) -> ProgressFacts:
@@ -65,9 +56,9 @@ def test_the_stepper_always_has_the_same_eight_steps(state):
 )
 def test_what_is_behind_is_done_and_what_is_ahead_is_coming(state, current):
     at = LABELS.index(current)
-    assert list_step_states(build_office_steps(build_journey(state))) == ["done"] * at + [
-        "current"
-    ] + ["coming"] * (7 - at)
+    assert list_step_states(build_office_steps(build_journey(state))) == ["done"] * at + ["current"] + ["coming"] * (
+        7 - at
+    )
 
 
 def test_what_is_done_has_its_day():
@@ -98,9 +89,7 @@ def test_a_closed_one_is_done_to_the_end():
 
 @pytest.mark.parametrize(("state", "last"), [(S.DECIDED, "current"), (S.CLOSED, "done")])
 def test_a_rejected_one_has_no_agreement(state, last):
-    assert list_step_states(
-        build_office_steps(build_journey(state, outcome=ApplicationOutcome.REJECTED))
-    )[5:] == [
+    assert list_step_states(build_office_steps(build_journey(state, outcome=ApplicationOutcome.REJECTED)))[5:] == [
         "done",
         "skipped",
         last,
@@ -109,10 +98,7 @@ def test_a_rejected_one_has_no_agreement(state, last):
 
 def test_one_that_went_to_the_board_without_preparation_skips_it():
     taken = {E.SUBMIT: SENT, E.REGISTER: SENT}
-    assert (
-        list_step_states(build_office_steps(build_journey(S.READY_FOR_BOARD, taken=taken)))[3]
-        == "skipped"
-    )
+    assert list_step_states(build_office_steps(build_journey(S.READY_FOR_BOARD, taken=taken)))[3] == "skipped"
 
 
 @pytest.mark.parametrize("state", [S.WITHDRAWN, S.DISMISSED])
@@ -154,17 +140,12 @@ def test_the_office_fills_in_what_came_on_paper():
 
 
 def test_with_a_proposal_the_next_step_is_the_agenda():
-    assert (
-        list_next_step_labels(state=S.READY_FOR_BOARD, proposal_made=True)[0]
-        == "Lägg på dagordningen"
-    )
+    assert list_next_step_labels(state=S.READY_FOR_BOARD, proposal_made=True)[0] == "Lägg på dagordningen"
 
 
 @pytest.mark.parametrize("state", [S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD])
 def test_nothing_moves_on_while_completion_is_awaited(state):
-    assert list_next_step_labels(state=state, completion_open=True) == [
-        "Visa begäran om komplettering"
-    ]
+    assert list_next_step_labels(state=state, completion_open=True) == ["Visa begäran om komplettering"]
 
 
 def test_an_answer_is_read_before_anything_else():
@@ -192,9 +173,7 @@ def test_rule_agr_agreement_step_follows_decision_letter(outcome, agreement, exp
 
 def test_before_the_meeting_there_is_nothing_to_state():
     assert list_next_step_labels(state=S.ON_AGENDA, board_ahead=True) == ["Visa dagordningen"]
-    assert list_next_step_labels(state=S.ON_AGENDA, decision_stated=True) == [
-        "Visa det angivna beslutet"
-    ]
+    assert list_next_step_labels(state=S.ON_AGENDA, decision_stated=True) == ["Visa det angivna beslutet"]
 
 
 @pytest.mark.parametrize("waits", [True, False])
@@ -202,9 +181,7 @@ def test_before_the_meeting_there_is_nothing_to_state():
 def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
     is_asked = state is S.IN_PREPARATION and waits
     expected_labels = ["Skriv er organisations yttrande"] if is_asked else []
-    assert (
-        list_next_step_labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == expected_labels
-    )
+    assert list_next_step_labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == expected_labels
     assert list_next_step_labels(Viewpoint.READER, state=state, opinion_waits=waits) == []
 
 
@@ -219,7 +196,4 @@ def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
     ],
 )
 def test_the_next_step_follows_the_open_round(facts, label):
-    assert (
-        list_next_step_labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0]
-        == label
-    )
+    assert list_next_step_labels(state=ApplicationState.IN_PREPARATION, round_open=True, **facts)[0] == label

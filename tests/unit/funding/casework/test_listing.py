@@ -6,12 +6,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.funding.applications.domain import (
-    ApplicationKind,
-    ApplicationOutcome,
-    ApplicationState,
-    InitiativeDirection,
-)
+from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, InitiativeDirection
 from app.funding.casework.domain.lists import (
     EXPORT_HEAD,
     ApplicationFilter,
@@ -51,9 +46,7 @@ def listed(**values: object) -> ApplicationListRow:
 
 
 def test_filters_become_query_string_without_empty_values():
-    filters = ApplicationFilter(
-        text="väg & led", year=2017, standing=StateGroup.PENDING, kind=ApplicationKind.ESF
-    )
+    filters = ApplicationFilter(text="väg & led", year=2017, standing=StateGroup.PENDING, kind=ApplicationKind.ESF)
 
     assert filters.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
     assert filters.narrows
@@ -66,16 +59,8 @@ def test_filters_become_query_string_without_empty_values():
     [
         ({}, "Registrerad", "current"),
         ({"state": ApplicationState.WITHDRAWN}, "Återtagen", "skipped"),
-        (
-            {"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.GRANTED},
-            "Beviljad",
-            "done",
-        ),
-        (
-            {"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.REJECTED},
-            "Avslagen",
-            "rejected",
-        ),
+        ({"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.GRANTED}, "Beviljad", "done"),
+        ({"state": ApplicationState.DECIDED, "outcome": ApplicationOutcome.REJECTED}, "Avslagen", "rejected"),
     ],
 )
 def test_a_state_is_a_word_and_a_shape_and_an_outcome_goes_before_it(values, word, mark):
@@ -92,14 +77,7 @@ def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
     row = build_export_row(listed())
 
     assert len(row) == len(EXPORT_HEAD)
-    assert row[6:12] == (
-        date(2017, 1, 30),
-        "Registrerad",
-        Ore(60_000_000),
-        None,
-        date(2017, 4, 3),
-        date(2020, 3, 31),
-    )
+    assert row[6:12] == (date(2017, 1, 30), "Registrerad", Ore(60_000_000), None, date(2017, 4, 3), date(2020, 3, 31))
     empty = build_export_row(listed(direction=None, submitted_at=None, granted_ore=0))
     assert (empty[5], empty[6], empty[9]) == ("", None, Ore(0))
 
@@ -125,15 +103,8 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
 
 @pytest.mark.parametrize(
     ("query_value", "span", "first"),
-    [
-        ("", Span.FIVE, 2013),
-        ("10", Span.TEN, 2008),
-        ("alla", Span.ALL, 1990),
-        ("-3", Span.FIVE, 2013),
-    ],
+    [("", Span.FIVE, 2013), ("10", Span.TEN, 2008), ("alla", Span.ALL, 1990), ("-3", Span.FIVE, 2013)],
 )
-def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(
-    query_value, span, first
-):
+def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(query_value, span, first):
     assert parse_span(query_value) is span
     assert get_first_year(span, date(2017, 2, 15)) == first

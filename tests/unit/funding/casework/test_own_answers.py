@@ -12,10 +12,7 @@ def test_calls_share_a_column_and_answers_keep_their_type():
     rent, start = CustomQuestion("Hyra", FieldType.MONEY), CustomQuestion("Start", FieldType.DAY)
     first = TailoredForm(custom_questions=((MORE, rent), (FILES, CustomQuestion("Stadgar"))))
     second = TailoredForm(custom_questions=((MORE, start), (MORE, rent)))
-    submitted = {
-        1: (first, {MORE: {rent.name: 0}}),
-        3: (second, {MORE: {start.name: "2027-01-04", rent.name: 500_00}}),
-    }
+    submitted = {1: (first, {MORE: {rent.name: 0}}), 3: (second, {MORE: {start.name: "2027-01-04", rent.name: 500_00}})}
 
     assert build_columns([1, 2, 3], submitted) == (
         ["Hyra", "Start"],

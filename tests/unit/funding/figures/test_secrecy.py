@@ -2,16 +2,7 @@
 
 import pytest
 
-from app.funding.figures.domain.exhibits import (
-    Caption,
-    Cell,
-    Chapter,
-    Chart,
-    Picture,
-    Row,
-    Table,
-    iter_words,
-)
+from app.funding.figures.domain.exhibits import Caption, Cell, Chapter, Chart, Picture, Row, Table, iter_words
 from app.funding.figures.domain.secrecy import UNNAMED, find_names, mask_chapters, mask_names
 
 NAMES = ["Bron", "Steget framåt"]

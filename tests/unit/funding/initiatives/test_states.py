@@ -24,11 +24,7 @@ from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
 
 _S, _E = InitiativeState, InitiativeEvent
-ALLOWED = {
-    (_S.AGREED, _E.START): _S.RUNNING,
-    (_S.RUNNING, _E.END): _S.ENDED,
-    (_S.AGREED, _E.CANCEL): _S.CANCELLED,
-}
+ALLOWED = {(_S.AGREED, _E.START): _S.RUNNING, (_S.RUNNING, _E.END): _S.ENDED, (_S.AGREED, _E.CANCEL): _S.CANCELLED}
 DAY = date(2017, 4, 3)
 
 
@@ -59,10 +55,7 @@ def test_every_state_event_and_role_of_an_initiative(state, event, role):
         ({}, []),
         ({"agreement_signed": False}, ["initiative.no_agreement"]),
         ({"today": date(2017, 4, 2)}, ["initiative.too_early"]),
-        (
-            {"agreement_signed": False, "today": date(2017, 4, 2)},
-            ["initiative.no_agreement", "initiative.too_early"],
-        ),
+        ({"agreement_signed": False, "today": date(2017, 4, 2)}, ["initiative.no_agreement", "initiative.too_early"]),
     ],
 )
 def test_rule_agr_what_keeps_an_initiative_from_starting(changes, reasons):

@@ -23,11 +23,7 @@ STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2
 
 
 def account(decided=1000, moved=0, **staff) -> Account:
-    lines = [
-        LineAccount(STAFF, 800, -moved, **staff),
-        LineAccount(RENT, 200, moved),
-        LineAccount(NEXT, 500),
-    ]
+    lines = [LineAccount(STAFF, 800, -moved, **staff), LineAccount(RENT, 200, moved), LineAccount(NEXT, 500)]
     return Account(lines, {(1, 2017): decided, (1, 2018): 500})
 
 
@@ -52,19 +48,15 @@ def test_rule_pay_never_more_than_is_left(money_account, amounts, codes):
 
 
 @pytest.mark.parametrize(
-    ("person", "codes"),
-    [(1, ["payment.own"]), (2, ["payment.same_person"]), (3, ["payment.same_person"]), (4, [])],
+    ("person", "codes"), [(1, ["payment.own"]), (2, ["payment.same_person"]), (3, ["payment.same_person"]), (4, [])]
 )
 def test_rule_pay_the_approver_has_had_nothing_to_do_with_it(person, codes):
     hands = RequestParticipants(person, frozenset({1}), writers=frozenset({2}), checked_by=3)
-    assert (
-        REQUEST_MACHINE.blocking_reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
-    )
+    assert REQUEST_MACHINE.blocking_reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
 
 
 @pytest.mark.parametrize(
-    ("paid", "used", "left_owed_spare"),
-    [(500, 300, (0, 200, 300)), (500, 600, (100, 0, 200)), (500, 900, (300, 0, 0))],
+    ("paid", "used", "left_owed_spare"), [(500, 300, (0, 200, 300)), (500, 600, (100, 0, 200)), (500, 900, (300, 0, 0))]
 )
 def test_rule_back_the_final_report_says_where_each_krona_goes(paid, used, left_owed_spare):
     line = LineAccount(STAFF, 800, paid=paid, used=used)
@@ -102,11 +94,7 @@ def test_the_oldest_decision_pays_first_and_the_latest_is_repaid_first():
     grants = rules.compute_remaining_grants([(1, {2017: 600}), (2, {2017: -100}), (3, {2017: 500})])
     before = [GrantedPart(STAFF, 1, 400)]
     parts = rules.allocate_to_grants(Account([], grants, before), {STAFF: 300, RENT: 50})
-    assert parts == [
-        GrantedPart(STAFF, 1, 100),
-        GrantedPart(STAFF, 3, 200),
-        GrantedPart(RENT, 3, 50),
-    ]
+    assert parts == [GrantedPart(STAFF, 1, 100), GrantedPart(STAFF, 3, 200), GrantedPart(RENT, 3, 50)]
     repaid_parts = rules.allocate_repayment(Account([], grants, before + parts), {STAFF: 250})
     assert repaid_parts == [GrantedPart(STAFF, 3, -200), GrantedPart(STAFF, 1, -50)]
 
@@ -121,9 +109,7 @@ def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
 
 @given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.integers(1, 10**9))
 def test_what_is_suggested_adds_up_and_can_be_paid(granted, ore):
-    lines = [
-        LineAccount(Key(str(index), 2017), granted_ore) for index, granted_ore in enumerate(granted)
-    ]
+    lines = [LineAccount(Key(str(index), 2017), granted_ore) for index, granted_ore in enumerate(granted)]
     money = Account(lines, {(1, 2017): sum(granted)})
     amounts = rules.spread_over_lines(money, ore)
     assert sum(amounts.values()) == min(ore, sum(granted))

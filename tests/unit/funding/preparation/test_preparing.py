@@ -101,16 +101,8 @@ def test_five_of_seven_that_differ_are_divided():
         ([sent_voice(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat"),
         ([sent_voice(Stance.GRANT)] * 2, Unity.AGREED, "2 av 2 har svarat, eniga"),
         ([sent_voice(Stance.GRANT), RECUSED], Unity.AGREED, "1 av 1 har svarat, eniga, 1 med jäv"),
-        (
-            [partial_grant_voice(100), partial_grant_voice(100)],
-            Unity.AGREED,
-            "2 av 2 har svarat, eniga",
-        ),
-        (
-            [partial_grant_voice(100), partial_grant_voice(200)],
-            Unity.DIVIDED,
-            "2 av 2 har svarat, delade meningar",
-        ),
+        ([partial_grant_voice(100), partial_grant_voice(100)], Unity.AGREED, "2 av 2 har svarat, eniga"),
+        ([partial_grant_voice(100), partial_grant_voice(200)], Unity.DIVIDED, "2 av 2 har svarat, delade meningar"),
         (
             [sent_voice(Stance.GRANT), sent_voice(Stance.REFER_BACK)],
             Unity.DIVIDED,
@@ -146,15 +138,9 @@ def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
     [
         ([], (None, None)),
         ([OPEN, RECUSED], (None, None)),
-        (
-            [sent_voice(Stance.GRANT), sent_voice(Stance.GRANT), sent_voice(Stance.REJECT)],
-            (Stance.GRANT, None),
-        ),
+        ([sent_voice(Stance.GRANT), sent_voice(Stance.GRANT), sent_voice(Stance.REJECT)], (Stance.GRANT, None)),
         ([sent_voice(Stance.GRANT), sent_voice(Stance.REJECT)], (None, None)),
-        (
-            [partial_grant_voice(300), partial_grant_voice(200), sent_voice(Stance.GRANT)],
-            (Stance.GRANT_IN_PART, 200),
-        ),
+        ([partial_grant_voice(300), partial_grant_voice(200), sent_voice(Stance.GRANT)], (Stance.GRANT_IN_PART, 200)),
     ],
 )
 def test_most_of_those_who_answered_make_the_proposal_with_the_lowest_amount(voices, proposed):
@@ -174,9 +160,7 @@ def test_most_of_those_who_answered_make_the_proposal_with_the_lowest_amount(voi
         (Stance.REFER_BACK, None, "", "text"),
     ],
 )
-def test_rule_part_what_is_missing_or_impossible_is_refused_beside_its_field(
-    stance, ore, text, field
-):
+def test_rule_part_what_is_missing_or_impossible_is_refused_beside_its_field(stance, ore, text, field):
     with pytest.raises(DomainError) as refusal:
         validate_stance(stance, ore, text, 1_000)
 

@@ -20,24 +20,13 @@ ABOUT = extract_involved_parties(VAGEN_VIDARE)
 def test_the_applicant_the_owner_the_financiers_and_the_contacts_are_involved():
     organisation_names = {name for _, name in ABOUT.organisations}
 
-    assert {
-        "Medlefors folkhögskola",
-        "Skellefteå kommun",
-        "Europeiska socialfonden",
-    } <= organisation_names
-    assert [contact.task for contact in ABOUT.contacts] == [
-        "kontaktperson",
-        "behörig firmatecknare",
-        "ekonomi",
-    ]
+    assert {"Medlefors folkhögskola", "Skellefteå kommun", "Europeiska socialfonden"} <= organisation_names
+    assert [contact.task for contact in ABOUT.contacts] == ["kontaktperson", "behörig firmatecknare", "ekonomi"]
 
 
 def test_an_application_without_answers_involves_nobody():
     assert extract_involved_parties({}) == InvolvedParties()
-    assert (
-        extract_involved_parties({"contacts": {"people": [{"role": None}]}}).contacts[0].task
-        == "kontaktperson"
-    )
+    assert extract_involved_parties({"contacts": {"people": [{"role": None}]}}).contacts[0].task == "kontaktperson"
 
 
 @pytest.mark.parametrize(
@@ -53,41 +42,31 @@ def test_rule_k12_a_contact_is_found_by_name_or_address(person):
 
 
 def test_rule_k12_who_works_for_the_applicant_or_a_financier_is_found():
-    assert list_recusal_reasons(
-        SeatHolder("Bo Ek", organisation="Medlefors Folkhögskola"), ABOUT
-    ) == (
+    assert list_recusal_reasons(SeatHolder("Bo Ek", organisation="Medlefors Folkhögskola"), ABOUT) == (
         "arbetar hos Medlefors folkhögskola, som är sökande",
         "arbetar hos Medlefors folkhögskola, som är insatsägare",
     )
-    assert list_recusal_reasons(
-        SeatHolder("Bo Ek", organisation="Skellefteå kommun, socialkontoret"), ABOUT
-    ) == ("arbetar hos Skellefteå kommun, som är medfinansiär",)
+    assert list_recusal_reasons(SeatHolder("Bo Ek", organisation="Skellefteå kommun, socialkontoret"), ABOUT) == (
+        "arbetar hos Skellefteå kommun, som är medfinansiär",
+    )
 
 
 def test_rule_k12_a_shared_mail_domain_points_to_the_applicant():
     recusal_reasons = list_recusal_reasons(SeatHolder("Bo Ek", email="bo@medlefors.example"), ABOUT)
 
-    assert recusal_reasons == (
-        "har e-postadress hos samma organisation som sökandens kontaktpersoner",
-    )
+    assert recusal_reasons == ("har e-postadress hos samma organisation som sökandens kontaktpersoner",)
 
 
 def test_a_mail_provider_that_everybody_uses_says_nothing():
-    about = extract_involved_parties(
-        {"organisation": {"name": "Föreningen", "email": "vi@gmail.com"}}
-    )
+    about = extract_involved_parties({"organisation": {"name": "Föreningen", "email": "vi@gmail.com"}})
 
     assert list_recusal_reasons(SeatHolder("Bo Ek", email="bo@gmail.com"), about) == ()
     assert list_recusal_reasons(SeatHolder("Bo Ek"), about) == ()
 
 
 def test_rule_k13_a_member_that_finances_is_itself_involved():
-    assert list_member_recusal_reasons("Skellefteå kommun", ABOUT) == (
-        "Skellefteå kommun är medfinansiär",
-    )
-    assert list_member_recusal_reasons("Försäkringskassan", ABOUT) == (
-        "Försäkringskassan är medfinansiär",
-    )
+    assert list_member_recusal_reasons("Skellefteå kommun", ABOUT) == ("Skellefteå kommun är medfinansiär",)
+    assert list_member_recusal_reasons("Försäkringskassan", ABOUT) == ("Försäkringskassan är medfinansiär",)
     assert list_member_recusal_reasons("Norsjö kommun", ABOUT) == ()
     assert list_recusal_reasons(SeatHolder("Bo Ek", members=("Skellefteå kommun",)), ABOUT) == (
         "företräder en medlem som berörs: Skellefteå kommun är medfinansiär",

@@ -16,9 +16,7 @@ FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
 
 
 def build_periods_until(last, settled=()):
-    return compute_periods(
-        settled, build_default_reports(FIRST, last), starts_on=FIRST, ends_on=last
-    )
+    return compute_periods(settled, build_default_reports(FIRST, last), starts_on=FIRST, ends_on=last)
 
 
 def list_spans(report_periods):
@@ -42,25 +40,15 @@ def test_half_years_end_in_june_and_december():
 def test_whatever_the_days_each_day_is_reported_once_and_sending_moves_nothing(days, done):
     reports = [PlannedReport(day, day == max(days)) for day in sorted(days)]
     report_periods = compute_periods([], reports, starts_on=FIRST, ends_on=LAST)
-    assert (report_periods[0].starts_on, report_periods[-1].ends_on, report_periods[-1].final) == (
-        FIRST,
-        LAST,
-        True,
-    )
-    assert all(
-        a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1)
-        for a, b in pairwise(report_periods)
-    )
+    assert (report_periods[0].starts_on, report_periods[-1].ends_on, report_periods[-1].final) == (FIRST, LAST, True)
+    assert all(a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1) for a, b in pairwise(report_periods))
     assert list_spans(
         compute_periods(with_state(report_periods[:done]), reports, starts_on=FIRST, ends_on=LAST)
     ) == list_spans(report_periods)
 
 
 def test_what_is_sent_stays_when_the_end_is_moved():
-    first_two_sent, all_sent = (
-        with_state(build_periods_until(LAST)[:2]),
-        with_state(build_periods_until(LAST)),
-    )
+    first_two_sent, all_sent = (with_state(build_periods_until(LAST)[:2]), with_state(build_periods_until(LAST)))
     assert list_spans(build_periods_until(date(2025, 12, 31), first_two_sent))[2:] == [
         ("Lägesrapport 3", "2025-01-01 – 2025-06-30"),
         ("Slutrapport", "2025-07-01 – 2025-12-31"),
@@ -75,9 +63,7 @@ def test_what_is_sent_stays_when_the_end_is_moved():
 
 def test_the_time_of_a_waived_report_goes_to_the_next():
     assert (
-        build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.WAIVED))[
-            1
-        ].span
+        build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.WAIVED))[1].span
         == "2024-03-01 – 2024-12-31"
     )
 
@@ -92,9 +78,7 @@ def test_reports_are_written_in_order_and_late_from_the_day_after():
 
 
 def test_time_from_before_the_upgrade_is_not_asked_for_again():
-    assert list_spans(
-        build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.BEFORE))
-    )[:2] == [
+    assert list_spans(build_periods_until(LAST, with_state(build_periods_until(LAST)[:1], ReportState.BEFORE)))[:2] == [
         ("Tidigare rapporter", "2024-03-01 – 2024-06-30"),
         ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
     ]

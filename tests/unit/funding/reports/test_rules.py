@@ -10,12 +10,7 @@ import pytest
 from app.funding.agreements.domain import GrantedLine
 from app.funding.figures.domain import BreakdownChoice, Listing, merge_with_default_choices
 from app.funding.figures.domain.display import hide_small_groups
-from app.funding.figures.domain.goals import (
-    describe_goals_reached,
-    meets_target,
-    parse_result,
-    recompute_goal,
-)
+from app.funding.figures.domain.goals import describe_goals_reached, meets_target, parse_result, recompute_goal
 from app.funding.reports.domain import SENTENCES, Period
 from app.funding.reports.domain.results import compute_participant_results
 from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
@@ -46,36 +41,26 @@ def women(new=0, work=0, health=0):
 def test_rule_flow_nobody_ends_who_was_not_there():
     earlier = [build_sheet({**women(5, 1), "carried-women": 2, "carried-men": 9}).counts]
     assert list_error_messages(build_sheet(women(1, 7), earlier=earlier)) == []
-    assert list_error_messages(
-        build_sheet({**women(1, 8), "carried-women": 50}, earlier=earlier)
-    ) == ["Kvinnor: 8 har avslutats, men bara 7 har deltagit under perioden."]
+    assert list_error_messages(build_sheet({**women(1, 8), "carried-women": 50}, earlier=earlier)) == [
+        "Kvinnor: 8 har avslutats, men bara 7 har deltagit under perioden."
+    ]
 
 
 def test_rule_flow_a_correction_leaves_enough_for_each_later_report():
     later = [build_sheet(women(0, 5)).counts, build_sheet(women(20)).counts]
     assert list_error_messages(build_sheet(women(5), later=later)) == []
-    assert (
-        "senare rapporter redovisar 2 fler avslutade"
-        in list_error_messages(build_sheet(women(3), later=later))[0]
-    )
+    assert "senare rapporter redovisar 2 fler avslutade" in list_error_messages(build_sheet(women(3), later=later))[0]
 
 
 def test_rule_ends_reasons_add_up_for_each_gender():
-    assert list_error_messages(
-        build_sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})
-    ) == [
-        (
-            "Kvinnor: avslutade är 3, men summan av orsakerna är 2. Det saknas 1. Använd Okänd "
-            "om ni inte vet."
-        ),
+    assert list_error_messages(build_sheet({**women(5, 2), "ended-women": 3, "why-work-men": 1})) == [
+        ("Kvinnor: avslutade är 3, men summan av orsakerna är 2. Det saknas 1. Använd Okänd om ni inte vet."),
         "Män: avslutade är 0, men summan av orsakerna är 1. Det är 1 för många.",
     ]
 
 
 def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
-    choices = merge_with_default_choices(
-        [BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)]
-    )
+    choices = merge_with_default_choices([BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)])
     assert "why-work-men" not in build_sheet(women(1), choices=choices).questions
     assert "why-work-men" in build_sheet(women(1, 1), choices=choices).questions
 
@@ -131,16 +116,10 @@ def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
     assert codes() == ["goal.no_result", "goal.no_verdict"]
     assert codes(result="11 %", verdict="missed") == ["goal.per_cent", "goal.no_comment"]
     assert codes(measure="work", verdict="reached") == ["goal.disagrees"]
-    assert (
-        codes(measure="work", verdict="missed", comment="Längre väg.")
-        == codes(verdict="open")
-        == []
-    )
+    assert codes(measure="work", verdict="missed", comment="Längre väg.") == codes(verdict="open") == []
     assert "goal.no_verdict" in codes(period=replace(SPRING, final=True), verdict="open")
     again = recompute_goal(
-        build_goal_sheet(measure="work", verdict="missed").outcome(key),
-        build_sheet(women(20, 3, 15)).counts,
-        USUAL,
+        build_goal_sheet(measure="work", verdict="missed").outcome(key), build_sheet(women(20, 3, 15)).counts, USUAL
     )
     assert (again.value, again.verdict) == (3, "missed")
     assert build_goal_sheet(measure="participants").result(key).words == "20 deltagare"
@@ -182,9 +161,7 @@ def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
     counts = {1: build_sheet(women(40, 2, 16)).counts, 2: build_sheet(women(40, 10, 10)).counts}
     masked = compute_participant_results(counts, USUAL, least=5)
     assert [line["to_work"] for line in (*masked.lines.values(), masked.whole)] == [None, None, 12]
-    all_but_one = compute_participant_results(
-        {1: build_sheet(women(40, 12, 1)).counts}, USUAL, least=5
-    )
+    all_but_one = compute_participant_results({1: build_sheet(women(40, 12, 1)).counts}, USUAL, least=5)
     assert (all_but_one.whole["ended"], all_but_one.whole["to_work"]) == (13, None)
     assert not all_but_one.reasons
     assert "arbete" not in all_but_one.summary()
@@ -197,11 +174,6 @@ def test_rule_small_a_nought_does_not_tell_how_it_went_for_a_few():
 
 
 def test_rule_small_the_sentences_say_no_more_than_the_table():
-    assert (
-        compute_participant_results({1: build_sheet(women(2)).counts}, USUAL, least=5).summary()
-        == ""
-    )
-    one_man = compute_participant_results(
-        {1: build_sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5
-    )
+    assert compute_participant_results({1: build_sheet(women(2)).counts}, USUAL, least=5).summary() == ""
+    one_man = compute_participant_results({1: build_sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
     assert one_man.summary() == "Rapporterna omfattar 21 deltagare."

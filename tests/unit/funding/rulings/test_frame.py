@@ -23,11 +23,7 @@ def test_rule_frame_room_is_frame_less_decided_and_reserved():
     assert first_year.elsewhere == 0  # what is reserved is for the application itself
     assert (
         first_year.if_here
-        == first_year.frame
-        - first_year.decided
-        - first_year.elsewhere
-        - first_year.on_agenda
-        - first_year.here
+        == first_year.frame - first_year.decided - first_year.elsewhere - first_year.on_agenda - first_year.here
     )
     assert (second_year.room, second_year.if_agenda, second_year.if_here) == (100, 20, -10)
     assert (first_year.warning, second_year.warning, third_year.warning, fourth_year.warning) == (

@@ -25,17 +25,12 @@ from app.funding.rulings.domain import (
 from app.kernel.core.errors import DomainError
 
 WHOLE = (AppliedLine(0, "Medfinansiering", {2017: 10_000_000, 2018: 20_000_000}),)
-TWO = (
-    AppliedLine(1, "Personal", {2017: 8_000_000, 2018: 8_000_000}),
-    AppliedLine(2, "Lokaler", {2017: 2_000_000}),
-)
+TWO = (AppliedLine(1, "Personal", {2017: 8_000_000, 2018: 8_000_000}), AppliedLine(2, "Lokaler", {2017: 2_000_000}))
 MATTER = Matter("Älvby kommun", "Vägen ut", starts_on=date(2017, 4, 1), ends_on=date(2018, 12, 31))
 
 
 def test_without_costs_of_its_own_the_whole_amount_is_one_line():
-    budget = ApplicationBudget(
-        costs=(Cost("staff", amounts={"2017": 5}),), applied={2018: 2, 2017: 1, 2019: 0}
-    )
+    budget = ApplicationBudget(costs=(Cost("staff", amounts={"2017": 5}),), applied={2018: 2, 2017: 1, 2019: 0})
     assert build_applied_lines(budget) == (AppliedLine(0, "Medfinansiering", {2017: 1, 2018: 2}),)
 
 
@@ -63,13 +58,9 @@ def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(SHARED, "Lokal i Älvby", {2017: 2, 2018: 1}),
     )
-    more = ApplicationBudget(
-        costs=(*costs, Cost("travel", amounts={"2018": 1})), applied=budget.applied
-    )
+    more = ApplicationBudget(costs=(*costs, Cost("travel", amounts={"2018": 1})), applied=budget.applied)
     assert build_applied_lines(more)[-1].text == "Del av övriga kostnader"
-    assert build_applied_lines(more, in_one=True) == (
-        AppliedLine(0, "Medfinansiering", {2017: 5, 2018: 1}),
-    )
+    assert build_applied_lines(more, in_one=True) == (AppliedLine(0, "Medfinansiering", {2017: 5, 2018: 1}),)
 
 
 @pytest.mark.parametrize(
@@ -93,11 +84,7 @@ def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
     [
         (Ruling(DecisionKind.GRANT_IN_PART), "grant.nothing", "kind"),
         (Ruling(DecisionKind.GRANT_IN_PART, get_full_amounts(WHOLE)), "grant.not_less", "kind"),
-        (
-            Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 10_000_001}),
-            "grant.above_applied",
-            "ore_2017_0",
-        ),
+        (Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 10_000_001}), "grant.above_applied", "ore_2017_0"),
         (Ruling(DecisionKind.REJECT), "grant.no_reasons", "reasons"),
         (Ruling(DecisionKind.REFER_BACK), "grant.no_refer_to", "refer_to"),
     ],
@@ -216,12 +203,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
             (),
             ["bordlägga ärendet till sammanträdet den 28 april 2017"],
         ),
-        (
-            Ruling(DecisionKind.TABLE),
-            Matter("A", "B"),
-            (),
-            ["bordlägga ärendet till nästa sammanträde"],
-        ),
+        (Ruling(DecisionKind.TABLE), Matter("A", "B"), (), ["bordlägga ärendet till nästa sammanträde"]),
     ],
 )
 def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, expected_clauses):
@@ -286,7 +268,4 @@ def test_a_change_of_content_without_money_is_asked_for_as_a_change():
 def test_conditions_are_still_recognised_as_release_2_worded_them():
     clauses = ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar")
 
-    assert word_as_release_2(clauses) == (
-        "bevilja medel",
-        "som villkor ange att insatsen redovisar",
-    )
+    assert word_as_release_2(clauses) == ("bevilja medel", "som villkor ange att insatsen redovisar")

@@ -13,13 +13,7 @@ import openpyxl
 import pytest
 
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.budget import (
-    ApplicationBudget,
-    Cost,
-    Financing,
-    read_budget,
-    serialize_budget,
-)
+from app.funding.applications.domain.budget import ApplicationBudget, Cost, Financing, read_budget, serialize_budget
 from app.funding.rulings.domain import (
     AppliedLine,
     Ruling,
@@ -65,8 +59,7 @@ def budgets() -> dict[str, ApplicationBudget]:
         name: ApplicationBudget(
             periods=tuple(periods[name]),
             costs=tuple(
-                Cost(category, "", financier, amounts)
-                for (category, financier), amounts in costs[name].items()
+                Cost(category, "", financier, amounts) for (category, financier), amounts in costs[name].items()
             ),
             financing=tuple(financing[name]),
             applied=applied[name],
@@ -116,9 +109,7 @@ def test_what_is_applied_for_follows_the_lines_where_the_association_alone_pays(
     assert sum(get_full_amounts(lines).values()) == budget.total_applied
 
 
-def read_partial_grant_example(
-    name: str,
-) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int], list[bool]]:
+def read_partial_grant_example(name: str) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int], list[bool]]:
     rows = [row for row in sheets()["Delvis bifall"] if row[0] == name]
     years: dict[int, dict[int, int]] = defaultdict(dict)
     for _, year, position, applied, _, _ in rows:
@@ -160,7 +151,5 @@ def test_rule_frame_the_room_is_what_the_workbook_says(row):
 
     frame_year = compute_frame_years(facts, first=year)[0]
 
-    assert [frame_year.room, frame_year.if_agenda, frame_year.if_here] == [
-        ore(amount) for amount in row[8:]
-    ]
+    assert [frame_year.room, frame_year.if_agenda, frame_year.if_here] == [ore(amount) for amount in row[8:]]
     assert bool(frame_year.warning) is (min(ore(amount) for amount in row[8:]) < 0)

@@ -33,8 +33,7 @@ def test_two_meetings_on_one_day_are_distinct_keys():
 
 
 @pytest.mark.parametrize(
-    ("address", "number"),
-    [("2017-02-24", 1), ("2017-02-24-lsg", 1), ("2017-02-24-lsg2", 1), ("2017-02-24-lsg-3", 3)],
+    ("address", "number"), [("2017-02-24", 1), ("2017-02-24-lsg", 1), ("2017-02-24-lsg2", 1), ("2017-02-24-lsg-3", 3)]
 )
 def test_only_the_later_ones_have_a_number(address, number):
     occasion = MeetingDate.from_slug(address)

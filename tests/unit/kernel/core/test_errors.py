@@ -15,11 +15,7 @@ def test_error_code_is_formatted_with_its_details(monkeypatch):
 
 
 def test_reasons_are_looked_up_in_turn(monkeypatch):
-    messages = {
-        "transition.blocked": "Nej: {reasons}",
-        "a.b": "Det saknas en dag.",
-        "c.d": "Och tid.",
-    }
+    messages = {"transition.blocked": "Nej: {reasons}", "a.b": "Det saknas en dag.", "c.d": "Och tid."}
     monkeypatch.setattr(errors, "_sentences", messages)
     error = DomainError("transition.blocked", reasons=["a.b", "c.d"])
 
@@ -30,9 +26,7 @@ def test_reasons_are_looked_up_in_turn(monkeypatch):
 def test_error_without_reasons_gives_one_message():
     errors.register_messages(money.SENTENCES)
 
-    assert errors.format_reasons(DomainError("money.unreadable")) == [
-        money.SENTENCES["money.unreadable"]
-    ]
+    assert errors.format_reasons(DomainError("money.unreadable")) == [money.SENTENCES["money.unreadable"]]
 
 
 def test_code_cannot_be_registered_with_two_messages():

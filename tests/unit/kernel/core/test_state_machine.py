@@ -55,8 +55,7 @@ def test_all_blocking_reasons_are_reported_together():
 
 
 @pytest.mark.parametrize(
-    ("state", "event"),
-    [(State.SENT, Event.SEND), (State.SENT, Event.RECALL), (State.DRAFT, Event.RECALL)],
+    ("state", "event"), [(State.SENT, Event.SEND), (State.SENT, Event.RECALL), (State.DRAFT, Event.RECALL)]
 )
 def test_what_is_not_in_the_table_is_refused(state, event):
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
@@ -74,6 +73,4 @@ def test_two_transitions_from_the_same_state_on_the_same_event_are_a_mistake():
 
 
 def test_machine_renders_as_mermaid():
-    assert MACHINE.to_mermaid() == (
-        "stateDiagram-v2\n    [*] --> draft\n    draft --> sent: send\n"
-    )
+    assert MACHINE.to_mermaid() == ("stateDiagram-v2\n    [*] --> draft\n    draft --> sent: send\n")

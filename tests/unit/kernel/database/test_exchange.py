@@ -117,12 +117,9 @@ NEWER = replace(
 
 
 @pytest.mark.parametrize(
-    ("remark", "version", "expected_fields"),
-    [("ingen", 1, {}), ("", 2, {"remark": ""}), ("Läs", 2, {"remark": "Läs"})],
+    ("remark", "version", "expected_fields"), [("ingen", 1, {}), ("", 2, {"remark": ""}), ("Läs", 2, {"remark": "Läs"})]
 )
-def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(
-    session, remark, version, expected_fields
-):
+def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(session, remark, version, expected_fields):
     row = save_row(session, Letter(subject="Hej", remark=remark))
 
     content = export_file(session, NEWER, row)
@@ -130,9 +127,7 @@ def test_a_later_column_is_left_out_only_where_its_absence_means_the_same(
     document = json.loads(content)
     assert document["version"] == version
     assert document["letter"] == {"subject": "Hej", "secret": ""} | expected_fields
-    assert (
-        Importer(session, None, NEWER, parse_file(session, NEWER, content)).run().remark == remark
-    )
+    assert Importer(session, None, NEWER, parse_file(session, NEWER, content)).run().remark == remark
 
 
 def test_a_list_within_a_row_may_come_later_too(session):

@@ -53,9 +53,7 @@ def test_put_syncs_file_and_folders_before_returning(tmp_path, monkeypatch):
 
     shard_folder = tmp_path / "files" / sha256[:2]
     assert flushed[-2:] == [shard_folder, tmp_path / "files"]
-    assert [path.parent for path in flushed].count(
-        shard_folder
-    ) == 1  # the file, before it got its name
+    assert [path.parent for path in flushed].count(shard_folder) == 1  # the file, before it got its name
     assert tmp_path in flushed
 
 
@@ -93,9 +91,7 @@ def test_a_process_killed_while_writing_leaves_no_half_file(tmp_path):
         "storage = DiskStorage(Path(sys.argv[1])); print('started', flush=True)\n"
         "for number in range(10**6): storage.put(str(number).encode() * 100_000)\n"
     )
-    writing = subprocess.Popen(
-        [sys.executable, "-c", program, str(tmp_path)], stdout=subprocess.PIPE
-    )
+    writing = subprocess.Popen([sys.executable, "-c", program, str(tmp_path)], stdout=subprocess.PIPE)
     assert writing.stdout is not None
     writing.stdout.readline()
     while len(list(tmp_path.rglob("?" * 64))) < 5:

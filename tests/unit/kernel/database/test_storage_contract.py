@@ -17,9 +17,7 @@ from tests.support import s3
 on_s3 = pytest.mark.s3
 
 
-@pytest.fixture(
-    params=["disk", pytest.param("bucket", marks=on_s3), pytest.param("versioned", marks=on_s3)]
-)
+@pytest.fixture(params=["disk", pytest.param("bucket", marks=on_s3), pytest.param("versioned", marks=on_s3)])
 def storage(request, tmp_path):
     if request.param == "disk":
         return DiskStorage(tmp_path / "files")

@@ -29,9 +29,7 @@ from app.kernel.database.storage import DiskProblem
     ],
 )
 def test_errno_maps_to_a_disk_problem(error_number, expected_problem):
-    assert (
-        storage.diagnose_error(OSError(error_number, os.strerror(error_number))) is expected_problem
-    )
+    assert storage.diagnose_error(OSError(error_number, os.strerror(error_number))) is expected_problem
 
 
 def test_full_disk_is_diagnosed_through_the_exception_chain():
@@ -71,9 +69,7 @@ def test_unopenable_database_is_diagnosed_from_its_path(tmp_path):
 
 
 def test_a_locked_database_is_no_matter_of_the_disk(tmp_path):
-    first, second = (
-        sqlite3.connect(tmp_path / "x.sqlite3", isolation_level=None, timeout=0) for _ in "12"
-    )
+    first, second = (sqlite3.connect(tmp_path / "x.sqlite3", isolation_level=None, timeout=0) for _ in "12")
     first.execute("BEGIN IMMEDIATE")
     with pytest.raises(sqlite3.OperationalError) as caught:
         second.execute("BEGIN IMMEDIATE")

@@ -30,9 +30,7 @@ def render_page(source: str, **values: object) -> str:
         ("{% macro notice(text) %}own{% endmacro %}{{ notice(1) }}", {}, "own"),
     ],
 )
-def test_only_what_is_called_and_not_the_templates_own_is_a_component(
-    source, values, expected_html
-):
+def test_only_what_is_called_and_not_the_templates_own_is_a_component(source, values, expected_html):
     assert render_page(source, **values) == expected_html
 
 

@@ -61,14 +61,7 @@ def get_only_error(form: Letter, name: str) -> str:
 
 
 def test_good_values_are_read():
-    form = submit_form(
-        at="9.05",
-        amount="1 250,50",
-        copies="7",
-        version="3",
-        body=" rad\r\nrad ",
-        reply_to="a@b.se",
-    )
+    form = submit_form(at="9.05", amount="1 250,50", copies="7", version="3", body=" rad\r\nrad ", reply_to="a@b.se")
 
     assert form.errors == {}
     assert (form.on.data, form.at.data) == (date(2017, 2, 24), time(9, 5))
@@ -84,11 +77,7 @@ def test_service_kwargs_have_defaults_for_unsent_text_and_version():
     service_kwargs = Letter.with_fields({"more": TextField("Mer")}, MultiDict(GOOD)).service_kwargs
 
     assert (service_kwargs["on"], service_kwargs["amount"]) == (date(2017, 2, 24), None)
-    assert (service_kwargs["heading"], service_kwargs["more"], service_kwargs["version"]) == (
-        "Kallelse",
-        "",
-        0,
-    )
+    assert (service_kwargs["heading"], service_kwargs["more"], service_kwargs["version"]) == ("Kallelse", "", 0)
 
 
 def test_a_date_that_does_not_exist_is_refused_and_shown_again():
@@ -151,9 +140,7 @@ def test_a_break_within_a_paragraph_of_word_is_a_line_break_or_a_space():
 
 
 def test_a_text_over_its_limit_is_refused_with_the_limit():
-    assert get_only_error(submit_form(heading="x" * 21), "heading") == (
-        "Texten är för lång. Skriv högst 20 tecken."
-    )
+    assert get_only_error(submit_form(heading="x" * 21), "heading") == ("Texten är för lång. Skriv högst 20 tecken.")
 
 
 @pytest.mark.parametrize("text", ["", "abc", "-1"])
@@ -196,13 +183,10 @@ def test_errors_of_nested_forms_reach_the_summary():
 
 def test_the_stored_value_is_shown_when_nothing_was_typed():
     form = Letter(
-        formdata=None,
-        data={"on": date(2017, 2, 24), "at": time(9), "amount": 125_050, "copies": 0, "version": 4},
+        formdata=None, data={"on": date(2017, 2, 24), "at": time(9), "amount": 125_050, "copies": 0, "version": 4}
     )
 
-    displayed_values = {
-        name: form[name]._value() for name in ("on", "at", "amount", "copies", "version")
-    }
+    displayed_values = {name: form[name]._value() for name in ("on", "at", "amount", "copies", "version")}
 
     assert displayed_values == {
         "on": "2017-02-24", "at": "09.00", "amount": "1\u00a0250,50", "copies": "0", "version": "4",

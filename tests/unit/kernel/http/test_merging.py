@@ -7,12 +7,7 @@ from flask import Flask
 from werkzeug.datastructures import MultiDict
 from wtforms import FieldList, Form, FormField, HiddenField
 
-from app.kernel.http.forms import (
-    InlineConflictForm,
-    MultiCheckboxField,
-    TextField,
-    WholeNumberField,
-)
+from app.kernel.http.forms import InlineConflictForm, MultiCheckboxField, TextField, WholeNumberField
 
 
 class Plan(InlineConflictForm):
@@ -29,14 +24,10 @@ def context():
         yield
 
 
-def submit_form(
-    version: str, stored: dict, rows: str = "", people: str = "", form_class=Plan
-) -> Plan:
+def submit_form(version: str, stored: dict, rows: str = "", people: str = "", form_class=Plan) -> Plan:
     posted = [(f"rows-{index}", row) for index, row in enumerate(rows)]
     posted += [("version", version), *(("people", person) for person in people)]
-    form = form_class(
-        MultiDict(posted), data={name: list(letters) for name, letters in stored.items()}
-    )
+    form = form_class(MultiDict(posted), data={name: list(letters) for name, letters in stored.items()})
     form.validate()
     return form
 
@@ -95,9 +86,7 @@ def test_a_field_that_has_come_since_keeps_what_is_stored():
     class Longer(Plan):
         more = MultiCheckboxField("Fler", choices={"d": "D"})
 
-    form = submit_form(
-        get_version_token(rows="a"), {"rows": "a", "more": "d"}, "b", form_class=Longer
-    )
+    form = submit_form(get_version_token(rows="a"), {"rows": "a", "more": "d"}, "b", form_class=Longer)
     assert (form.rows.data, form.more.data) == (["b"], ["d"])
 
 

@@ -30,8 +30,7 @@ def test_swedish_dates_and_times(write, value, text):
 
 
 @pytest.mark.parametrize(
-    "write",
-    [ui.full_date, ui.long_date, ui.short_date, ui.iso_date, ui.clock_time, ui.date_and_time],
+    "write", [ui.full_date, ui.long_date, ui.short_date, ui.iso_date, ui.clock_time, ui.date_and_time]
 )
 def test_what_is_not_known_is_a_dash(write):
     assert write(None) == "—"

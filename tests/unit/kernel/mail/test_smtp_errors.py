@@ -9,9 +9,7 @@ SENDER, HOST = "klubba@forbundet.example", "post.example"
 EXCEPTION = "STOREDRV.Submission.Exception:"
 
 
-@pytest.mark.parametrize(
-    "classify", [smtp_errors.classify_sender_reply, smtp_errors.classify_data_reply]
-)
+@pytest.mark.parametrize("classify", [smtp_errors.classify_sender_reply, smtp_errors.classify_data_reply])
 @pytest.mark.parametrize(
     ("code", "text", "remedy"),
     [

@@ -88,10 +88,7 @@ def test_cleaning_twice_changes_nothing(text):
         ("o\tbevilja A\v\uf0b7\tavslå B", ("bevilja A", "avslå B")),
         ("bevilja A\navslå B", ("bevilja A", "avslå B")),
         ("att bevilja A högst\n100 000 kr\natt avslå B", ("bevilja A högst 100 000 kr", "avslå B")),
-        (
-            "att fördela:\n- 100 kr till A\n- 50 kr till B",
-            ("fördela:\n- 100 kr till A\n- 50 kr till B",),
-        ),
+        ("att fördela:\n- 100 kr till A\n- 50 kr till B", ("fördela:\n- 100 kr till A\n- 50 kr till B",)),
         ("bordlägga frågan om\nlokaler", ("bordlägga frågan om lokaler",)),
         ("att begära att A svarar", ("begära att A svarar",)),
         ("attestera fakturan", ("attestera fakturan",)),

@@ -42,9 +42,7 @@ def get_load_error(source) -> str:
         (b"", b"[", "filen innehåller för mycket text."),
     ],
 )
-def test_what_is_too_large_is_refused_before_all_of_it_is_read(
-    monkeypatch, start, more, expected_error
-):
+def test_what_is_too_large_is_refused_before_all_of_it_is_read(monkeypatch, start, more, expected_error):
     monkeypatch.setattr(json_files, "MAX_BYTES", 3_000_000)
     monkeypatch.setattr(json_files, "MAX_TEXT_LENGTH", 1_000_000)
     monkeypatch.setattr(json_files, "MAX_VALUES", 10_000)
@@ -58,9 +56,7 @@ def test_the_contents_of_files_are_no_text(monkeypatch):
     document = {"documents": [{"content": "QUJD" * 200, "title": "x"} for _ in range(3)]}
 
     assert load(json.dumps(document).encode()) == document
-    assert "för mycket text" in get_load_error(
-        json.dumps(document | {"more": "QUJD" * 60}).encode()
-    )
+    assert "för mycket text" in get_load_error(json.dumps(document | {"more": "QUJD" * 60}).encode())
 
 
 def test_nesting_depth_is_limited_everywhere():

@@ -25,9 +25,7 @@ def test_signs_are_printed(typed):
     assert printed == ["".join(line.split()) for line in typed.split("\n")]
 
 
-@pytest.mark.parametrize(
-    "typed", ["- 2 coacher\n- En lokal", "* Ett\n* Två", "**Fet** och *kursiv*", "2*12*40 000"]
-)
+@pytest.mark.parametrize("typed", ["- 2 coacher\n- En lokal", "* Ett\n* Två", "**Fet** och *kursiv*", "2*12*40 000"])
 def test_lists_and_emphasis_are_left_alone(typed):
     assert protect_signs(typed) == typed
 

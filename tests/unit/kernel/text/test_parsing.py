@@ -84,16 +84,14 @@ def test_an_amount_with_two_meanings_or_none_is_asked_about(text, why):
 
 
 @pytest.mark.parametrize(
-    "text",
-    ["12 500 €", "€12\u00a0500", "EUR 12.500", "12 500,00 euro", "12 500", "12,5 tusen euro"],
+    "text", ["12 500 €", "€12\u00a0500", "EUR 12.500", "12 500,00 euro", "12 500", "12,5 tusen euro"]
 )
 def test_an_amount_in_euro_is_read_with_its_sign(text):
     assert parsing.parse_euro(text) == 12_500
 
 
 @pytest.mark.parametrize(
-    ("text", "why"),
-    [("12 500 kr", "angivet i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")],
+    ("text", "why"), [("12 500 kr", "angivet i kronor"), ("12 500,50 €", "hela euro"), ("12,500", "med siffror")]
 )
 def test_other_currency_and_euro_cents_are_rejected(text, why):
     assert why in get_parse_error(parsing.parse_euro, text)
@@ -160,14 +158,11 @@ def test_impossible_date_is_rejected_with_the_reason(text, why):
 
 
 @pytest.mark.parametrize(
-    ("text", "suggestion"),
-    [("fre 8 jan kl 13", "8 jan 2027"), ("1/12", "1/12 2026"), ("3 juli", "3 juli 2026")],
+    ("text", "suggestion"), [("fre 8 jan kl 13", "8 jan 2027"), ("1/12", "1/12 2026"), ("3 juli", "3 juli 2026")]
 )
 def test_date_without_year_gets_a_parsable_suggestion(monkeypatch, text, suggestion):
     monkeypatch.setattr(parsing, "today", lambda: date(2026, 12, 23))
-    assert (
-        get_parse_error(parsing.parse_date, text) == f"Skriv året också, till exempel {suggestion}."
-    )
+    assert get_parse_error(parsing.parse_date, text) == f"Skriv året också, till exempel {suggestion}."
     assert parsing.parse_date(suggestion)
 
 
@@ -198,8 +193,7 @@ def test_a_day_in_iso_is_that_day(day):
 
 
 @pytest.mark.parametrize(
-    "text",
-    ["09.00", "9.00", "9", "kl. 9", "kl 09.00", "900", "0900", "9 00", "09:00:00", "09.00.00"],
+    "text", ["09.00", "9.00", "9", "kl. 9", "kl 09.00", "900", "0900", "9 00", "09:00:00", "09.00.00"]
 )
 def test_times_of_day_are_parsed(text):
     assert parsing.parse_time(text) == time(9)
@@ -210,8 +204,7 @@ def test_the_end_of_a_day_is_midnight():
 
 
 @pytest.mark.parametrize(
-    ("text", "why"),
-    [("9-15", "två klockslag"), ("25", "timme och minut"), ("9.5", "timme och minut")],
+    ("text", "why"), [("9-15", "två klockslag"), ("25", "timme och minut"), ("9.5", "timme och minut")]
 )
 def test_invalid_time_is_rejected(text, why):
     assert why in get_parse_error(parsing.parse_time, text)
@@ -237,8 +230,7 @@ def test_whole_numbers_are_read_with_their_unit(text, number):
 
 
 @pytest.mark.parametrize(
-    "text",
-    ["sju", "7 eller 8", "16\u201324", "7,5", "1,000", "2 tusen", "3 och en halv", "1000000000"],
+    "text", ["sju", "7 eller 8", "16\u201324", "7,5", "1,000", "2 tusen", "3 och en halv", "1000000000"]
 )
 def test_invalid_integer_is_rejected(text):
     assert get_parse_error(parsing.parse_integer, text)

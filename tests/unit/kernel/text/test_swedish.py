@@ -9,9 +9,7 @@ import pytest
 from app.kernel.text import swedish
 
 
-@pytest.mark.parametrize(
-    ("words", "expected"), [("", ""), ("A", "A"), ("AB", "A och B"), ("ABC", "A, B och C")]
-)
+@pytest.mark.parametrize(("words", "expected"), [("", ""), ("A", "A"), ("AB", "A och B"), ("ABC", "A, B och C")])
 def test_the_last_of_a_list_comes_after_och(words, expected):
     assert swedish.join_words(iter(words)) == expected
 
@@ -24,6 +22,4 @@ def test_only_one_is_written_as_a_word():
 
 def test_days_and_moments_are_swedish():
     assert swedish.format_day(date(2017, 5, 1)) == "1 maj 2017"
-    assert (
-        swedish.format_datetime(datetime(2017, 6, 30, 22, 5, tzinfo=UTC)) == "2017-07-01 kl. 00.05"
-    )
+    assert swedish.format_datetime(datetime(2017, 6, 30, 22, 5, tzinfo=UTC)) == "2017-07-01 kl. 00.05"

@@ -61,9 +61,7 @@ def test_every_cell_of_a_balance_list_is_used_or_listed():
             if cells.chance.random() < 0.3:
                 book.add_worksheet("Övrigt").write_row(0, 0, [cells.word(), cells.amount()])
 
-        assert cells.list_missing(documents.parse_books_file(excel_file(table, add_sheet))) == [], (
-            table
-        )
+        assert cells.list_missing(documents.parse_books_file(excel_file(table, add_sheet))) == [], table
 
 
 def test_every_cell_of_a_pasted_budget_is_used_or_listed():

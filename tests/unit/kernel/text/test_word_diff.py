@@ -35,10 +35,7 @@ def test_what_was_empty_is_new_as_a_whole(before, after, left, right):
 
 def test_very_long_texts_are_shown_whole():
     before, after = "a " * 3_000, "b " * 3_000
-    assert diff_words(before, after) == (
-        (TextPiece(before, changed=True),),
-        (TextPiece(after, changed=True),),
-    )
+    assert diff_words(before, after) == ((TextPiece(before, changed=True),), (TextPiece(after, changed=True),))
 
 
 @given(st.text(max_size=60), st.text(max_size=60))

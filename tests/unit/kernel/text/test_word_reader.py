@@ -30,9 +30,7 @@ def test_a_run_can_be_shown_in_a_paragraph_whose_style_hides():
     style = '<w:pPr><w:pStyle w:val="Help"/></w:pPr>'
     visible_run = run("syns", '<w:vanish w:val="0"/>')
 
-    paragraphs = read_paragraphs(
-        paragraph(style, run("dold")), paragraph(style, run("dold"), visible_run)
-    )
+    paragraphs = read_paragraphs(paragraph(style, run("dold")), paragraph(style, run("dold"), visible_run))
 
     assert [p.text for p in paragraphs] == ["syns"]
 

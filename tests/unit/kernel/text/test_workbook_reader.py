@@ -17,9 +17,7 @@ ROWS = [["Konto", "Saldo"], ["1930", "5"], ["2067", "-5"]]
 @pytest.mark.parametrize("merged", ["A2:A1048576", "A2:A3"])
 def test_a_merged_range_is_clipped_to_the_filled_rows(merged):
     ranges = f'<mergeCell ref="{merged}"/><mergeCell ref="C1:XFD1048576"/>'
-    content = replace_in_sheet(
-        excel_file(ROWS), "</sheetData>", f"</sheetData><mergeCells>{ranges}</mergeCells>"
-    )
+    content = replace_in_sheet(excel_file(ROWS), "</sheetData>", f"</sheetData><mergeCells>{ranges}</mergeCells>")
     read_sheets(excel_file(ROWS))  # the imports are not to be measured
 
     tracemalloc.start()

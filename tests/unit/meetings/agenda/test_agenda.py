@@ -46,11 +46,7 @@ def test_the_usual_fixed_items_get_their_usual_kinds_and_proposals():
     assert [(i.heading, i.kind, i.clauses) for i in items] == [
         ("Sammanträdet öppnas", ItemKind.INFORMATION, ()),
         ("Godkännande av dagordning", ItemKind.DECISION, ("godkänna dagordningen",)),
-        (
-            "Föregående protokoll",
-            ItemKind.DECISION,
-            ("lägga protokollet från den 18 november 2016 till handlingarna",),
-        ),
+        ("Föregående protokoll", ItemKind.DECISION, ("lägga protokollet från den 18 november 2016 till handlingarna",)),
         (
             "Val av justerare",
             ItemKind.ELECTION,
@@ -68,9 +64,7 @@ def test_an_own_fixed_item_is_for_decision():
 
 
 def test_the_first_meeting_names_no_day_for_earlier_minutes():
-    assert default_proposal(StandingPart.PREVIOUS_MINUTES, "") == (
-        "lägga föregående protokoll till handlingarna",
-    )
+    assert default_proposal(StandingPart.PREVIOUS_MINUTES, "") == ("lägga föregående protokoll till handlingarna",)
 
 
 @pytest.mark.parametrize(
@@ -120,26 +114,17 @@ def test_a_new_item_goes_before_a_single_fixed_one():
 
 
 @pytest.mark.parametrize(
-    ("step", "order"),
-    [(-1, (2, 1, 3)), (1, (1, 3, 2)), (-9, (2, 1, 3)), (9, (1, 3, 2)), (0, (1, 2, 3))],
+    ("step", "order"), [(-1, (2, 1, 3)), (1, (1, 3, 2)), (-9, (2, 1, 3)), (9, (1, 3, 2)), (0, (1, 2, 3))]
 )
 def test_an_item_moves_as_far_as_it_goes(step, order):
     assert move_in_order([1, 2, 3], 2, step) == order
 
 
 def test_an_election_says_what_how_many_and_for_what_term():
-    assert (
-        describe_election(ItemDetails(None, "revisorer", 2, "för 2018"))
-        == "Väljs: två revisorer, för 2018"
-    )
+    assert describe_election(ItemDetails(None, "revisorer", 2, "för 2018")) == "Väljs: två revisorer, för 2018"
     assert describe_election(ItemDetails(None, "delegater", 15, "")) == "Väljs: 15 delegater"
-    assert (
-        describe_election(ItemDetails(None, "ombud till NNS", 1, "")) == "Väljs: ett ombud till NNS"
-    )
-    assert (
-        describe_election(ItemDetails(None, "ordförande", None, "för 2018"))
-        == "Väljs: ordförande, för 2018"
-    )
+    assert describe_election(ItemDetails(None, "ombud till NNS", 1, "")) == "Väljs: ett ombud till NNS"
+    assert describe_election(ItemDetails(None, "ordförande", None, "för 2018")) == "Väljs: ordförande, för 2018"
     assert describe_election(ItemDetails(None, "", 2, "för 2018")) == ""
 
 

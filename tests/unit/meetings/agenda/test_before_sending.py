@@ -26,9 +26,7 @@ def build_facts(**values):
 
 
 def list_warnings(**values):
-    return [
-        (lack.text, lack.place, lack.kind) for lack in check_before_sending(build_facts(**values))
-    ]
+    return [(lack.text, lack.place, lack.kind) for lack in check_before_sending(build_facts(**values))]
 
 
 def test_a_whole_summons_in_time_lacks_nothing():
@@ -39,11 +37,7 @@ def test_a_whole_summons_in_time_lacks_nothing():
 def test_rule_sum_late_summons_warning_links_to_the_send_button():
     assert list_warnings(today=date(2017, 2, 17)) == []
     (late,) = list_warnings(today=date(2017, 2, 18))
-    assert late == (
-        "Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå",
-        "send",
-        "late",
-    )
+    assert late == ("Kallelsen skulle ha skickats senast 2017-02-17. Den kan skickas ändå", "send", "late")
 
 
 def test_place_and_hour_must_be_filled_in():
@@ -57,11 +51,7 @@ def test_place_and_hour_must_be_filled_in():
 def test_an_annex_that_is_named_but_not_there_is_pointed_out(text):
     (lack,) = list_warnings(items=[ItemFacts(7, "5 a", text=text)])
 
-    assert lack == (
-        "Ärende 5 a nämner en bilaga, men ingen fil är tillagd",
-        "annexes:7",
-        "warning",
-    )
+    assert lack == ("Ärende 5 a nämner en bilaga, men ingen fil är tillagd", "annexes:7", "warning")
 
 
 def test_everybody_without_an_address_is_named():
@@ -73,9 +63,7 @@ def test_everybody_without_an_address_is_named():
 def test_blocking_problems_are_listed_first():
     lacking = ItemFacts(1, "1", has_proposal=False)
 
-    kinds = [
-        kind for *_, kind in list_warnings(items=[lacking], regulars=0, today=date(2017, 2, 20))
-    ]
+    kinds = [kind for *_, kind in list_warnings(items=[lacking], regulars=0, today=date(2017, 2, 20))]
 
     assert kinds == ["missing", "late", "warning"]
 
@@ -93,14 +81,7 @@ def test_items_are_marked_relative_to_the_summons_last_read():
 
     news = mark_changes_since_read(old, now)
 
-    assert [item["andrad"] for item in news["arenden"]] == [
-        "",
-        "Ändrat sedan du läste",
-        "Nytt sedan du läste",
-    ]
-    assert describe_changes(old, now) == [
-        "Ärende 2, B2: rubriken är ändrad.",
-        "Ärende 3, C, är nytt.",
-    ]
+    assert [item["andrad"] for item in news["arenden"]] == ["", "Ändrat sedan du läste", "Nytt sedan du läste"]
+    assert describe_changes(old, now) == ["Ärende 2, B2: rubriken är ändrad.", "Ärende 3, C, är nytt."]
     assert news["rubrik"] == "Kallelse"
     assert now["arenden"][0]["andrad"] == "Ändrat"

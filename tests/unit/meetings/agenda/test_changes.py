@@ -48,9 +48,7 @@ def test_a_changed_item_says_what_is_changed(new):
     new["arenden"][1] |= {"att": ["avslå"], "bilagor": [{"nr": "1"}]}
 
     assert mark_changes(OLD, new) == {2: "Ändrat"}
-    assert describe_changes(OLD, new) == [
-        "Ärende 2, Ansökan: förslaget till beslut och bilagorna är ändrade."
-    ]
+    assert describe_changes(OLD, new) == ["Ärende 2, Ansökan: förslaget till beslut och bilagorna är ändrade."]
 
 
 @pytest.mark.parametrize(
@@ -90,10 +88,7 @@ def test_new_time_and_place_are_reported_with_the_old_ones(new):
     new["tid"] |= {"klockslag": "kl. 10.00–12.00", "detaljer": "Lunch"}
 
     assert describe_changes(OLD, new) == [
-        (
-            "Sammanträdet är flyttat till måndag den 27 februari 2017 "
-            "(tidigare fredag den 24 februari 2017)."
-        ),
+        ("Sammanträdet är flyttat till måndag den 27 februari 2017 (tidigare fredag den 24 februari 2017)."),
         "Ny tid: kl. 10.00–12.00 (tidigare kl. 09.00–15.00).",
         "Ny plats: Norsjö (tidigare Kansliet).",
         "Detaljerna om sammanträdet är ändrade.",

@@ -15,10 +15,7 @@ from app.meetings.agenda.domain.headings import split_headings
         ("•\tBudget\n· Lokal", ("Budget", "Lokal")),
         ("1\tBudget\n2\tny lokal", ("Budget", "ny lokal")),
         ("§ 9 Budget\n§ 10 Lokal\n§ 14 Val", ("Budget", "Lokal", "Val")),
-        (
-            "Ekonomi\n5. Budget\n5.1 Ram\n6) 2027 års plan",
-            ("Ekonomi", "Budget", "Ram", "2027 års plan"),
-        ),
+        ("Ekonomi\n5. Budget\n5.1 Ram\n6) 2027 års plan", ("Ekonomi", "Budget", "Ram", "2027 års plan")),
     ],
 )
 def test_each_line_is_a_heading_without_its_list_mark(text, headings):

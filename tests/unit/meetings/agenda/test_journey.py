@@ -7,34 +7,15 @@ from datetime import date, time
 import pytest
 
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
-from app.meetings.agenda.domain.journey import (
-    AgendaFacts,
-    ItemFacts,
-    build_steps,
-    check_before_meeting,
-    next_step,
-)
+from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, build_steps, check_before_meeting, next_step
 
 S, E = MeetingState, MeetingEvent
-LABELS = [
-    "Planerat",
-    "Dagordning",
-    "Kallelse",
-    "Sammanträde",
-    "Protokoll",
-    "Justering",
-    "Anslag",
-    "Klart",
-]
+LABELS = ["Planerat", "Dagordning", "Kallelse", "Sammanträde", "Protokoll", "Justering", "Anslag", "Klart"]
 
 
 def steps_of(state, taken=None, days=7):
     return build_steps(
-        state,
-        planned_on=date(2016, 12, 12),
-        held_on=date(2017, 2, 24),
-        summons_days=days,
-        event_days=taken or {},
+        state, planned_on=date(2016, 12, 12), held_on=date(2017, 2, 24), summons_days=days, event_days=taken or {}
     )
 
 
@@ -116,9 +97,7 @@ def test_an_unlocked_freezing_shows_no_day_for_the_minutes():
 
 
 def test_a_cancelled_meeting_keeps_what_was_done_and_skips_the_rest():
-    meeting_steps = steps_of(
-        S.CANCELLED, {E.BEGIN_AGENDA: date(2017, 2, 1), E.CANCEL: date(2017, 2, 9)}
-    )
+    meeting_steps = steps_of(S.CANCELLED, {E.BEGIN_AGENDA: date(2017, 2, 1), E.CANCEL: date(2017, 2, 9)})
 
     assert [step.state for step in meeting_steps] == ["done", "done"] + ["skipped"] * 6
     assert not any(step.at_latest for step in meeting_steps)
@@ -162,21 +141,14 @@ def test_nothing_is_missing_in_a_whole_agenda_in_time():
 
 
 def test_a_decision_item_without_proposal_is_only_a_warning():
-    (lack,) = check_before_meeting(
-        build_facts(items=[build_item(9), build_item(10, has_proposal=False)])
-    )
+    (lack,) = check_before_meeting(build_facts(items=[build_item(9), build_item(10, has_proposal=False)]))
 
     assert lack.text == "Ärende 10 har inget förslag till beslut"
     assert (lack.place, lack.kind) == ("item:10", "warning")
 
 
 def test_information_needs_no_proposal():
-    assert (
-        check_before_meeting(
-            build_facts(items=[build_item(1, kind=ItemKind.INFORMATION, has_proposal=False)])
-        )
-        == ()
-    )
+    assert check_before_meeting(build_facts(items=[build_item(1, kind=ItemKind.INFORMATION, has_proposal=False)])) == ()
 
 
 def test_empty_agenda_and_no_members_are_blocking():

@@ -4,11 +4,7 @@ from __future__ import annotations
 
 from datetime import time
 
-from app.meetings.agenda.domain.agenda import (
-    compute_item_labels,
-    compute_overrun_minutes,
-    format_starting_times,
-)
+from app.meetings.agenda.domain.agenda import compute_item_labels, compute_overrun_minutes, format_starting_times
 
 NOT_SUBORDINATE = [False] * 9
 
@@ -20,12 +16,7 @@ def test_items_added_after_the_summons_are_lettered_and_sent_numbers_are_kept():
 
 
 def test_a_new_item_never_takes_a_letter_that_was_sent():
-    assert compute_item_labels(NOT_SUBORDINATE[:4], ["4", "", "4 a", ""]) == (
-        "4",
-        "4 b",
-        "4 a",
-        "4 c",
-    )
+    assert compute_item_labels(NOT_SUBORDINATE[:4], ["4", "", "4 a", ""]) == ("4", "4 b", "4 a", "4 c")
 
 
 def test_a_new_item_before_all_others_is_lettered_under_the_first_sent_one():

@@ -32,13 +32,7 @@ def regular(number, member=None, answer=None):
 
 def substitute(number, member=None, answer=None, serves_for=None):
     return SummonedPerson(
-        number,
-        regular=False,
-        substitute=True,
-        member_id=member,
-        order=number,
-        answer=answer,
-        serves_for=serves_for,
+        number, regular=False, substitute=True, member_id=member, order=number, answer=answer, serves_for=serves_for
     )
 
 
@@ -75,21 +69,12 @@ class TestWhoIsNext:
 
 class TestShift:
     def test_nobody_is_asked_while_nobody_is_away(self):
-        assert (
-            compute_substitute_changes([regular(1, 7, YES), regular(2), substitute(11, 7)])
-            == SubstituteChanges()
-        )
+        assert compute_substitute_changes([regular(1, 7, YES), regular(2), substitute(11, 7)]) == SubstituteChanges()
 
     def test_rule_sub_a_substitutes_no_passes_the_question_on(self):
-        people = [
-            regular(1, 7, NO),
-            substitute(11, 7, answer=NO, serves_for=1),
-            substitute(12, 8),
-        ]
+        people = [regular(1, 7, NO), substitute(11, 7, answer=NO, serves_for=1), substitute(12, 8)]
 
-        assert compute_substitute_changes(people) == SubstituteChanges(
-            called_in=((12, 1),), released=((11, 1),)
-        )
+        assert compute_substitute_changes(people) == SubstituteChanges(called_in=((12, 1),), released=((11, 1),))
 
     def test_a_regular_who_comes_after_all_releases_the_substitute(self):
         people = [regular(1, 7, YES), substitute(11, 7, answer=YES, serves_for=1)]
@@ -99,9 +84,7 @@ class TestShift:
     def test_a_released_substitute_can_be_asked_for_another_at_once(self):
         people = [regular(1, 7, YES), regular(2, 7, NO), substitute(11, 7, serves_for=1)]
 
-        assert compute_substitute_changes(people) == SubstituteChanges(
-            called_in=((11, 2),), released=((11, 1),)
-        )
+        assert compute_substitute_changes(people) == SubstituteChanges(called_in=((11, 2),), released=((11, 1),))
 
     def test_with_nobody_left_the_regular_is_unserved(self):
         assert compute_substitute_changes(
@@ -109,9 +92,7 @@ class TestShift:
         ) == SubstituteChanges(called_in=((11, 1),), unserved=(2,))
 
     def test_somebody_whose_regular_is_no_longer_called_is_released(self):
-        assert compute_substitute_changes([substitute(11, 7, serves_for=1)]) == SubstituteChanges(
-            released=((11, 1),)
-        )
+        assert compute_substitute_changes([substitute(11, 7, serves_for=1)]) == SubstituteChanges(released=((11, 1),))
 
 
 answers = st.sampled_from([None, YES, REMOTE, NO])
@@ -120,10 +101,7 @@ members = st.sampled_from([None, 1, 2, 3])
 
 @st.composite
 def bodies(draw):
-    regulars = [
-        regular(number, draw(members), draw(answers))
-        for number in range(1, draw(st.integers(1, 8)))
-    ]
+    regulars = [regular(number, draw(members), draw(answers)) for number in range(1, draw(st.integers(1, 8)))]
     substitutes = [
         substitute(
             number,
@@ -138,9 +116,7 @@ def bodies(draw):
     for candidate in substitutes:  # nobody is served for twice from the start
         is_duplicate = candidate.serves_for in served_ids and candidate.serves_for is not None
         served_ids.add(candidate.serves_for)
-        unique_substitutes.append(
-            replace(candidate, serves_for=None) if is_duplicate else candidate
-        )
+        unique_substitutes.append(replace(candidate, serves_for=None) if is_duplicate else candidate)
     return [*regulars, *unique_substitutes]
 
 
@@ -185,12 +161,7 @@ def test_the_forecast_counts_each_seat_once(people, seats):
 
 def test_forecast_text_gives_the_count_and_quorum():
     people = [*(regular(n, answer=YES) for n in range(1, 5)), *(regular(n) for n in range(5, 9))]
-    served = [
-        *people[:4],
-        regular(5, answer=NO),
-        *people[5:],
-        substitute(11, answer=REMOTE, serves_for=5),
-    ]
+    served = [*people[:4], regular(5, answer=NO), *people[5:], substitute(11, answer=REMOTE, serves_for=5)]
 
     assert forecast_quorum(people, 9).text == "inte beslutsför än: 4 av 9 har svarat att de kommer"
     assert forecast_quorum(served, 0).text == "5 av 8 har svarat att de kommer, beslutsför"
@@ -206,9 +177,7 @@ def test_forecast_text_gives_the_count_and_quorum():
         (Forecast(1, 9, 2), date(2017, 1, 1), True),
     ],
 )
-def test_missing_quorum_is_flagged_when_the_day_is_near_or_it_is_unreachable(
-    quorum_forecast, today, worried
-):
+def test_missing_quorum_is_flagged_when_the_day_is_near_or_it_is_unreachable(quorum_forecast, today, worried):
     assert is_quorum_at_risk(quorum_forecast, DAY, today) is worried
 
 

@@ -25,9 +25,7 @@ START = date(2017, 1, 1)
 
 
 def test_deadlines_are_counted_from_the_meeting_date():
-    days_by_kind = {
-        deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), Charter())
-    }
+    days_by_kind = {deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), Charter())}
 
     assert days_by_kind == {
         DeadlineKind.APPLY: date(2017, 1, 13),
@@ -40,21 +38,15 @@ def test_deadlines_are_counted_from_the_meeting_date():
 
 
 def test_a_deadline_on_a_holiday_moves_back_to_a_working_day():
-    days_by_kind = {
-        deadline.kind: deadline.day for deadline in compute_deadlines(date(2018, 4, 6), Charter())
-    }
+    days_by_kind = {deadline.kind: deadline.day for deadline in compute_deadlines(date(2018, 4, 6), Charter())}
 
-    assert days_by_kind[DeadlineKind.SUMMONS] == date(
-        2018, 3, 29
-    )  # skärtorsdag, before the long weekend
+    assert days_by_kind[DeadlineKind.SUMMONS] == date(2018, 3, 29)  # skärtorsdag, before the long weekend
 
 
 def test_the_settings_of_the_association_decide_the_days():
     charter = Charter(summons_days=14, application_days=60, group_days=30)
 
-    days_by_kind = {
-        deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), charter)
-    }
+    days_by_kind = {deadline.kind: deadline.day for deadline in compute_deadlines(date(2017, 2, 24), charter)}
 
     assert days_by_kind[DeadlineKind.SUMMONS] == date(2017, 2, 10)
     assert days_by_kind[DeadlineKind.APPLY] == date(2016, 12, 23)
@@ -121,10 +113,7 @@ def test_rule_f18_a_year_without_a_meeting_for_the_budget_is_pointed_out():
 
 def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out():
     assert check_meeting_plan([date(2017, 11, 17)], 2017, START) == [
-        (
-            "Inget sammanträde ligger före den 31 mars, då årsredovisningen för 2016 ska vara "
-            "upprättad."
-        )
+        ("Inget sammanträde ligger före den 31 mars, då årsredovisningen för 2016 ska vara upprättad.")
     ]
 
 
@@ -140,10 +129,7 @@ def test_a_day_off_and_two_close_days_are_pointed_out():
 def test_a_saturday_is_called_a_saturday():
     days = [date(2017, 3, 4), date(2017, 10, 22), date(2017, 11, 15)]
 
-    assert check_meeting_plan(days, 2017, START) == [
-        "Den 4 mars är en lördag.",
-        "Den 22 oktober är en söndag.",
-    ]
+    assert check_meeting_plan(days, 2017, START) == ["Den 4 mars är en lördag.", "Den 22 oktober är en söndag."]
 
 
 def test_past_meetings_give_no_warnings():
@@ -170,12 +156,7 @@ def test_rule_f18_the_budget_is_pointed_out_from_october_and_late_after_november
 
 @pytest.mark.parametrize(
     ("today", "state"),
-    [
-        (date(2017, 2, 28), "coming"),
-        (date(2017, 3, 1), "due"),
-        (date(2017, 3, 31), "due"),
-        (date(2017, 4, 1), "late"),
-    ],
+    [(date(2017, 2, 28), "coming"), (date(2017, 3, 1), "due"), (date(2017, 3, 31), "due"), (date(2017, 4, 1), "late")],
 )
 def test_rule_f20_the_annual_report_is_pointed_out_in_march_and_late_after(today, state):
     report = next(duty for duty in build_duties(2017, {}) if duty.kind is DutyKind.ANNUAL_REPORT)
@@ -218,8 +199,4 @@ def test_two_meetings_on_one_day_are_not_flagged_as_too_close():
 def test_what_was_due_before_the_association_began_is_not_late():
     year_duties = build_duties(2017, {}, date(2017, 5, 2))
 
-    assert [compute_duty_status(duty, date(2017, 11, 1)) for duty in year_duties] == [
-        "earlier",
-        "late",
-        "due",
-    ]
+    assert [compute_duty_status(duty, date(2017, 11, 1)) for duty in year_duties] == ["earlier", "late", "due"]

@@ -27,18 +27,12 @@ ROW = {
 
 
 def test_rule_unl_corrected_text_must_occur_in_the_paragraph():
-    validate_text_correction(
-        CorrectionRequest.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW
-    )
-    validate_text_correction(
-        CorrectionRequest.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW
-    )
+    validate_text_correction(CorrectionRequest.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW)
+    validate_text_correction(CorrectionRequest.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW)
     validate_text_correction(CorrectionRequest.of("Bo Ek", "Bo Eek", "Namnet är felstavat."), ROW)
 
     with pytest.raises(DomainError) as refused:
-        validate_text_correction(
-            CorrectionRequest.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW
-        )
+        validate_text_correction(CorrectionRequest.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW)
 
     assert (refused.value.code, refused.value.field) == ("correction.not_said", "was")
     assert refused.value.details["label"] == "§ 62"
@@ -60,9 +54,7 @@ def test_rule_unl_the_bare_number_of_the_paragraph_is_no_text_of_it():
         ("x" * (MAX_TEXT_LENGTH + 1), "y", "y", "correction.too_long", "was"),
     ],
 )
-def test_rule_unl_a_rattelse_says_what_is_wrong_what_it_should_be_and_why(
-    was, should_be, reason, code, field
-):
+def test_rule_unl_a_rattelse_says_what_is_wrong_what_it_should_be_and_why(was, should_be, reason, code, field):
     with pytest.raises(DomainError) as refused:
         validate_text_correction(CorrectionRequest.of(was, should_be, reason), ROW)
 
@@ -73,9 +65,7 @@ def test_rule_unl_the_sentence_names_who_made_it_and_when():
     correction = CorrectionRequest.of("31 juni", "30 juni", "Juni har 30 dagar.")
     made_by = "Bo Almqvist, ordförande"
 
-    text = describe_correction(
-        "§ 62", date(2016, 11, 18), correction, made_by=made_by, made_on=date(2016, 12, 5)
-    )
+    text = describe_correction("§ 62", date(2016, 11, 18), correction, made_by=made_by, made_on=date(2016, 12, 5))
 
     assert text == (
         "Rättelse av § 62 den 18 november 2016: ”31 juni” ska rätteligen vara ”30 juni”. "

@@ -58,9 +58,7 @@ def change(kind: ChangeKind, first: int, last: int | None = None, **values: Any)
 
 def board(*others: Attendee) -> list[Attendee]:
     """Return the five regulars, all present, with ``others`` added or replacing them."""
-    attendees_by_id = {
-        attendee_id: person(attendee_id) for attendee_id in (CHAIR, VICE, KARIN, GORAN, ANNELI)
-    }
+    attendees_by_id = {attendee_id: person(attendee_id) for attendee_id in (CHAIR, VICE, KARIN, GORAN, ANNELI)}
     attendees_by_id.update({other.id: other for other in others})
     return [attendees_by_id[attendee_id] for attendee_id in sorted(attendees_by_id)]
 

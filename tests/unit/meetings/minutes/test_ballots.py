@@ -20,12 +20,7 @@ from app.meetings.minutes.domain.ballots import (
     list_voters,
     not_taking_part_sentences,
 )
-from app.meetings.minutes.domain.facts import (
-    BallotFacts,
-    CandidateFacts,
-    Deliberation,
-    MinutesFacts,
-)
+from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Deliberation, MinutesFacts
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
 from tests.unit.meetings.minutes.people import (
@@ -88,18 +83,14 @@ def test_rule_f15_the_simple_majority_of_the_votes_cast_decides():
     assert (tally.yes, tally.no, tally.abstains, tally.given) == (2, 1, 2, 5)
     assert tally.passed
     assert tally.winner == "bifall till förslaget"
-    assert tally.sentence == (
-        "Resultat: 2 ja, 1 nej, 2 avstår. Styrelsen har därmed beslutat att bifalla förslaget."
-    )
+    assert tally.sentence == ("Resultat: 2 ja, 1 nej, 2 avstår. Styrelsen har därmed beslutat att bifalla förslaget.")
 
 
 def test_a_yes_may_mean_rejection():
     assert of(open_ballot(YES, YES, YES, NO, **REVERSED_SIDES)).sentence == (
         "Resultat: 3 ja, 1 nej. Styrelsen har därmed beslutat att avslå förslaget."
     )
-    assert of(open_ballot(NO, NO, NO, YES, **REVERSED_SIDES)).sentence.endswith(
-        "att bifalla förslaget."
-    )
+    assert of(open_ballot(NO, NO, NO, YES, **REVERSED_SIDES)).sentence.endswith("att bifalla förslaget.")
 
 
 @pytest.mark.parametrize(
@@ -129,18 +120,14 @@ def test_rule_f15_ballot_short_of_the_majority_fails():
     )
     alone = minutes([person(CHAIR)], paragraphs=[paragraph(1)])
     ballot = open_ballot(YES, majority=Majority.UNANIMOUS)
-    assert (
-        "det vill säga 1 ja-röst. Kravet är uppfyllt." in compute_result(alone, 1, ballot).sentence
-    )
+    assert "det vill säga 1 ja-röst. Kravet är uppfyllt." in compute_result(alone, 1, ballot).sentence
 
 
 def test_rule_f14_a_tie_waits_for_the_chairs_casting_vote():
     tied = open_ballot(YES, YES, NO, NO)
     tally = of(tied)
     assert (tally.tie, tally.passed, tally.undecided, tally.winner) == (True, None, True, "")
-    assert tally.sentence == (
-        "Resultat: 2 ja, 2 nej. Vid lika röstetal avgör ordförandens utslagsröst."
-    )
+    assert tally.sentence == ("Resultat: 2 ja, 2 nej. Vid lika röstetal avgör ordförandens utslagsröst.")
     cast = of(replace(tied, casting=NO))
     assert (cast.tie, cast.passed, cast.undecided) == (True, False, False)
     assert cast.sentence == (
@@ -176,13 +163,10 @@ def test_most_votes_wins_an_election_and_blank_slips_count_for_nobody():
     tally = of(ballot)
     assert (tally.winner, tally.given, tally.tie) == ("Karin Wallmark", 5, False)
     assert tally.sentence == (
-        "Resultat: Karin Wallmark 3 röster, Göran Lidgren 1 röst, 1 blank sedel. Karin Wallmark är "
-        "därmed vald."
+        "Resultat: Karin Wallmark 3 röster, Göran Lidgren 1 röst, 1 blank sedel. Karin Wallmark är därmed vald."
     )
     assert "2 blanka sedlar" in of(replace(ballot, abstain_count=2)).sentence
-    assert [
-        (row.name, row.where, row.vote) for row in list_vote_rows(build_minutes(ballot), ballot)
-    ] == [
+    assert [(row.name, row.where, row.vote) for row in list_vote_rows(build_minutes(ballot), ballot)] == [
         ("Karin Wallmark", "Region Västerbotten", "3 röster"),
         ("Göran Lidgren", "Arbetsförmedlingen", "1 röst"),
     ]
@@ -229,9 +213,7 @@ def test_rule_k1_the_chair_cannot_abstain_at_a_tie():
 
 
 def test_abstentions_name_their_ballot_when_there_are_several():
-    facts = build_minutes(
-        open_ballot(YES, ABSTAINS), open_ballot(YES), *[open_ballot(ABSTAINS)] * 5
-    )
+    facts = build_minutes(open_ballot(YES, ABSTAINS), open_ballot(YES), *[open_ballot(ABSTAINS)] * 5)
     sentences = abstention_sentences(facts, 1)
     assert sentences[0] == "Östen Forsmark avstår från att rösta i den första voteringen."
     assert sentences[1] == "Ingrid Sandahl avstår från att rösta i den tredje voteringen."
@@ -270,30 +252,20 @@ def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
 
 def test_introduction_describes_the_kind_and_sides_of_the_ballot():
     assert describe_ballot_question(build_minutes(), 1, open_ballot(YES)) == (
-        "Votering begärs och verkställs. Ja-röst innebär bifall till förslaget; nej-röst innebär "
-        "avslag på förslaget."
+        "Votering begärs och verkställs. Ja-röst innebär bifall till förslaget; nej-röst innebär avslag på förslaget."
     )
     assert describe_ballot_question(build_minutes(), 1, secret_ballot(1, 0)).startswith(
         "Sluten votering begärs och verkställs."
     )
-    assert describe_ballot_question(build_minutes(), 1, BallotFacts(1)).endswith(
-        "innebär –; nej-röst innebär –."
-    )
-    assert (
-        describe_ballot_question(build_minutes(), 1, election()) == "Valet sker med slutna sedlar."
-    )
-    assert (
-        describe_ballot_question(build_minutes(), 1, election(secret=False))
-        == "Valet sker genom öppen omröstning."
-    )
+    assert describe_ballot_question(build_minutes(), 1, BallotFacts(1)).endswith("innebär –; nej-röst innebär –.")
+    assert describe_ballot_question(build_minutes(), 1, election()) == "Valet sker med slutna sedlar."
+    assert describe_ballot_question(build_minutes(), 1, election(secret=False)) == "Valet sker genom öppen omröstning."
 
 
 def test_own_words_label_a_side_but_do_not_say_what_was_decided():
     ballot = open_ballot(YES, yes_means="avslag på ansökan")
 
-    assert "Ja-röst innebär avslag på ansökan;" in describe_ballot_question(
-        build_minutes(), 1, ballot
-    )
+    assert "Ja-röst innebär avslag på ansökan;" in describe_ballot_question(build_minutes(), 1, ballot)
     assert of(ballot).sentence.endswith("beslutat att bifalla förslaget.")
 
 
@@ -325,24 +297,14 @@ def test_totals_sentence_and_outcome_agree_for_any_votes(given_votes, casting, m
 def test_a_ballot_turned_round_has_the_opposite_outcome_and_the_same_winner(given_votes, casting):
     swap = {YES: NO, NO: YES, ABSTAINS: ABSTAINS, None: None}
     original = of(open_ballot(*given_votes, casting=casting))
-    reversed_tally = of(
-        open_ballot(
-            *[swap[choice] for choice in given_votes],
-            casting=swap[casting],
-            **REVERSED_SIDES,
-        )
-    )
+    reversed_tally = of(open_ballot(*[swap[choice] for choice in given_votes], casting=swap[casting], **REVERSED_SIDES))
     assert (original.yes, original.no, original.abstains) == (
         reversed_tally.no,
         reversed_tally.yes,
         reversed_tally.abstains,
     )
     assert (original.tie, original.winner) == (reversed_tally.tie, reversed_tally.winner)
-    assert (
-        original.passed is None
-        if reversed_tally.passed is None
-        else original.passed is not reversed_tally.passed
-    )
+    assert original.passed is None if reversed_tally.passed is None else original.passed is not reversed_tally.passed
 
 
 @given(st.lists(st.integers(0, 4), max_size=4), st.data())
@@ -363,9 +325,7 @@ def test_voters_are_among_those_who_serve_for_any_attendance(people, place, data
     table = minutes(people, PLACES).table
     serving = [service.person.id for service in table.serving(place)]
     non_participants = data.draw(st.sets(st.sampled_from(serving))) if serving else set()
-    votes = tuple(
-        (key, data.draw(st.sampled_from(Choice))) for key in serving if key not in non_participants
-    )
+    votes = tuple((key, data.draw(st.sampled_from(Choice))) for key in serving if key not in non_participants)
     ballot = BallotFacts(1, votes=votes, **SIDES)
     deliberation = Deliberation(ballots=(ballot,), not_taking_part=tuple(non_participants))
     paragraphs = [paragraph(each) for each in range(1, PLACES + 1)]
@@ -373,17 +333,9 @@ def test_voters_are_among_those_who_serve_for_any_attendance(people, place, data
     facts = minutes(people, paragraphs=paragraphs)
     entitled_ids = {person.id for person in list_voters(facts, place)}
     assert entitled_ids == set(serving) - non_participants
-    assert (
-        list_ineligible_voters(facts, place, ballot)
-        == list_missing_voters(facts, place, ballot)
-        == []
-    )
+    assert list_ineligible_voters(facts, place, ballot) == list_missing_voters(facts, place, ballot) == []
     assert not has_too_many_votes(facts, place, ballot)
-    assert (
-        compute_result(facts, place, ballot).given
-        == len(entitled_ids)
-        <= table.quorum(place).serving
-    )
+    assert compute_result(facts, place, ballot).given == len(entitled_ids) <= table.quorum(place).serving
     assert {row.name for row in list_vote_rows(facts, ballot)} == {
         person.name for person in people if person.id in entitled_ids
     }

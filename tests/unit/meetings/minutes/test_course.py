@@ -13,12 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import Hours
 from app.meetings.minutes.domain.facts import Break
 from app.meetings.minutes.domain.motions import election_clause
-from app.meetings.minutes.domain.outcomes import (
-    break_sentences,
-    check_break,
-    course_sentences,
-    format_sitting_hours,
-)
+from app.meetings.minutes.domain.outcomes import break_sentences, check_break, course_sentences, format_sitting_hours
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 
 DAY = Hours(date(2016, 11, 18), time(9), time(14))
@@ -120,13 +115,9 @@ def test_a_meeting_of_two_days_says_the_hours_of_each():
 
     pause = Break(1, 1, time(16), time(9))
     facts = replace(facts, breaks=(pause,))
-    assert format_sitting_hours(facts) == (
-        "den 24 februari kl. 10.00–16.00 och den 25 februari kl. 09.00–15.00"
-    )
+    assert format_sitting_hours(facts) == ("den 24 februari kl. 10.00–16.00 och den 25 februari kl. 09.00–15.00")
     assert not check_break(facts.hours, pause, ended=True)
-    assert break_sentences(facts, 1) == [
-        "Sammanträdet ajourneras kl. 16.00 till nästa dag kl. 09.00."
-    ]
+    assert break_sentences(facts, 1) == ["Sammanträdet ajourneras kl. 16.00 till nästa dag kl. 09.00."]
 
 
 @pytest.mark.parametrize(
@@ -158,12 +149,7 @@ def test_an_election_says_who_to_what_and_for_which_term(values, clause):
         ([" "], {"office": "ombud"}, "election.nobody", "people"),
         (["Bo Ek"], {"office": " "}, "election.no_office", "office"),
         (["Bo Ek"], {"office": "x", "last": date(2017, 1, 1)}, "election.no_first", "first"),
-        (
-            ["Bo Ek"],
-            {"office": "x", "first": date(2017, 1, 2), "last": date(2017, 1, 1)},
-            "election.backwards",
-            "last",
-        ),
+        (["Bo Ek"], {"office": "x", "first": date(2017, 1, 2), "last": date(2017, 1, 1)}, "election.backwards", "last"),
     ],
 )
 def test_an_election_that_lacks_something_is_refused(people, values, code, field):

@@ -15,13 +15,7 @@ from app.meetings.minutes.domain import motions
 from app.meetings.minutes.domain.decision import compute_decision, list_returning, with_ruling
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.drafts import RULING_KEY, draft_from_proposal
-from app.meetings.minutes.domain.endings import (
-    FILED_CLAUSE,
-    IMMEDIATE_CLAUSE,
-    NOTED_CLAUSE,
-    REJECTED_CLAUSE,
-    Ending,
-)
+from app.meetings.minutes.domain.endings import FILED_CLAUSE, IMMEDIATE_CLAUSE, NOTED_CLAUSE, REJECTED_CLAUSE, Ending
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY, motion_of
 from app.meetings.minutes.domain.outcomes import describe_outcome
 from app.meetings.minutes.domain.questions import list_pending
@@ -133,16 +127,11 @@ def test_several_tabled_points_share_one_clause_and_leave_the_ruling():
 
 
 def test_tabled_and_referred_points_return_separately():
-    facts, paragraph = matter(
-        draft=DRAFT.with_postponement(REFERRED_BACK, [3]).with_postponement(TABLED, [2])
-    )
+    facts, paragraph = matter(draft=DRAFT.with_postponement(REFERRED_BACK, [3]).with_postponement(TABLED, [2]))
 
     returning = list_returning(facts, paragraph)
 
-    assert [(each.ending, each.clauses) for each in returning] == [
-        (TABLED, (BUDGET,)),
-        (REFERRED_BACK, (STAFF,)),
-    ]
+    assert [(each.ending, each.clauses) for each in returning] == [(TABLED, (BUDGET,)), (REFERRED_BACK, (STAFF,))]
     assert describe_outcome(facts, paragraph) == (
         "En del av ärendet bordläggs till sammanträdet den 4 juni 2017. "
         "En del av ärendet återremitteras för ny beredning."
@@ -199,9 +188,7 @@ def motions_on_a_grant(draw):
 
 
 def get_motion_texts(moved_motion):
-    return set(
-        moved_motion.ruling.clauses if moved_motion.ruling else filter(None, [moved_motion.text])
-    )
+    return set(moved_motion.ruling.clauses if moved_motion.ruling else filter(None, [moved_motion.text]))
 
 
 def assert_decision_follows_winner(before, after, question, winner, paragraph):
@@ -235,11 +222,7 @@ def test_rule_dec_decision_follows_each_winner_and_reverts_on_undo(moved, data):
     while pending := list_pending(facts, paragraph):
         before, earlier = compute_decision(facts, paragraph), paragraph.deliberation
         winner, loser = data.draw(st.permutations(pending[0].sides))
-        equivalent_acts = [
-            finding(winner, loser),
-            ballot(winner, loser, 3, 2),
-            ballot(loser, winner, 1, 4),
-        ]
+        equivalent_acts = [finding(winner, loser), ballot(winner, loser, 3, 2), ballot(loser, winner, 1, 4)]
         acts.append(data.draw(st.sampled_from(equivalent_acts)))
         assert len(acts) <= 2 * len(moved) + 1
 

@@ -14,29 +14,10 @@ from app.meetings.minutes.domain.decision_checks import (
 )
 from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import (
-    BallotFacts,
-    CandidateFacts,
-    ImmediateFacts,
-    PropositionFacts,
-)
+from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, ImmediateFacts, PropositionFacts
 from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
-from app.meetings.minutes.domain.terms import (
-    BallotKind,
-    ClauseSource,
-    MotionKind,
-    Outcome,
-    Severity,
-)
-from tests.unit.meetings.minutes.matters import (
-    POINTS,
-    REFUSAL,
-    ballot,
-    finding,
-    grant,
-    matter,
-    motion,
-)
+from app.meetings.minutes.domain.terms import BallotKind, ClauseSource, MotionKind, Outcome, Severity
+from tests.unit.meetings.minutes.matters import POINTS, REFUSAL, ballot, finding, grant, matter, motion
 
 TABLED, REFERRED_BACK = Ending(Outcome.TABLED), Ending(Outcome.REFERRED_BACK, "för ny beredning")
 GRANT = grant(600)
@@ -60,9 +41,7 @@ def list_problem_codes(*acts, **values):
 
 def test_unopposed_proposal_needs_no_question():
     assert list_problem_codes(ruling=GRANT) == []
-    assert (
-        list_problem_codes(motion(1, MotionKind.APPROVAL), replace(AGAINST, withdrawn=True)) == []
-    )
+    assert list_problem_codes(motion(1, MotionKind.APPROVAL), replace(AGAINST, withdrawn=True)) == []
     assert list_problem_codes(finding(*POINT_OF_ORDER.sides)) == []
 
 
@@ -104,20 +83,16 @@ def test_the_chair_may_be_overruled_by_a_vote_but_not_overrule_it():
 def test_a_motion_about_something_that_is_gone_is_refused():
     against_addition = replace(AGAINST, target_id=ADDITION.id)
 
-    assert list_problem_codes(
-        AMENDMENT, finding(AMENDMENT, PROPOSAL), draft=DRAFT.without_clause(2)
-    ) == ["motion_without_parts"]
-    assert list_problem_codes(replace(ADDITION, withdrawn=True), against_addition) == [
+    assert list_problem_codes(AMENDMENT, finding(AMENDMENT, PROPOSAL), draft=DRAFT.without_clause(2)) == [
         "motion_without_parts"
     ]
+    assert list_problem_codes(replace(ADDITION, withdrawn=True), against_addition) == ["motion_without_parts"]
 
 
 def test_an_amendment_that_replaces_the_ruling_must_carry_one():
     words = replace(LESS, text="sänka beloppet", ruling=None)
 
-    assert list_problem_codes(words, finding(words, PROPOSAL), ruling=GRANT) == [
-        "motion_without_ruling"
-    ]
+    assert list_problem_codes(words, finding(words, PROPOSAL), ruling=GRANT) == ["motion_without_ruling"]
     assert list_problem_codes(LESS, finding(LESS, PROPOSAL), ruling=GRANT) == []
 
 
@@ -191,9 +166,7 @@ def test_free_text_is_confirmed_where_a_matter_is_at_stake():
     assert needs_confirmation(ruling=GRANT, title="ansökan")
     assert needs_confirmation(title="ansökan")
     assert not needs_confirmation(ruling=GRANT, proposal=(), title="ansökan")
-    assert needs_confirmation(
-        ADDITION, finding(ADDITION, REJECTION), ruling=GRANT, proposal=(), title="ansökan"
-    )
+    assert needs_confirmation(ADDITION, finding(ADDITION, REJECTION), ruling=GRANT, proposal=(), title="ansökan")
 
 
 def test_text_that_differs_from_the_proposal_is_confirmed_after_a_question():

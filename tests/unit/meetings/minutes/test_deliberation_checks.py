@@ -17,13 +17,7 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
-from app.meetings.minutes.domain.terms import (
-    BallotKind,
-    ChangeKind,
-    Choice,
-    MotionKind,
-    StatementKind,
-)
+from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, StatementKind
 from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -77,10 +71,7 @@ def test_rule_k6_a_ballot_without_votes_or_with_an_undecided_tie_stops_the_freez
     (problem,) = list_problems(ballots=(tied,))
     assert problem.sentence == "§ 57: omröstningen slutade lika. Ange ordförandens utslagsröst."
     lots = BallotFacts(
-        1,
-        kind=BallotKind.ELECTION,
-        secret=True,
-        candidates=(CandidateFacts("Karin", 2), CandidateFacts("Göran", 2)),
+        1, kind=BallotKind.ELECTION, secret=True, candidates=(CandidateFacts("Karin", 2), CandidateFacts("Göran", 2))
     )
     assert list_problems(ballots=(lots,))[0].sentence.endswith("Ange vem lotten föll på.")
     assert list_problem_codes(ballots=(replace(lots, lot_fell_on="Karin"),)) == []
@@ -90,8 +81,7 @@ def test_rule_k6_everybody_who_serves_has_a_vote_in_an_open_ballot():
     ballot = BallotFacts(1, votes=ALL_YES.votes[:3], **SIDES)
     (problem,) = list_problems(ballots=(ALL_YES, ballot))
     assert problem.sentence == (
-        "§ 57: i omröstning 2 saknas hur Göran Lidgren och Anneli Nyhlén röstade. Ange ja, nej "
-        "eller avstår."
+        "§ 57: i omröstning 2 saknas hur Göran Lidgren och Anneli Nyhlén röstade. Ange ja, nej eller avstår."
     )
     assert list_problem_codes(ballots=(ballot,), not_taking_part=(GORAN, ANNELI)) == []
 
@@ -102,10 +92,7 @@ def test_rule_k12_votes_by_those_who_no_longer_serve_stop_the_freezing():
     assert [each.code for each in problems] == ["freeze.ballot_too_many", "freeze.vote_not_serving"]
     assert "har Karin Wallmark en röst men deltar inte" in problems[1].sentence
     both = (person(GORAN, present=False), recused)
-    assert (
-        "Karin Wallmark och Göran Lidgren röster"
-        in list_problems(*both, ballots=(ALL_YES,))[1].sentence
-    )
+    assert "Karin Wallmark och Göran Lidgren röster" in list_problems(*both, ballots=(ALL_YES,))[1].sentence
 
 
 def test_rule_k1_a_chair_who_abstained_at_a_tie_stops_the_freezing():
@@ -115,18 +102,14 @@ def test_rule_k1_a_chair_who_abstained_at_a_tie_stops_the_freezing():
 
 
 def test_non_participant_must_be_a_serving_member():
-    assert list_problem_codes(person(KARIN, present=False), not_taking_part=(KARIN,)) == [
-        "not_taking_part_absent"
-    ]
+    assert list_problem_codes(person(KARIN, present=False), not_taking_part=(KARIN,)) == ["not_taking_part_absent"]
     assert list_problem_codes(not_taking_part=(KARIN, 99)) == []
 
 
 def test_rule_k2_a_dissent_by_one_who_was_not_there_or_too_late_stops_the_freezing():
     dissent = DissentFacts(1, KARIN, time(13))
     assert list_problem_codes(dissents=(dissent,), closed_at=time(14)) == []
-    assert list_problem_codes(person(KARIN, present=False), dissents=(dissent,)) == [
-        "dissent_not_taking_part"
-    ]
+    assert list_problem_codes(person(KARIN, present=False), dissents=(dissent,)) == ["dissent_not_taking_part"]
     assert list_problem_codes(dissents=(dissent,), closed_at=time(12)) == ["dissent_late"]
     (problem,) = list_problems(dissents=(replace(dissent, attendee_id=99),))
     assert problem.sentence.startswith("§ 57: – har reserverat sig")
@@ -135,9 +118,7 @@ def test_rule_k2_a_dissent_by_one_who_was_not_there_or_too_late_stops_the_freezi
 def test_paragraph_status_reflects_ballots_and_their_problems():
     def get_mark(ballot):
         deliberation = Deliberation(ballots=(ballot,))
-        voted_paragraph = paragraph(
-            1, clauses=("bevilja",), proposal=("bevilja",), deliberation=deliberation
-        )
+        voted_paragraph = paragraph(1, clauses=("bevilja",), proposal=("bevilja",), deliberation=deliberation)
         facts = minutes(board(), paragraphs=[voted_paragraph])
         return compute_progress_mark(facts, voted_paragraph)
 
@@ -175,15 +156,9 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
     texts = [act.text for act in list_acts(facts, 1)]
     assert texts[1] == "Karin Wallmark återtar sitt yrkande om bifall."
     assert "(Ingrid Sandahl ja, Östen Forsmark ja" in texts[3]
-    assert texts[4] == (
-        "Göran Lidgren reserverar sig mot beslutet.\nMotivering till reservationen: För dyrt."
-    )
+    assert texts[4] == ("Göran Lidgren reserverar sig mot beslutet.\nMotivering till reservationen: För dyrt.")
     (mark,) = list_acts(facts, 2)
-    assert (mark.word, mark.text, mark.part) == (
-        "Deltar inte",
-        "Anneli Nyhlén deltar inte i beslutet.",
-        None,
-    )
+    assert (mark.word, mark.text, mark.part) == ("Deltar inte", "Anneli Nyhlén deltar inte i beslutet.", None)
     other = PropositionFacts(9, "bifall", "styrelsen bifaller förslaget")
     assert describe_act(facts, 1, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."

@@ -13,13 +13,7 @@ from app.meetings.minutes.domain.acts import (
     reservation_sentences,
     statement_sentences,
 )
-from app.meetings.minutes.domain.facts import (
-    BallotFacts,
-    Deliberation,
-    DissentFacts,
-    MotionFacts,
-    StatementFacts,
-)
+from app.meetings.minutes.domain.facts import BallotFacts, Deliberation, DissentFacts, MotionFacts, StatementFacts
 from app.meetings.minutes.domain.terms import ChangeKind, Choice, MotionKind, StatementKind
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -68,9 +62,7 @@ def test_rule_k2_a_dissent_is_notified_while_the_meeting_goes_on():
 
 
 def test_rule_k2_a_dissent_past_midnight_is_in_time():
-    night = replace(
-        build_minutes(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19)
-    )
+    night = replace(build_minutes(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19))
     assert is_dissent_in_time(night, time(0, 20))
     assert not is_dissent_in_time(night, time(1, 31))
     assert not is_dissent_in_time(night, time(17))
@@ -86,34 +78,23 @@ def test_rule_k2_dissent_text_names_the_motion_it_supports():
     def describe(*dissents):
         return dissent_sentences(build_minutes(motions=motions, dissents=dissents), 1)
 
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT)) == [
-        "Karin Wallmark reserverar sig mot beslutet."
-    ]
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT)) == ["Karin Wallmark reserverar sig mot beslutet."]
     assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 1)) == [
         "Karin Wallmark reserverar sig mot beslutet till förmån för sitt eget yrkande."
     ]
     assert describe(DissentFacts(1, GORAN, NOTIFIED_AT, 1)) == [
         "Göran Lidgren reserverar sig mot beslutet till förmån för Karin Wallmarks yrkande."
     ]
-    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 3)) == [
-        "Karin Wallmark reserverar sig mot beslutet."
-    ]
-    assert describe(
-        DissentFacts(1, KARIN, NOTIFIED_AT, 2), DissentFacts(2, GORAN, NOTIFIED_AT, 2)
-    ) == [
-        (
-            "Karin Wallmark och Göran Lidgren reserverar sig mot beslutet till förmån för sitt "
-            "gemensamma yrkande."
-        )
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 3)) == ["Karin Wallmark reserverar sig mot beslutet."]
+    assert describe(DissentFacts(1, KARIN, NOTIFIED_AT, 2), DissentFacts(2, GORAN, NOTIFIED_AT, 2)) == [
+        ("Karin Wallmark och Göran Lidgren reserverar sig mot beslutet till förmån för sitt gemensamma yrkande.")
     ]
 
 
 def test_a_motivation_follows_its_own_dissent_line_by_line():
     dissents = (
         DissentFacts(1, KARIN, NOTIFIED_AT),
-        DissentFacts(
-            2, GORAN, NOTIFIED_AT, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"
-        ),
+        DissentFacts(2, GORAN, NOTIFIED_AT, motivation="Beloppet är för högt.\n\nDet räcker med hälften.\n"),
         DissentFacts(3, ANNELI, NOTIFIED_AT),
     )
     assert dissent_sentences(build_minutes(dissents=dissents), 1) == [
@@ -141,9 +122,7 @@ def test_rule_k1_the_heading_calls_an_abstention_no_dissent():
     dissents = (DissentFacts(1, KARIN, NOTIFIED_AT),)
     assert reservation_heading(build_minutes(), 1) == ""
     assert reservation_heading(build_minutes(dissents=dissents), 1) == "Reservationer"
-    assert (
-        reservation_heading(build_minutes(not_taking_part=(GORAN,)), 1) == "Deltagande i beslutet"
-    )
+    assert reservation_heading(build_minutes(not_taking_part=(GORAN,)), 1) == "Deltagande i beslutet"
     both = build_minutes(dissents=dissents, not_taking_part=(GORAN,))
     assert reservation_heading(both, 1) == "Reservationer och deltagande i beslutet"
 
@@ -171,11 +150,6 @@ def test_statements_and_notes_name_their_author():
 
 
 def test_rule_k2_over_several_days_a_time_alone_is_never_late():
-    days = replace(
-        build_minutes(),
-        closed_at=time(12),
-        ends_on=date(2016, 11, 19),
-        closed_on=date(2016, 11, 19),
-    )
+    days = replace(build_minutes(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19))
     assert is_dissent_in_time(days, time(8))
     assert is_dissent_in_time(days, time(16))

@@ -64,11 +64,7 @@ def test_the_heading_names_the_body_in_swedish(name, words):
         ({"attestation_place": "Kansliet"}, "Kansliet"),
         ({"attestation_on": date(2016, 11, 28)}, "Måndagen den 28 november 2016"),
         (
-            {
-                "attestation_place": "på kansliet",
-                "attestation_on": date(2016, 11, 28),
-                "attestation_time": time(13),
-            },
+            {"attestation_place": "på kansliet", "attestation_on": date(2016, 11, 28), "attestation_time": time(13)},
             "På kansliet, måndagen den 28 november 2016 kl. 13.00",
         ),
     ],
@@ -113,15 +109,11 @@ def test_rule_f13_the_quorum_of_each_paragraph_is_recorded_in_the_frozen_data():
     away = [person(who, present=False) for who in (GORAN, ANNELI)]
     context = build_minutes_context(build_facts(*away), HEAD)
 
-    assert [row["beslutsforhet"] for row in context["deltagande"]["paragrafer"]] == [
-        "3 av 5, beslutsför"
-    ]
+    assert [row["beslutsforhet"] for row in context["deltagande"]["paragrafer"]] == ["3 av 5, beslutsför"]
 
 
 def test_rule_att_the_signatures_say_who_led_and_who_wrote_which_paragraphs():
-    minutes_facts = build_facts(
-        person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1))
-    )
+    minutes_facts = build_facts(person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1)))
     context = build_minutes_context(minutes_facts, HEAD)
 
     assert [signature["text"] for signature in context["underskrifter"]] == [
@@ -164,13 +156,9 @@ def test_substitute_serving_in_one_question_is_listed_once_in_an_extract():
     serves = change(ChangeKind.SERVING, 2, 2, replaces_id=KARIN, question="lokalen")
     absence = change(ChangeKind.ABSENT, 2, 2, question="lokalen")
 
-    extract_data = build_extract(
-        board(person(KARIN, absence), person(ULLA, serves), person(CHAIR, attests=True))
-    )
+    extract_data = build_extract(board(person(KARIN, absence), person(ULLA, serves), person(CHAIR, attests=True)))
 
-    ulla = [
-        row["paragrafer"] for row in extract_data["beslutande"] if row["namn"] == "Ulla Marklén"
-    ]
+    ulla = [row["paragrafer"] for row in extract_data["beslutande"] if row["namn"] == "Ulla Marklén"]
     assert (ulla, extract_data["ej_tjanstgorande"]) == (["del av § 58"], [])
 
 

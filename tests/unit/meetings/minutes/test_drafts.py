@@ -16,12 +16,7 @@ from app.meetings.minutes.domain.drafts import (
     draft_from_proposal,
     draft_from_text,
 )
-from app.meetings.minutes.domain.endings import (
-    IMMEDIATE_CLAUSE,
-    NOTED_CLAUSE,
-    Ending,
-    outcome_clause,
-)
+from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE, NOTED_CLAUSE, Ending, outcome_clause
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from tests.unit.meetings.minutes.matters import BUDGET, PLAN, POINTS, REFUSAL, STAFF, grant
 

@@ -66,17 +66,14 @@ def list_presence_notes(minutes_facts: MinutesFacts, place: int) -> list[str]:
 def map_signers(minutes_facts: MinutesFacts) -> dict[str, tuple[SignerRole, str]]:
     """Map each signer's name to their role and §§."""
     return {
-        signer.name: (signer.role, format_signed_spans(minutes_facts, signer))
-        for signer in list_signers(minutes_facts)
+        signer.name: (signer.role, format_signed_spans(minutes_facts, signer)) for signer in list_signers(minutes_facts)
     }
 
 
 def test_rule_att_stand_in_chair_leads_and_signs_the_paragraph() -> None:
     minutes_facts = build_facts(person(GORAN, change(K.CHAIRING, 2, 2)))
 
-    assert list_presence_notes(minutes_facts, 2) == [
-        "Göran Lidgren inträder som ordförande under § 58."
-    ]
+    assert list_presence_notes(minutes_facts, 2) == ["Göran Lidgren inträder som ordförande under § 58."]
     assert list_presence_notes(minutes_facts, 3) == []
     assert map_signers(minutes_facts) == {
         "Ingrid Sandahl": (SignerRole.CHAIR, "§§ 57, 59"),
@@ -112,21 +109,10 @@ def test_rule_att_an_attester_who_leads_or_writes_a_paragraph_does_not_attest_it
 
         assert list_problem_codes(minutes_facts) == ["freeze.nobody_to_attest"]
         assert map_signers(minutes_facts)["Karin Wallmark"] == (SignerRole.ATTESTER, "")
-        assert (
-            list_problem_codes(
-                build_facts(person(ANNELI, attests=True), minutes_facts.attendees[2])
-            )
-            == []
-        )
+        assert list_problem_codes(build_facts(person(ANNELI, attests=True), minutes_facts.attendees[2])) == []
 
 
-@pytest.mark.parametrize(
-    ("kind", "why"),
-    [
-        (K.ABSENT, "är inte med"),
-        (K.RECUSED, "är jävig"),
-    ],
-)
+@pytest.mark.parametrize(("kind", "why"), [(K.ABSENT, "är inte med"), (K.RECUSED, "är jävig")])
 def test_rule_att_nobody_leads_while_away_or_recused(kind: ChangeKind, why: str) -> None:
     ruling = Ruling.UNDISPUTED if kind is K.RECUSED else None
     goran = person(GORAN, change(K.CHAIRING, 2, None), change(kind, 2, 2, ruling=ruling))
@@ -137,8 +123,7 @@ def test_rule_att_nobody_leads_while_away_or_recused(kind: ChangeKind, why: str)
     assert minutes_facts.table.chair(3) == goran
     assert [problem.code for problem in problems] == ["freeze.duty_while_away"]
     assert problems[0].sentence == (
-        f"Göran Lidgren ska leda § 58 men {why} då. "
-        "Välj någon annan eller ta bort närvaroändringen."
+        f"Göran Lidgren ska leda § 58 men {why} då. Välj någon annan eller ta bort närvaroändringen."
     )
     assert problems[0].place is FixLocation.ATTENDANCE
 
@@ -148,9 +133,7 @@ def test_rule_att_a_paragraph_that_the_secretary_left_needs_another_who_writes()
     problems = freezing_problems(build_facts(absent_secretary))
     with_stand_in = build_facts(absent_secretary, person(MAX, change(K.WRITING, 2, 2)))
 
-    assert [(problem.code, problem.position) for problem in problems] == [
-        ("freeze.nobody_wrote", 2)
-    ]
+    assert [(problem.code, problem.position) for problem in problems] == [("freeze.nobody_wrote", 2)]
     assert list_problem_codes(with_stand_in) == []
     assert map_signers(with_stand_in)["Helena Rosvall"] == (SignerRole.SECRETARY, "§§ 57, 59")
 
@@ -189,9 +172,7 @@ def test_rule_f16_remote_attendees_are_noted_together_where_they_join() -> None:
         "Göran Lidgren och Anneli Nyhlén deltar på distans med ljud och bild.",
         "Deltagandet på distans sker med stöd av arbetsordningen.",
     ]
-    assert list_presence_notes(minutes_facts, 3)[1:] == [
-        "Östen Forsmark deltar på distans med ljud och bild."
-    ]
+    assert list_presence_notes(minutes_facts, 3)[1:] == ["Östen Forsmark deltar på distans med ljud och bild."]
     assert list_presence_notes(build_facts(distance_basis="arbetsordningen"), 1) == []
 
 
@@ -199,15 +180,10 @@ def test_rule_f13_vacant_seats_are_noted_first_and_count_in_the_total() -> None:
     one_vacant, three_vacant = build_facts(seats=6), build_facts(seats=8)
 
     assert list_presence_notes(one_vacant, 1) == ["Styrelsen har 6 platser, varav en är vakant."]
-    assert list_presence_notes(three_vacant, 1) == [
-        "Styrelsen har 8 platser, varav tre är vakanta."
-    ]
+    assert list_presence_notes(three_vacant, 1) == ["Styrelsen har 8 platser, varav tre är vakanta."]
     assert list_presence_notes(three_vacant, 2) == []
     assert three_vacant.table.quorum(1).text == "5 av 8, beslutsför"
-    assert (describe_vacant_seats(1), describe_vacant_seats(12)) == (
-        "en vakant plats",
-        "12 vakanta platser",
-    )
+    assert (describe_vacant_seats(1), describe_vacant_seats(12)) == ("en vakant plats", "12 vakanta platser")
 
 
 def build_with_substitute(*others: Attendee, last: int | None = 2, **values: Any) -> MinutesFacts:
@@ -225,11 +201,9 @@ def test_rule_sub_serving_substitute_counts_as_present() -> None:
     assert [bool(table.presence_of(rolf, place)) for place in (1, 2, 3)] == [False, True, False]
     assert [service.person for service in table.serving(2) if service.replaces] == [rolf]
     assert table.quorum(2) == table.quorum(1)
-    assert [
-        (entry.name, entry.spans)
-        for entry in build_roster(minutes_facts).deciding
-        if entry.replaces
-    ] == [("Rolf Hedqvist", "§ 58")]
+    assert [(entry.name, entry.spans) for entry in build_roster(minutes_facts).deciding if entry.replaces] == [
+        ("Rolf Hedqvist", "§ 58")
+    ]
     assert list_problem_codes(minutes_facts) == []
 
 
@@ -255,6 +229,4 @@ def test_rule_sub_a_substitute_may_leave_or_be_recused_while_serving() -> None:
     away = person(ANNELI, present=False)
     recusal = change(K.RECUSED, 2, 2, ruling=Ruling.UNDISPUTED)
     assert list_problem_codes(build_with_substitute(away, more=[recusal])) == []
-    assert (
-        list_problem_codes(build_with_substitute(away, last=None, more=[change(K.LEFT, 2)])) == []
-    )
+    assert list_problem_codes(build_with_substitute(away, last=None, more=[change(K.LEFT, 2)])) == []

@@ -52,9 +52,7 @@ def build_facts(*others, paragraphs=None, **values):
     people.setdefault(HELENA, person(HELENA, takes_minutes=True))
     people.setdefault(KARIN, person(KARIN, attests=True))
     rows = paragraphs or [paragraph(place, clauses=("bevilja medel",)) for place in (1, 2, 3)]
-    return replace(
-        minutes(board(*people.values()), paragraphs=rows), **{**COMPLETE_FIELDS, **values}
-    )
+    return replace(minutes(board(*people.values()), paragraphs=rows), **{**COMPLETE_FIELDS, **values})
 
 
 def list_codes(problems):
@@ -67,9 +65,7 @@ def test_minutes_that_lack_nothing_have_no_problems():
 
 @pytest.mark.parametrize("kind", [ItemKind.DECISION, ItemKind.ELECTION])
 def test_rule_k6_a_decision_or_an_election_without_clauses_stops_the_freezing(kind):
-    problems = filter_blocking(
-        freezing_problems(build_facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)]))
-    )
+    problems = filter_blocking(freezing_problems(build_facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)])))
 
     assert list_codes(problems) == ["no_decision", "no_decision"]
     assert problems[1].position == 2
@@ -102,22 +98,15 @@ def test_rule_k6_an_empty_clause_stops_the_freezing():
 
 def test_rule_k6_minutes_have_chair_secretary_and_attester():
     nobody = build_facts(
-        person(CHAIR, present=False, chairs=False),
-        person(VICE, present=False),
-        person(HELENA),
-        person(KARIN),
+        person(CHAIR, present=False, chairs=False), person(VICE, present=False), person(HELENA), person(KARIN)
     )
 
     assert list_codes(freezing_problems(nobody))[:3] == ["no_chair", "no_secretary", "no_attester"]
 
 
 def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
-    assert list_codes(filter_blocking(freezing_problems(build_facts(closed_at=None)))) == [
-        "not_closed"
-    ]
-    assert list_codes(
-        filter_blocking(freezing_problems(replace(minutes(board(), 0), **COMPLETE_FIELDS)))
-    ) == [
+    assert list_codes(filter_blocking(freezing_problems(build_facts(closed_at=None)))) == ["not_closed"]
+    assert list_codes(filter_blocking(freezing_problems(replace(minutes(board(), 0), **COMPLETE_FIELDS)))) == [
         "no_chair",
         "no_secretary",
         "no_attester",
@@ -139,9 +128,7 @@ def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
     (problem,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), was_held=False)])
 
     assert (problem.weight, problem.place) == (Severity.WARNING, FixLocation.MEETING)
-    assert problem.sentence.startswith(
-        "Sammanträdet den 29 januari 2017 har inte hållits. Ställ in"
-    )
+    assert problem.sentence.startswith("Sammanträdet den 29 januari 2017 har inte hållits. Ställ in")
 
 
 def test_rule_k6_place_and_time_of_attestation_are_only_pointed_out():
@@ -180,9 +167,7 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
         paragraph(3, clauses=(TABLING,), outcome=Outcome.TABLED),
     ]
     problems = freezing_problems(
-        build_facts(
-            person(VICE, *away), person(GORAN, *away), person(ANNELI, *away), paragraphs=rows
-        )
+        build_facts(person(VICE, *away), person(GORAN, *away), person(ANNELI, *away), paragraphs=rows)
     )
 
     assert list_codes(problems) == ["no_quorum"]
@@ -221,9 +206,7 @@ def test_rule_att_an_attester_who_left_is_pointed_out_until_somebody_else_attest
     (problem,) = freezing_problems(build_facts(leaver))
 
     assert (problem.code, problem.weight) == ("freeze.attester_gone", Severity.WARNING)
-    assert problem.sentence == (
-        "§§ 58–59: den som ska justera var inte med. Utse också någon som var det."
-    )
+    assert problem.sentence == ("§§ 58–59: den som ska justera var inte med. Utse också någon som var det.")
     assert freezing_problems(build_facts(leaver, person(GORAN, attests=True))) == []
 
 
@@ -269,10 +252,7 @@ def test_rule_att_chair_secretary_and_attesters_sign_once_each_in_this_order():
 
 def test_rule_att_everybody_who_led_signs_what_they_led():
     minutes_facts = build_facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)))
-    spans = {
-        signer.name: format_signed_spans(minutes_facts, signer)
-        for signer in list_signers(minutes_facts)
-    }
+    spans = {signer.name: format_signed_spans(minutes_facts, signer) for signer in list_signers(minutes_facts)}
 
     assert spans == {
         "Ingrid Sandahl": "§§ 57, 59",
@@ -285,17 +265,12 @@ def test_rule_att_everybody_who_led_signs_what_they_led():
 def test_rule_att_a_chair_who_takes_the_minutes_signs_once_and_for_everything():
     minutes_facts = build_facts(person(CHAIR, takes_minutes=True), person(HELENA))
 
-    assert [signer.role for signer in list_signers(minutes_facts)] == [
-        SignerRole.CHAIR,
-        SignerRole.ATTESTER,
-    ]
+    assert [signer.role for signer in list_signers(minutes_facts)] == [SignerRole.CHAIR, SignerRole.ATTESTER]
     assert format_signed_spans(minutes_facts, list_signers(minutes_facts)[0]) == ""
 
 
 def test_rule_att_an_attester_who_led_a_paragraph_signs_as_attester():
-    minutes_facts = build_facts(
-        person(CHAIR, change(ChangeKind.RECUSED, 2, 2)), person(VICE, attests=True)
-    )
+    minutes_facts = build_facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)), person(VICE, attests=True))
 
     assert (list_signers(minutes_facts)[2].name, list_signers(minutes_facts)[2].role) == (
         "Östen Forsmark",
@@ -310,9 +285,7 @@ def test_rule_k7_the_last_day_is_fourteen_days_after_the_meeting_and_the_reminde
     assert attestation_dates(date(2024, 2, 20)).last_day == date(2024, 3, 5)
 
 
-@pytest.mark.parametrize(
-    ("day", "soon", "late"), [(27, False, False), (28, True, False), (30, True, False)]
-)
+@pytest.mark.parametrize(("day", "soon", "late"), [(27, False, False), (28, True, False), (30, True, False)])
 def test_rule_k7_attestation_is_due_soon_from_day_ten(day, soon, late):
     dates = attestation_dates(date(2016, 11, 18))
 
@@ -336,12 +309,7 @@ def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
 
 def test_rule_imm_another_name_of_somebody_who_took_part_is_a_difference():
     def frozen(name):
-        participation = {
-            "beslutande": [0],
-            "ej_tjanstgorande": [],
-            "ovriga": [],
-            "beslutsforhet": "",
-        }
+        participation = {"beslutande": [0], "ej_tjanstgorande": [], "ovriga": [], "beslutsforhet": ""}
         took_part = {"personer": [{"namn": name, "text": name}], "paragrafer": [participation]}
         return data.frozen(deltagande=took_part)
 

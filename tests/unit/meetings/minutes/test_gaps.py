@@ -29,14 +29,7 @@ def test_rule_num_pre_klubba_numbers_and_missing_numbers_have_different_reasons(
 
     assert list_reasons(number_gaps) == [
         (1, 57, "Numren gavs innan protokollen började föras här."),
-        (
-            59,
-            59,
-            (
-                "Numret finns inte i något protokoll här. Ett nummer som har getts används aldrig "
-                "en gång till."
-            ),
-        ),
+        (59, 59, ("Numret finns inte i något protokoll här. Ett nummer som har getts används aldrig en gång till.")),
     ]
 
 
@@ -48,8 +41,7 @@ def test_rule_num_an_unlocked_version_keeps_its_numbers():
             1,
             2,
             3,
-            "Protokollet från den 18 oktober 2026 är upplåst och skrivs igen. Paragraferna "
-            "behåller sina nummer.",
+            "Protokollet från den 18 oktober 2026 är upplåst och skrivs igen. Paragraferna behåller sina nummer.",
         )
     ]
 

@@ -20,9 +20,7 @@ def get_next_script(*acts, **values):
 def test_an_agreed_matter_is_asked_about_once():
     script = get_next_script()
 
-    assert script.words == (
-        "Kan styrelsen besluta enligt förslaget? … Jag finner att styrelsen bifaller förslaget."
-    )
+    assert script.words == ("Kan styrelsen besluta enligt förslaget? … Jag finner att styrelsen bifaller förslaget.")
     assert script.vote.endswith("ja är bifall till förslaget, nej är avslag på förslaget.")
     assert [script.option(side) for side, _ in script.answers] == [PROPOSAL]
 

@@ -8,10 +8,7 @@ from datetime import date
 import pytest
 
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.facts import (
-    Deliberation,
-    MotionFacts,
-)
+from app.meetings.minutes.domain.facts import Deliberation, MotionFacts
 from app.meetings.minutes.domain.motions import (
     election_clause,
     format_body_name,
@@ -44,9 +41,7 @@ def build_motion(kind, *movers, text="", withdrawn=False, number=1):
 
 
 def build_minutes(*motions, **values):
-    return minutes(
-        board(), paragraphs=[paragraph(1, deliberation=Deliberation(motions=motions, **values))]
-    )
+    return minutes(board(), paragraphs=[paragraph(1, deliberation=Deliberation(motions=motions, **values))])
 
 
 def test_rule_k3_every_kind_of_motion_reads_as_a_secretary_would_write_it():
@@ -110,8 +105,7 @@ def test_rule_k3_a_withdrawn_motion_is_kept_and_never_printed():
     assert withdrawn_sentence(facts, gone) == "Karin Wallmark återtar sitt yrkande om avslag."
     both = build_motion(K.AMENDMENT, KARIN, GORAN, text="beloppet sänks", withdrawn=True)
     assert withdrawn_sentence(facts, both) == (
-        "Karin Wallmark och Göran Lidgren återtar sitt gemensamma yrkande om ändring: beloppet "
-        "sänks."
+        "Karin Wallmark och Göran Lidgren återtar sitt gemensamma yrkande om ändring: beloppet sänks."
     )
 
 

@@ -41,9 +41,7 @@ def test_counter_proposals_meet_each_other_only_about_the_same_part():
     other_part = motion(7, MotionKind.AMENDMENT, "vänta med planen", keys=(1,))
     _, paragraph = matter(LOWER, HIGHER, other_part)
 
-    assert find_question(paragraph, option(HIGHER), option(LOWER)) == Question(
-        option(LOWER), option(HIGHER)
-    )
+    assert find_question(paragraph, option(HIGHER), option(LOWER)) == Question(option(LOWER), option(HIGHER))
     assert find_question(paragraph, option(LOWER), option(other_part)) is None
     assert find_question(paragraph, None, None) is None
 
@@ -77,10 +75,7 @@ def test_counter_proposals_meet_each_other_only_about_the_same_part():
         (
             (ADDITION, REJECTION),
             "bifall respektive avslag på Göran Lidgrens tilläggsyrkande",
-            [
-                "styrelsen bifaller Göran Lidgrens tilläggsyrkande",
-                "styrelsen avslår Göran Lidgrens tilläggsyrkande",
-            ],
+            ["styrelsen bifaller Göran Lidgrens tilläggsyrkande", "styrelsen avslår Göran Lidgrens tilläggsyrkande"],
         ),
     ],
 )

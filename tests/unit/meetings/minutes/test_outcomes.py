@@ -31,10 +31,7 @@ REFERRED_BACK = Ending(Outcome.REFERRED_BACK, "till utvecklingsgruppen för ny b
     [
         (TABLED, "bordlägga ärendet till sammanträdet den 24 februari 2017"),
         (Ending(Outcome.TABLED), "bordlägga ärendet till nästa sammanträde"),
-        (
-            Ending(Outcome.TABLED, until=date(2017, 3, 1), at_meeting=False),
-            "bordlägga ärendet till den 1 mars 2017",
-        ),
+        (Ending(Outcome.TABLED, until=date(2017, 3, 1), at_meeting=False), "bordlägga ärendet till den 1 mars 2017"),
         (REFERRED_BACK, "återremittera ärendet till utvecklingsgruppen för ny beredning"),
         (
             Ending(Outcome.REFERRED_BACK, "att kostnaderna ska räknas om."),
@@ -52,11 +49,7 @@ def test_each_outcome_has_its_usual_clause(ending, clause):
 
 
 def test_rule_f13_without_quorum_a_matter_is_tabled_or_noted_and_nothing_else():
-    assert set(list_allowed_outcomes(has_quorum=False)) == {
-        Outcome.NONE,
-        Outcome.TABLED,
-        Outcome.NOTED,
-    }
+    assert set(list_allowed_outcomes(has_quorum=False)) == {Outcome.NONE, Outcome.TABLED, Outcome.NOTED}
     assert list_allowed_outcomes(has_quorum=True) == tuple(OUTCOME_WORDS)
     assert set(OUTCOME_WORDS) == set(Outcome)
 
@@ -83,14 +76,8 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
     ("values", "codes"),
     [
         ({"outcome": Outcome.TABLED, "clauses": (TABLING,)}, []),
-        (
-            {"outcome": Outcome.TABLED, "tabled_until": date(2017, 2, 24), "clauses": (TABLING,)},
-            [],
-        ),
-        (
-            {"outcome": Outcome.REFERRED_BACK, "clauses": ("återremittera ärendet",)},
-            ["referred_no_reason"],
-        ),
+        ({"outcome": Outcome.TABLED, "tabled_until": date(2017, 2, 24), "clauses": (TABLING,)}, []),
+        ({"outcome": Outcome.REFERRED_BACK, "clauses": ("återremittera ärendet",)}, ["referred_no_reason"]),
         ({"outcome": Outcome.REFERRED_BACK, "outcome_reason": "för ny beredning"}, []),
         ({"outcome": Outcome.WITHDRAWN, "clauses": ("bevilja",)}, ["withdrawn_decides"]),
         ({"outcome": Outcome.DECIDED, "clauses": ("bevilja",)}, []),

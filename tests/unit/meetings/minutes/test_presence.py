@@ -68,10 +68,7 @@ def test_somebody_is_away_for_a_span_or_to_the_end() -> None:
 
 
 def test_part_of_a_paragraph_is_presence_but_does_not_count_in_the_quorum_k10() -> None:
-    for partly in (
-        change(K.ABSENT, 3, 3, partly=True),
-        change(K.PRESENT, 3, 3, partly=True),
-    ):
+    for partly in (change(K.ABSENT, 3, 3, partly=True), change(K.PRESENT, 3, 3, partly=True)):
         karin = person(KARIN, partly, present=partly.kind is K.ABSENT)
         facts = minutes(board(karin), 6)
         table = facts.table
@@ -81,9 +78,7 @@ def test_part_of_a_paragraph_is_presence_but_does_not_count_in_the_quorum_k10() 
     assert format_presence_spans(facts, karin) == "del av § 59"
 
 
-def test_arriving_or_leaving_in_the_middle_of_a_paragraph_counts_from_the_next_or_to_the_last() -> (
-    None
-):
+def test_arriving_or_leaving_in_the_middle_of_a_paragraph_counts_from_the_next_or_to_the_last() -> None:
     latecomer = person(KARIN, change(K.ARRIVED, 3, partly=True))
     leaver = person(KARIN, change(K.LEFT, 3, partly=True))
     assert list_places_fully_present(latecomer) == [4, 5, 6]
@@ -100,9 +95,7 @@ def test_quorum_is_more_than_half_of_the_seats_f13_k11() -> None:
 
 
 def test_quorum_is_counted_for_each_paragraph_f13_k11() -> None:
-    table = build_presence_table(
-        board(person(VICE, change(K.ARRIVED, 5)), person(KARIN, present=False)), 6
-    )
+    table = build_presence_table(board(person(VICE, change(K.ARRIVED, 5)), person(KARIN, present=False)), 6)
     assert [table.quorum(place).serving for place in range(1, 7)] == [3, 3, 3, 3, 4, 4]
 
 
@@ -133,9 +126,7 @@ def test_guests_officials_and_idle_substitutes_never_count_k10() -> None:
 
 
 def test_a_substitute_serves_for_an_absent_regular_the_whole_meeting() -> None:
-    table = build_presence_table(
-        board(person(ANNELI, present=False), person(ROLF, replaces_id=ANNELI)), 2
-    )
+    table = build_presence_table(board(person(ANNELI, present=False), person(ROLF, replaces_id=ANNELI)), 2)
     served = [s for s in table.serving(1) if s.person.id == ROLF]
     assert served[0].replaces is not None
     assert served[0].replaces.id == ANNELI
@@ -153,11 +144,7 @@ def test_a_substitute_steps_back_when_the_regular_comes() -> None:
 
 
 def test_two_substitutes_never_share_one_seat() -> None:
-    people = board(
-        person(ANNELI, present=False),
-        person(ROLF, replaces_id=ANNELI),
-        person(ULLA, replaces_id=ANNELI),
-    )
+    people = board(person(ANNELI, present=False), person(ROLF, replaces_id=ANNELI), person(ULLA, replaces_id=ANNELI))
     table = build_presence_table(people, 1)
     assert [s.person.id for s in table.serving(1) if s.replaces] == [ROLF]
 
@@ -174,9 +161,7 @@ def test_substitution_for_a_paragraph_overrides_the_one_for_the_meeting() -> Non
 
 
 def test_a_substitute_who_is_away_does_not_serve() -> None:
-    people = board(
-        person(ANNELI, present=False), person(ROLF, change(K.LEFT, 1), replaces_id=ANNELI)
-    )
+    people = board(person(ANNELI, present=False), person(ROLF, change(K.LEFT, 1), replaces_id=ANNELI))
     table = build_presence_table(people, 2)
     assert [table.quorum(p).serving for p in (1, 2)] == [5, 4]
 
@@ -196,16 +181,12 @@ def test_a_substitute_who_serves_or_is_away_is_not_offered_sub() -> None:
         person(ROLF, present=False),
         person(AKE),
     )
-    assert [
-        p.id for p in list_available_substitutes(build_presence_table(people, 1), 1, absent)
-    ] == [AKE]
+    assert [p.id for p in list_available_substitutes(build_presence_table(people, 1), 1, absent)] == [AKE]
 
 
 def test_somebody_who_left_and_serves_again_is_pointed_out_sub() -> None:
     returner = person(KARIN, change(K.LEFT, 1), change(K.ARRIVED, 3))
-    assert [p.id for p in list_returned_to_service(build_presence_table(board(returner), 4))] == [
-        KARIN
-    ]
+    assert [p.id for p in list_returned_to_service(build_presence_table(board(returner), 4))] == [KARIN]
 
 
 def test_coming_back_after_recusal_is_in_order_sub() -> None:

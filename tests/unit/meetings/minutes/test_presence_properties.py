@@ -9,11 +9,7 @@ from hypothesis import strategies as st
 
 from app.meetings.minutes.domain.attending import list_places_away
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import (
-    format_signed_spans,
-    freezing_problems,
-    list_signers,
-)
+from app.meetings.minutes.domain.freezing import format_signed_spans, freezing_problems, list_signers
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Change,
@@ -137,9 +133,7 @@ def serving_ids(table: PresenceTable, place: int) -> list[int]:
 
 @many
 @given(meetings())
-def test_rule_f13_nobody_serves_while_away_or_in_two_seats_and_no_seat_is_filled_twice(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_f13_nobody_serves_while_away_or_in_two_seats_and_no_seat_is_filled_twice(facts: MinutesFacts) -> None:
     table = facts.table
     for place in ALL_PLACES:
         services = table.serving(place)
@@ -158,9 +152,7 @@ def test_rule_f13_nobody_serves_while_away_or_in_two_seats_and_no_seat_is_filled
 
 @many
 @given(meetings())
-def test_rule_k14_quorum_counts_serving_members_of_all_seats_despite_recusals(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_k14_quorum_counts_serving_members_of_all_seats_despite_recusals(facts: MinutesFacts) -> None:
     table = facts.table
     assert table.seats == max(facts.seats, len(REGULARS))
     for place in ALL_PLACES:
@@ -169,17 +161,13 @@ def test_rule_k14_quorum_counts_serving_members_of_all_seats_despite_recusals(
         assert quorum.reached == (quorum.serving > table.seats / 2)
     counted = [facts.spans([place]) for place in ALL_PLACES]
     quorum_spans = list_quorum_runs(facts)
-    assert all(
-        quorum in [table.quorum(place) for place in ALL_PLACES] for _, quorum, _ in quorum_spans
-    )
+    assert all(quorum in [table.quorum(place) for place in ALL_PLACES] for _, quorum, _ in quorum_spans)
     assert len(quorum_spans) <= len(counted)
 
 
 @many
 @given(meetings())
-def test_rule_k12_recused_member_is_unlisted_and_a_rejected_recusal_changes_nothing(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_k12_recused_member_is_unlisted_and_a_rejected_recusal_changes_nothing(facts: MinutesFacts) -> None:
     table = facts.table
     for place in ALL_PLACES:
         lists = build_roster_at(facts, place)
@@ -200,10 +188,7 @@ def test_rule_k12_recused_member_is_unlisted_and_a_rejected_recusal_changes_noth
 def without_rejected_recusals(facts: MinutesFacts) -> MinutesFacts:
     """Return the meeting without the questions that the board found not to be recusal."""
     attendees = tuple(
-        replace(
-            attendee,
-            changes=tuple(c for c in attendee.changes if c.ruling is not Ruling.NOT_RECUSED),
-        )
+        replace(attendee, changes=tuple(c for c in attendee.changes if c.ruling is not Ruling.NOT_RECUSED))
         for attendee in facts.attendees
     )
     return replace(facts, attendees=attendees)
@@ -211,9 +196,7 @@ def without_rejected_recusals(facts: MinutesFacts) -> MinutesFacts:
 
 @many
 @given(meetings())
-def test_rule_att_chair_and_secretary_of_each_paragraph_are_present(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_att_chair_and_secretary_of_each_paragraph_are_present(facts: MinutesFacts) -> None:
     table = facts.table
     for place in ALL_PLACES:
         leader, writer = table.chair(place), table.secretary(place)
@@ -223,9 +206,7 @@ def test_rule_att_chair_and_secretary_of_each_paragraph_are_present(
             attendee
             for attendee in table.attendees
             for c in attendee.changes
-            if c.kind is K.CHAIRING
-            and c.covers(place)
-            and place not in list_places_away(table, attendee, c)
+            if c.kind is K.CHAIRING and c.covers(place) and place not in list_places_away(table, attendee, c)
         ]
         assert leader in chosen or not chosen
     led = {
@@ -239,9 +220,7 @@ def test_rule_att_chair_and_secretary_of_each_paragraph_are_present(
 
 @many
 @given(meetings())
-def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_recused(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_recused(facts: MinutesFacts) -> None:
     table = facts.table
     all_signers = list_signers(facts)
     assert len({participant.person_id for participant in all_signers}) == len(all_signers)
@@ -260,9 +239,7 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
 
 @many
 @given(meetings())
-def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(
-    facts: MinutesFacts,
-) -> None:
+def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(facts: MinutesFacts) -> None:
     table = facts.table
     lists = build_roster(facts)
     printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
@@ -279,9 +256,7 @@ def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(
 
 @many
 @given(meetings())
-def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_be_written(
-    facts: MinutesFacts,
-) -> None:
+def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_be_written(facts: MinutesFacts) -> None:
     table = facts.table
     for place in ALL_PLACES:
         lists = build_roster_at(facts, place)

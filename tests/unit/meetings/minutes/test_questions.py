@@ -91,10 +91,7 @@ def test_rule_k12_member_recused_from_one_question_serves_in_the_rest(facts: Min
         Presence.WHOLE,
         Presence.AWAY,
     )
-    assert (table.presence_of(ulla, PLACE), table.presence_of(ulla, PLACE, QUESTION)) == (
-        Presence.AWAY,
-        Presence.WHOLE,
-    )
+    assert (table.presence_of(ulla, PLACE), table.presence_of(ulla, PLACE, QUESTION)) == (Presence.AWAY, Presence.WHOLE)
     assert table.serving(PLACE + 1, QUESTION) == table.serving(PLACE + 1)
 
 
@@ -105,11 +102,7 @@ def test_front_page_and_extract_show_partial_participation(facts: MinutesFacts) 
     assert entries[ULLA].replaces == (("Karin Wallmark", ""),)
     assert entries[GORAN].spans == ""
     spans_by_id = {entry.person.id: entry.spans for entry in build_roster_at(facts, PLACE).deciding}
-    assert (spans_by_id[KARIN], spans_by_id[ULLA], spans_by_id[GORAN]) == (
-        "del av § 64",
-        "del av § 64",
-        "",
-    )
+    assert (spans_by_id[KARIN], spans_by_id[ULLA], spans_by_id[GORAN]) == ("del av § 64", "del av § 64", "")
     assert ULLA not in collect_ids(build_roster_at(facts, PLACE + 1).deciding)
     ulla = facts.attendee(ULLA)
     assert ulla
@@ -140,17 +133,13 @@ def test_absence_and_substitution_in_one_question_are_noted() -> None:
     assert karin
     assert ulla
     assert describe_change(facts, karin.changes[0]) == f"inte med i frågan om {QUESTION}, § 64"
-    assert describe_change(facts, ulla.changes[0]) == (
-        f"tjänstgör för Karin Wallmark i frågan om {QUESTION}, § 64"
-    )
+    assert describe_change(facts, ulla.changes[0]) == (f"tjänstgör för Karin Wallmark i frågan om {QUESTION}, § 64")
 
 
 def test_rule_k14_each_question_has_its_own_quorum() -> None:
     facts = build_minutes(*(person(who, recusal_from_question()) for who in (KARIN, GORAN, ANNELI)))
     table = facts.table
-    assert describe_quorum(table, PLACE) == (
-        f"5 av 5, beslutsför; 2 av 5, inte beslutsför i frågan om {QUESTION}"
-    )
+    assert describe_quorum(table, PLACE) == (f"5 av 5, beslutsför; 2 av 5, inte beslutsför i frågan om {QUESTION}")
     assert [(words, quorum.serving) for words, quorum, _ in list_quorum_runs(facts)] == [
         ("§§ 57–70", 5),
         (f"§ 64 i frågan om {QUESTION}", 2),
@@ -181,9 +170,7 @@ def test_rule_k1_somebody_may_take_no_part_in_the_decision_of_one_question() -> 
     assert table.quorum(PLACE, QUESTION).serving == 5
     assert KARIN not in collect_ids(list_voters(facts, PLACE, QUESTION))
     assert KARIN in collect_ids(list_voters(facts, PLACE))
-    assert reservation_sentences(facts, PLACE) == [
-        f"Karin Wallmark deltar inte i beslutet i frågan om {QUESTION}."
-    ]
+    assert reservation_sentences(facts, PLACE) == [f"Karin Wallmark deltar inte i beslutet i frågan om {QUESTION}."]
     assert reservation_sentences(facts, PLACE + 1) == []
 
 
@@ -193,26 +180,18 @@ def test_rule_att_chair_of_one_question_also_signs_the_paragraph() -> None:
     chair, vice = facts.attendee(CHAIR), facts.attendee(VICE)
     assert (table.chair(PLACE), table.chair(PLACE, QUESTION)) == (chair, vice)
     assert recusal_sentences(facts, PLACE) == [
-        (
-            f"Ingrid Sandahl anmäler jäv i frågan om {QUESTION} och lämnar sammanträdet "
-            "medan frågan "
-            "handläggs."
-        ),
+        (f"Ingrid Sandahl anmäler jäv i frågan om {QUESTION} och lämnar sammanträdet medan frågan handläggs."),
         f"Östen Forsmark inträder som ordförande i frågan om {QUESTION}.",
     ]
     spans = {signer.name: format_signed_spans(facts, signer) for signer in list_signers(facts)}
     assert spans == {"Ingrid Sandahl": "", "Östen Forsmark": "§ 64", "Helena Rosvall": ""}
     assert "Östen Forsmark" in {signer.name for signer in list_paragraph_signers(facts, PLACE)}
-    assert "Östen Forsmark" not in {
-        signer.name for signer in list_paragraph_signers(facts, PLACE + 1)
-    }
+    assert "Östen Forsmark" not in {signer.name for signer in list_paragraph_signers(facts, PLACE + 1)}
     entries = {entry.person.id: entry.role for entry in build_roster(facts).deciding}
     assert entries[VICE] == "vice ordförande, ordförande del av § 64"
 
 
-def test_different_participants_per_question_give_a_warning(
-    facts: MinutesFacts,
-) -> None:
+def test_different_participants_per_question_give_a_warning(facts: MinutesFacts) -> None:
     (warning,) = check_paragraph_duties(facts, facts.at(PLACE))
     assert warning.sentence.startswith("§ 64: olika personer deltar i olika frågor.")
     assert list(check_paragraph_duties(facts, facts.at(PLACE + 1))) == []
@@ -247,6 +226,4 @@ def test_standard_prefix_is_stripped_from_a_question(typed: str, expected: str) 
 
 def test_rule_att_another_may_take_the_minutes_of_one_question() -> None:
     facts = build_minutes(person(KARIN, change_in_question(K.WRITING)))
-    assert f"Karin Wallmark för protokollet i frågan om {QUESTION}." in presence_sentences(
-        facts, PLACE
-    )
+    assert f"Karin Wallmark för protokollet i frågan om {QUESTION}." in presence_sentences(facts, PLACE)

@@ -7,19 +7,8 @@ from typing import Any
 import pytest
 
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.presence import (
-    Attendee,
-    Change,
-    Presence,
-    has_recusal,
-    was_ruled_not_recused,
-)
-from app.meetings.minutes.domain.roster import (
-    build_roster,
-    build_roster_at,
-    format_recusal_ground,
-    recusal_sentences,
-)
+from app.meetings.minutes.domain.presence import Attendee, Change, Presence, has_recusal, was_ruled_not_recused
+from app.meetings.minutes.domain.roster import build_roster, build_roster_at, format_recusal_ground, recusal_sentences
 from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
 from tests.unit.meetings.minutes.people import (
@@ -64,16 +53,11 @@ def test_rule_k12_undisputed_recusal_raised_by_another_is_noted() -> None:
     ("raised_by", "begins"),
     [
         (None, "Göran Lidgren anmäler jäv (6 kap. 28 § 2 kommunallagen)."),
-        (
-            VICE,
-            "Fråga om jäv för Göran Lidgren (6 kap. 28 § 2 kommunallagen) väcks av Östen Forsmark.",
-        ),
+        (VICE, "Fråga om jäv för Göran Lidgren (6 kap. 28 § 2 kommunallagen) väcks av Östen Forsmark."),
     ],
 )
 def test_rule_k12_boards_ruling_of_recusal_is_noted(raised_by: int | None, begins: str) -> None:
-    ruled = recusal(
-        ruling=Ruling.RECUSED, raised_by_id=raised_by, ground_kind=RecusalGround.REPRESENTS
-    )
+    ruled = recusal(ruling=Ruling.RECUSED, raised_by_id=raised_by, ground_kind=RecusalGround.REPRESENTS)
     substitute = person(ULLA, change(K.SERVING, 8, 8, replaces_id=GORAN))
     assert list_recusal_notes(person(GORAN, ruled), substitute) == [
         (
@@ -90,9 +74,7 @@ def test_rule_k12_boards_ruling_of_recusal_is_noted(raised_by: int | None, begin
         (VICE, "Fråga om jäv för Göran Lidgren väcks av Östen Forsmark."),
     ],
 )
-def test_rule_k12_member_found_not_recused_keeps_seat_vote_and_signature(
-    raised_by: int | None, begins: str
-) -> None:
+def test_rule_k12_member_found_not_recused_keeps_seat_vote_and_signature(raised_by: int | None, begins: str) -> None:
     goran = person(GORAN, recusal(ruling=Ruling.NOT_RECUSED, raised_by_id=raised_by))
     facts = minutes(board(goran))
     table = facts.table
@@ -119,10 +101,7 @@ def test_rule_k12_identical_recusals_share_one_sentence() -> None:
         person(KARIN, recusal(ground_kind=RecusalGround.ASSISTS)),
     ]
     assert list_recusal_notes(*people) == [
-        (
-            "Karin Wallmark anmäler jäv (6 kap. 28 § 4 kommunallagen) och lämnar sammanträdet "
-            "under handläggningen."
-        ),
+        ("Karin Wallmark anmäler jäv (6 kap. 28 § 4 kommunallagen) och lämnar sammanträdet under handläggningen."),
         (
             "Göran Lidgren och Anneli Nyhlén anmäler jäv (6 kap. 28 § 1 kommunallagen) och lämnar "
             "sammanträdet under handläggningen."
@@ -152,9 +131,7 @@ def test_rule_k12_recusal_from_several_paragraphs_is_noted_once_with_the_span() 
         "Göran Lidgren anmäler jäv och lämnar sammanträdet under handläggningen av §§ 64–66."
     ]
     assert list_recusal_notes(goran, place=9) == []
-    assert list_recusal_notes(person(GORAN, recusal(8, None)))[0].endswith(
-        "handläggningen av §§ 64–70."
-    )
+    assert list_recusal_notes(person(GORAN, recusal(8, None)))[0].endswith("handläggningen av §§ 64–70.")
 
 
 def test_ground_combines_the_legal_reference_and_free_text() -> None:
@@ -162,9 +139,7 @@ def test_ground_combines_the_legal_reference_and_free_text() -> None:
     assert format_recusal_ground(recusal(ground="egen sak")) == "egen sak"
     ground = {"ground_kind": RecusalGround.OTHER}
     assert format_recusal_ground(recusal(**ground)) == "6 kap. 28 § 5 kommunallagen"
-    assert format_recusal_ground(recusal(ground="granne", **ground)) == (
-        "6 kap. 28 § 5 kommunallagen, granne"
-    )
+    assert format_recusal_ground(recusal(ground="granne", **ground)) == ("6 kap. 28 § 5 kommunallagen, granne")
     legal_reference = "6 kap. 28 § 1 kommunallagen"
     assert format_recusal_ground(recusal(ground=legal_reference, **ground)) == legal_reference
 
@@ -173,9 +148,7 @@ def test_rule_k13_an_official_is_recused_too_and_it_changes_no_seat() -> None:
     helena = person(HELENA, recusal(), takes_minutes=True, title="förbundschef")
     facts = minutes(board(helena))
     table = facts.table
-    assert list_recusal_notes(helena) == [
-        "Helena Rosvall anmäler jäv och lämnar sammanträdet under handläggningen."
-    ]
+    assert list_recusal_notes(helena) == ["Helena Rosvall anmäler jäv och lämnar sammanträdet under handläggningen."]
     assert table.quorum(8).serving == 5
     assert table.secretary(8) is None
     entry = build_roster(facts).others[0]
@@ -194,9 +167,7 @@ def test_rule_k14_recusal_gives_no_relief_from_quorum() -> None:
     table = facts.table
     assert (table.quorum(8).serving, table.quorum(8).seats) == (2, 5)
     assert not table.quorum(8).reached
-    assert presence_sentences(facts, 8) == [
-        "Styrelsen är inte beslutsför i ärendet: 2 av 5 platser är besatta."
-    ]
+    assert presence_sentences(facts, 8) == ["Styrelsen är inte beslutsför i ärendet: 2 av 5 platser är besatta."]
 
 
 def test_rule_att_stand_in_chair_and_secretary_are_noted_after_the_recusal() -> None:

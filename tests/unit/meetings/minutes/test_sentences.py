@@ -88,12 +88,10 @@ def test_arrivals_and_departures_are_noted_where_they_happen() -> None:
 
 
 def test_arrivals_and_departures_without_a_time_or_in_the_middle_of_a_paragraph() -> None:
-    assert list_presence_notes(5, person(VICE, change(K.ARRIVED, 5))) == [
-        "Östen Forsmark anländer före § 61."
+    assert list_presence_notes(5, person(VICE, change(K.ARRIVED, 5))) == ["Östen Forsmark anländer före § 61."]
+    assert list_presence_notes(5, person(VICE, change(K.ARRIVED, 5, partly=True, clock=time(10)))) == [
+        "Östen Forsmark anländer kl. 10.00, under § 61."
     ]
-    assert list_presence_notes(
-        5, person(VICE, change(K.ARRIVED, 5, partly=True, clock=time(10)))
-    ) == ["Östen Forsmark anländer kl. 10.00, under § 61."]
     assert list_presence_notes(5, person(VICE, change(K.LEFT, 5, partly=True))) == [
         "Östen Forsmark lämnar sammanträdet under § 61."
     ]
@@ -115,9 +113,7 @@ def test_presence_or_absence_span_is_noted_only_for_board_members() -> None:
 def test_service_names_organisation_regular_and_span() -> None:
     away = person(ANNELI, present=False)
     whole = person(ROLF, replaces_id=ANNELI)
-    assert list_presence_notes(1, away, whole) == [
-        "Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén."
-    ]
+    assert list_presence_notes(1, away, whole) == ["Rolf Hedqvist (Försäkringskassan) tjänstgör för Anneli Nyhlén."]
     assert list_presence_notes(2, away, whole) == []
     late = person(ANNELI, change(K.ARRIVED, 5))
     assert list_presence_notes(1, late, whole) == [
@@ -139,9 +135,7 @@ def test_service_names_organisation_regular_and_span() -> None:
 def test_remote_attendance_is_noted_once_f16() -> None:
     remote = person(KARIN, change(K.ARRIVED, 2), mode=Mode.VIDEO)
     assert list_presence_notes(1, remote) == []
-    assert (
-        list_presence_notes(2, remote)[1] == "Karin Wallmark deltar på distans med ljud och bild."
-    )
+    assert list_presence_notes(2, remote)[1] == "Karin Wallmark deltar på distans med ljud och bild."
     assert list_presence_notes(3, remote) == []
     assert list_presence_notes(1, person(KARIN, mode=Mode.AUDIO)) == [
         "Karin Wallmark deltar på distans med enbart ljud."
@@ -150,18 +144,14 @@ def test_remote_attendance_is_noted_once_f16() -> None:
 
 def test_stand_in_chair_is_noted_at_the_first_paragraph() -> None:
     away = person(CHAIR, change(K.ABSENT, 8, 9))
-    assert list_presence_notes(8, away)[1:] == [
-        "Östen Forsmark inträder som ordförande under §§ 64–65."
-    ]
+    assert list_presence_notes(8, away)[1:] == ["Östen Forsmark inträder som ordförande under §§ 64–65."]
     assert list_presence_notes(9, away) == []
 
 
 def test_missing_quorum_is_noted_only_at_decision_items_f13() -> None:
     people = board(*(person(who, present=False) for who in (VICE, KARIN, GORAN)))
     facts = minutes(people, 2)
-    assert presence_sentences(facts, 1) == [
-        "Styrelsen är inte beslutsför i ärendet: 2 av 5 platser är besatta."
-    ]
+    assert presence_sentences(facts, 1) == ["Styrelsen är inte beslutsför i ärendet: 2 av 5 platser är besatta."]
     informed = minutes(people, paragraphs=[paragraph(1, kind=ItemKind.INFORMATION)])
     assert presence_sentences(informed, 1) == []
 
@@ -184,9 +174,7 @@ def test_recusal_note_names_the_ground_and_the_substitute_k12() -> None:
 
 def test_recusal_without_ground_or_substitute() -> None:
     facts = minutes(board(person(GORAN, change(K.RECUSED, 8, 8))))
-    assert recusal_sentences(facts, 8) == [
-        "Göran Lidgren anmäler jäv och lämnar sammanträdet under handläggningen."
-    ]
+    assert recusal_sentences(facts, 8) == ["Göran Lidgren anmäler jäv och lämnar sammanträdet under handläggningen."]
 
 
 def test_attendance_changes_have_short_descriptions() -> None:
@@ -218,9 +206,7 @@ def test_standard_attester_closing_and_attestation_sentences() -> None:
     assert attestation_sentence("Kansliet", date(2016, 11, 28), time(13)) == (
         "Justeringen äger rum den 28 november 2016 kl. 13.00, Kansliet."
     )
-    assert attestation_sentence("", date(2016, 11, 28), None) == (
-        "Justeringen äger rum den 28 november 2016."
-    )
+    assert attestation_sentence("", date(2016, 11, 28), None) == ("Justeringen äger rum den 28 november 2016.")
     assert attestation_sentence("kansliet", None, None) == ""
 
 
@@ -249,11 +235,7 @@ def test_the_front_page_lists_everybody_once_with_what_they_were() -> None:
         person(VICE, change(K.ARRIVED, 5)),
         person(GORAN, present=False),
         person(ANNELI, change(K.RECUSED, 8, 8)),
-        person(
-            ROLF,
-            change(K.SERVING, 8, 8, replaces_id=ANNELI),
-            replaces_id=GORAN,
-        ),
+        person(ROLF, change(K.SERVING, 8, 8, replaces_id=ANNELI), replaces_id=GORAN),
         person(ULLA),
         person(HELENA, takes_minutes=True, title="förbundschef"),
         person(MAX, change(K.PRESENT, 7, 7, partly=True), present=False, organisation="Skolan"),
@@ -270,9 +252,7 @@ def test_the_front_page_lists_everybody_once_with_what_they_were() -> None:
     rolf = lists.deciding[-1]
     assert rolf.role == "tjänstgörande ersättare"
     assert rolf.replaces == (("Göran Lidgren", "§§ 57–63, 65–70"), ("Anneli Nyhlén", "§ 64"))
-    assert [(e.name, e.organisation) for e in lists.not_serving] == [
-        ("Ulla Marklén", "Arbetsförmedlingen")
-    ]
+    assert [(e.name, e.organisation) for e in lists.not_serving] == [("Ulla Marklén", "Arbetsförmedlingen")]
     assert [(e.role, e.organisation, e.spans) for e in lists.others] == [
         ("förbundschef, sekreterare", "", ""),
         ("gäst", "Skolan", "del av § 63"),
@@ -303,11 +283,7 @@ def test_front_page_shows_stand_in_roles_and_absentees() -> None:
         ("Östen Forsmark", "vice ordförande"),
     ]
     alone = build_roster_at(facts, 3)
-    assert [e.role for e in alone.deciding] == [
-        "ledamot",
-        "ledamot",
-        "ledamot, tjänstgörande ordförande",
-    ]
+    assert [e.role for e in alone.deciding] == ["ledamot", "ledamot", "ledamot, tjänstgörande ordförande"]
 
 
 def test_the_lists_of_one_paragraph_say_for_whom_and_for_which_part() -> None:
@@ -322,10 +298,7 @@ def test_the_lists_of_one_paragraph_say_for_whom_and_for_which_part() -> None:
     lists = build_roster_at(facts, 7)
     assert lists.deciding[-1].replaces == (("Göran Lidgren", ""),)
     assert [e.name for e in lists.not_serving] == ["Ulla Marklén"]
-    assert [(e.role, e.spans) for e in lists.others] == [
-        ("sekreterare", ""),
-        ("gäst", "del av § 63"),
-    ]
+    assert [(e.role, e.spans) for e in lists.others] == [("sekreterare", ""), ("gäst", "del av § 63")]
 
 
 def test_quorum_is_shown_once_for_each_span_where_the_same_people_serve() -> None:

@@ -37,14 +37,8 @@ def list_winners(*acts):
 
 
 def test_rule_k3_whether_to_decide_today_is_put_first_and_additions_last():
-    assert list_pending_sides(
-        ADDITION, APPROVAL, AGAINST, LOWER, REFERRAL, TABLING
-    ) == to_option_pairs(
-        (TODAY, TABLING),
-        (TODAY, REFERRAL),
-        (PROPOSAL, LOWER),
-        (PROPOSAL, REJECTION),
-        (ADDITION, REJECTION),
+    assert list_pending_sides(ADDITION, APPROVAL, AGAINST, LOWER, REFERRAL, TABLING) == to_option_pairs(
+        (TODAY, TABLING), (TODAY, REFERRAL), (PROPOSAL, LOWER), (PROPOSAL, REJECTION), (ADDITION, REJECTION)
     )
 
 
@@ -67,19 +61,12 @@ def test_nothing_is_put_about_what_is_postponed_or_rejected():
 
     assert list_pending_sides(TABLING, LOWER, finding(TABLING, TODAY)) == []
     assert list_pending_sides(AGAINST, ADDITION, finding(REJECTION, PROPOSAL)) == []
-    assert (
-        list_pending_sides(table_part, amend_part, finding(table_part, TODAY))
-        == list_pending_sides()
-    )
+    assert list_pending_sides(table_part, amend_part, finding(table_part, TODAY)) == list_pending_sides()
 
 
 def test_amendment_is_put_against_the_current_winner():
-    assert list_pending_sides(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == to_option_pairs(
-        (LOWER, HIGHER)
-    )
-    assert list_pending_sides(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == to_option_pairs(
-        (PROPOSAL, HIGHER)
-    )
+    assert list_pending_sides(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == to_option_pairs((LOWER, HIGHER))
+    assert list_pending_sides(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == to_option_pairs((PROPOSAL, HIGHER))
 
 
 def test_the_winner_of_two_counter_proposals_meets_the_proposal_only_if_that_was_moved():
@@ -90,9 +77,7 @@ def test_the_winner_of_two_counter_proposals_meets_the_proposal_only_if_that_was
     assert list_pending_sides(*acts, APPROVAL, finding(PROPOSAL, HIGHER)) == []
 
 
-@pytest.mark.parametrize(
-    ("votes", "winner"), [((3, 2), REJECTION), ((2, 3), PROPOSAL), ((2, 2), PROPOSAL)]
-)
+@pytest.mark.parametrize(("votes", "winner"), [((3, 2), REJECTION), ((2, 3), PROPOSAL), ((2, 2), PROPOSAL)])
 def test_a_decided_ballot_overrides_the_finding_whatever_yes_stands_for(votes, winner):
     vote = ballot(REJECTION, PROPOSAL, *votes)
 

@@ -8,16 +8,7 @@ from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Delib
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, MotionKind, Outcome, Ruling
 from app.meetings.minutes.domain.wall import Wall, build_wall
-from tests.unit.meetings.minutes.people import (
-    ANNELI,
-    CHAIR,
-    KARIN,
-    board,
-    change,
-    minutes,
-    paragraph,
-    person,
-)
+from tests.unit.meetings.minutes.people import ANNELI, CHAIR, KARIN, board, change, minutes, paragraph, person
 
 
 def shown(place: int = 1, *people: Attendee, **values: Any) -> Wall:
@@ -28,10 +19,7 @@ def shown(place: int = 1, *people: Attendee, **values: Any) -> Wall:
 
 def test_the_wall_shows_the_proposal_that_was_sent_and_not_the_draft_of_the_decision() -> None:
     wall = shown(
-        proposal=("bevilja 600 000 kr",),
-        clauses=("bevilja 500 000 kr",),
-        background="Underlag",
-        notes="Anteckning",
+        proposal=("bevilja 600 000 kr",), clauses=("bevilja 500 000 kr",), background="Underlag", notes="Anteckning"
     )
     assert wall.proposal == ("bevilja 600 000 kr",)
     assert "500 000" not in repr(wall)
@@ -88,18 +76,10 @@ def test_wall_hides_a_matter_behind_closed_doors() -> None:
         case_number="2017/0012",
         behind_closed_doors=True,
         proposal=("bevilja",),
-        deliberation=Deliberation(
-            motions=(MotionFacts(1, MotionKind.REJECTION, (KARIN,)),), ballots=(BallotFacts(1),)
-        ),
+        deliberation=Deliberation(motions=(MotionFacts(1, MotionKind.REJECTION, (KARIN,)),), ballots=(BallotFacts(1),)),
     )
     assert wall.closed_doors
-    assert (wall.heading, wall.case_number, wall.proposal, wall.motions, wall.ballots) == (
-        "",
-        "",
-        (),
-        (),
-        (),
-    )
+    assert (wall.heading, wall.case_number, wall.proposal, wall.motions, wall.ballots) == ("", "", (), (), ())
 
 
 def test_empty_room_has_no_chair_and_long_text_is_flagged() -> None:

@@ -39,9 +39,7 @@ CONTENTS = Contents(
 
 
 def test_every_accepted_file_type_has_a_pdf_conversion():
-    conversions = {
-        kind.extension: get_conversion(kind.media_type) for kind in KINDS_BY_EXTENSION.values()
-    }
+    conversions = {kind.extension: get_conversion(kind.media_type) for kind in KINDS_BY_EXTENSION.values()}
 
     assert Conversion.NONE not in conversions.values()
     assert conversions["pdf"] is Conversion.AS_IT_IS
@@ -63,15 +61,9 @@ def test_each_part_begins_where_the_one_before_ended():
 
 
 def test_the_bookmarks_lead_to_items_in_the_summons_and_to_annexes():
-    bookmarks = build_bookmarks(
-        CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9]
-    )
+    bookmarks = build_bookmarks(CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9])
 
-    assert bookmarks[:3] == (
-        Bookmark("Innehåll", 1),
-        Bookmark("Kallelse", 2),
-        Bookmark("1. Sammanträdet öppnas", 2),
-    )
+    assert bookmarks[:3] == (Bookmark("Innehåll", 1), Bookmark("Kallelse", 2), Bookmark("1. Sammanträdet öppnas", 2))
     assert bookmarks[3] == Bookmark(
         "2. Ansökan", 3, (Bookmark("Bilaga 3, Ansökan", 6), Bookmark("Bilaga 4, Ansökan", 7))
     )

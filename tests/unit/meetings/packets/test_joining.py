@@ -69,17 +69,11 @@ def test_every_page_keeps_its_text_and_gets_number_and_stamp():
 
 
 def test_the_same_parts_give_the_same_bytes():
-    assert join_pdfs(build_pdf("En"), build_pdf("Två")) == join_pdfs(
-        build_pdf("En"), build_pdf("Två")
-    )
+    assert join_pdfs(build_pdf("En"), build_pdf("Två")) == join_pdfs(build_pdf("En"), build_pdf("Två"))
 
 
 def test_bookmarks_of_two_levels_lead_to_their_pages():
-    marks = (
-        Bookmark("Början", 1),
-        Bookmark("6. Ansökan – åäö", 1, (Bookmark("Bilaga 1", 2),)),
-        Bookmark("Slut", 3),
-    )
+    marks = (Bookmark("Början", 1), Bookmark("6. Ansökan – åäö", 1, (Bookmark("Bilaga 1", 2),)), Bookmark("Slut", 3))
     reader = pypdf.PdfReader(BytesIO(join_pdfs(build_pdf("1", "2"), build_pdf("3"), marks=marks)))
 
     first, second, below, last = reader.outline
@@ -91,9 +85,7 @@ def test_bookmarks_of_two_levels_lead_to_their_pages():
 
 
 def test_a_line_of_the_contents_leads_to_its_page():
-    pdf = join_pdfs(
-        build_pdf("Innehåll"), build_pdf("Bilaga"), links={0: [Link((50, 40, 200, 60), 2)]}
-    )
+    pdf = join_pdfs(build_pdf("Innehåll"), build_pdf("Bilaga"), links={0: [Link((50, 40, 200, 60), 2)]})
     reader = pypdf.PdfReader(BytesIO(pdf))
 
     (link,) = reader.pages[0].annotations
@@ -107,13 +99,9 @@ def test_a_line_of_the_contents_leads_to_its_page():
 def test_rotated_and_large_pages_are_stamped_in_their_visible_corners(turned, size, tmp_path):
     pdf = join_pdfs(build_pdf("Karta", size=size, rotation=turned), stamps=("Bilaga-1",))
     (tmp_path / "a.pdf").write_bytes(pdf)
-    run = subprocess.run(
-        ["pdftotext", "-bbox", tmp_path / "a.pdf", "-"], capture_output=True, text=True, check=True
-    )
+    run = subprocess.run(["pdftotext", "-bbox", tmp_path / "a.pdf", "-"], capture_output=True, text=True, check=True)
 
-    words = re.findall(
-        r'xMin="([\d.]+)" yMin="([\d.]+)" xMax="([\d.]+)" yMax="([\d.]+)">([^<]+)<', run.stdout
-    )
+    words = re.findall(r'xMin="([\d.]+)" yMin="([\d.]+)" xMax="([\d.]+)" yMax="([\d.]+)">([^<]+)<', run.stdout)
     boxes = {word: [float(side) for side in sides] for *sides, word in words}
     width, height = size  # as it is shown: the canvas lays a turned page on its side itself
     stamp, number = boxes["Bilaga-1"], boxes["(1)"]
@@ -149,9 +137,7 @@ def test_links_to_the_web_stay_and_scripts_go():
     actions = [("/URI", "https://alvbygden.example"), ("/JavaScript", "app.alert(1)")]
     notes = ArrayObject()
     for kind, value in actions:
-        action = DictionaryObject(
-            {NameObject("/S"): NameObject(kind), NameObject("/URI"): TextStringObject(value)}
-        )
+        action = DictionaryObject({NameObject("/S"): NameObject(kind), NameObject("/URI"): TextStringObject(value)})
         note = DictionaryObject({NameObject("/Subtype"): NameObject("/Link")})
         note[NameObject("/Rect")] = ArrayObject()
         note[NameObject("/A")] = writer._add_object(action)

@@ -58,10 +58,7 @@ def test_image_transparency_is_kept():
     assert b"/SMask" in render_image_page(stream.getvalue())
 
 
-@pytest.mark.parametrize(
-    "content",
-    [b"", build_image("RGB", (40, 20))[:40], b"\x89PNG\r\n\x1a\n" + b"x" * 40],
-)
+@pytest.mark.parametrize("content", [b"", build_image("RGB", (40, 20))[:40], b"\x89PNG\r\n\x1a\n" + b"x" * 40])
 def test_a_damaged_picture_is_refused(content):
     with pytest.raises(ValueError, match="no picture"):
         render_image_page(content)
@@ -100,9 +97,7 @@ def test_placeholder_page_gives_the_reason_and_the_url():
 
 
 def test_front_page_describes_the_meeting_and_links_to_every_part():
-    rows = [
-        Bookmark("Kallelse", 2, (Bookmark("Bilaga 1, " + "Långt namn " * 20, 6),)),
-    ]
+    rows = [Bookmark("Kallelse", 2, (Bookmark("Bilaga 1, " + "Långt namn " * 20, 6),))]
     front_pages = render_front_pages(CONTENTS, rows, made_at=NOON)
 
     words = read_pdf(front_pages.content).pages[0].extract_text()

@@ -8,12 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.meetings.reader.domain import (
-    compute_digests,
-    describe_changes_since_read,
-    may_be_cleared,
-    may_keep_offline,
-)
+from app.meetings.reader.domain import compute_digests, describe_changes_since_read, may_be_cleared, may_keep_offline
 
 FACTS = {
     "heading": "Val av justerare",
@@ -77,16 +72,12 @@ def test_a_part_that_was_not_known_when_it_was_read_counts_as_changed():
 def test_release_1_background_digest_does_not_count_as_a_change():
     before = {part: value for part, value in build_digests()["7"].items() if part != "text"}
 
-    assert (
-        describe_changes_since_read({"7": before | {"background": "0" * 16}}, build_digests()) == {}
-    )
+    assert describe_changes_since_read({"7": before | {"background": "0" * 16}}, build_digests()) == {}
 
 
 @given(st.lists(st.text(), max_size=4), st.lists(st.text(), max_size=4))
 def test_two_proposals_are_the_same_only_when_every_clause_is(proposal, other):
-    change_marks = describe_changes_since_read(
-        build_digests(proposal=proposal), build_digests(proposal=other)
-    )
+    change_marks = describe_changes_since_read(build_digests(proposal=proposal), build_digests(proposal=other))
 
     assert bool(change_marks) is (proposal != other)
 

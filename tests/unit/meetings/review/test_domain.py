@@ -80,10 +80,7 @@ def test_the_text_of_a_paragraph_reads_as_people_read_it():
 
 def test_paragraph_text_includes_list_numbers_and_link_urls():
     blocks = parse_prose("3. Se [webben](https://x.example)", marked=True)
-    assert (
-        extract_texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"]
-        == "3. Se webben\nhttps://x.example"
-    )
+    assert extract_texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"] == "3. Se webben\nhttps://x.example"
 
 
 def test_only_changed_text_changes_the_fingerprint():

@@ -57,9 +57,7 @@ def test_signature_description_depends_on_its_method():
 
     def describe(method, assurance=""):
         day = date(2016, 11, 21)
-        attestation = Attestation(
-            method=method, assurance=assurance, attested_on=day, registered_at=at
-        )
+        attestation = Attestation(method=method, assurance=assurance, attested_on=day, registered_at=at)
         return describe_signature(attestation)
 
     assert describe(AttestationMethod.IN_TOOL, "password_totp") == (
@@ -67,9 +65,7 @@ def test_signature_description_depends_on_its_method():
     )
     assert describe(AttestationMethod.IN_TOOL) == "Justerat i Klubba 2016-11-21 kl. 14.02"
     assert describe(AttestationMethod.ON_PAPER) == "Undertecknat på papper 2016-11-21"
-    assert describe(AttestationMethod.REMOTE, "certificate") == (
-        "Undertecknat hos en e-underskriftstjänst 2016-11-21"
-    )
+    assert describe(AttestationMethod.REMOTE, "certificate") == ("Undertecknat hos en e-underskriftstjänst 2016-11-21")
 
 
 def test_every_method_has_a_label_and_in_tool_is_not_called_a_signature():
@@ -91,19 +87,11 @@ def test_polling_backs_off_from_a_minute_to_an_hour():
     assert pauses[-1] == timedelta(hours=1)
 
 
-DEFAULT_METHODS = [
-    AttestationMethod.IN_TOOL,
-    AttestationMethod.ON_PAPER,
-    AttestationMethod.UPLOADED,
-]
+DEFAULT_METHODS = [AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED]
 
 
 def test_without_settings_all_methods_needing_no_service_are_offered():
-    for offered in (
-        SigningOptions(),
-        parse_signing_options({}),
-        parse_signing_options({"methods": DEFAULT_METHODS}),
-    ):
+    for offered in (SigningOptions(), parse_signing_options({}), parse_signing_options({"methods": DEFAULT_METHODS})):
         assert offered.methods == tuple(DEFAULT_METHODS)
         assert offered.faults == ()
         assert "remote" not in offered
@@ -140,9 +128,7 @@ def test_plain_http_is_allowed_for_localhost():
     assert parse_signing_options({"uploaded": near}).faults == ()
 
 
-GOOD = SignatureCheck(
-    "Bo Erik Almqvist", whole=True, valid=True, trusted=True, in_force=True, at=None
-)
+GOOD = SignatureCheck("Bo Erik Almqvist", whole=True, valid=True, trusted=True, in_force=True, at=None)
 
 
 @pytest.mark.parametrize(
@@ -160,9 +146,7 @@ def test_rule_att_each_signature_fault_has_its_own_error(wrong, code):
 
     require_valid_signature(GOOD, expected_name="Bo Almqvist", service="Legitjänsten")
     with pytest.raises(DomainError) as refused:
-        require_valid_signature(
-            replace(GOOD, **wrong), expected_name="Bo Almqvist", service="Legitjänsten"
-        )
+        require_valid_signature(replace(GOOD, **wrong), expected_name="Bo Almqvist", service="Legitjänsten")
 
     assert refused.value.code == code
     assert code in SENTENCES

@@ -16,9 +16,7 @@ class Page(NamedTuple):
 
 
 PEOPLE = {1: "Bo Almqvist", 2: "Maj Lindell"}
-SEAL = SignatureCheck(
-    "Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None
-)
+SEAL = SignatureCheck("Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None)
 
 
 def test_unchanged_pages_are_confirmed_and_additions_are_flagged():
@@ -55,8 +53,7 @@ def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
 
 
 @pytest.mark.parametrize(
-    ("numbers", "words"),
-    [([4], "sidan 4"), ([1, 2, 3, 5], "sidorna 1–3 och 5"), ([1, 3, 5], "sidorna 1, 3 och 5")],
+    ("numbers", "words"), [([4], "sidan 4"), ([1, 2, 3, 5], "sidorna 1–3 och 5"), ([1, 3, 5], "sidorna 1, 3 och 5")]
 )
 def test_page_numbers_are_formatted_as_ranges(numbers, words):
     assert format_page_numbers(numbers) == words

@@ -33,9 +33,7 @@ from app.reporting.goals.domain.chapters import without_repeats
 
 def table(key: str, caption: str, *counts: int | None, label: str = "Rad") -> Table:
     columns = ("Insats", "Deltagare", "Kvinnor", "Män")[: len(counts) + 1]
-    return Table(
-        key, caption, columns, (Row("initiative-1", label, (*map(build_count_cell, counts),)),)
-    )
+    return Table(key, caption, columns, (Row("initiative-1", label, (*map(build_count_cell, counts),)),))
 
 
 NOTES = (table("note_1", "Not 1. Intäkter", 7), table("note_2", "Not 2. Kostnader", 6))
@@ -118,9 +116,7 @@ def test_the_goals_are_printed_once(has_scorecard):
     social = [Chapter("Ekonomi", ("Text", table("Ekonomi", "Ekonomi", 9))), Chapter("Rubrik")]
     annexes = {"social": tuple(without_repeats(social, has_initiatives=True))}
     annexes |= {"scorecard": (Chapter("Styrkort", (GOALS,)),)} if has_scorecard else {}
-    document = draft(
-        DraftSection(1, "economy", "Ekonomi", 1), annexes=annexes, annex_order=[*annexes]
-    )
+    document = draft(DraftSection(1, "economy", "Ekonomi", 1), annexes=annexes, annex_order=[*annexes])
     assert document.tables == (GOALS,)
     assert annexes["social"] == (Chapter("Ekonomi", ("Text",)), Chapter("Rubrik"))
 
@@ -146,9 +142,7 @@ def test_a_page_uses_no_report_that_ends_after_the_last_day_or_in_another_year()
     reports = [
         AcceptedReport(date(2023, 7, 1), date(2023, 12, 31), {"happened": "I fjol."}),
         AcceptedReport(date(2024, 1, 1), date(2024, 6, 30), {"happened": "Våren."}),
-        AcceptedReport(
-            date(2024, 7, 1), date(2024, 12, 31), {"happened": "Hösten.", "learned": "Allt."}
-        ),
+        AcceptedReport(date(2024, 7, 1), date(2024, 12, 31), {"happened": "Hösten.", "learned": "Allt."}),
     ]
     application = {"initiative": {"summary": "Om."}, "target_group": {"description": "Unga."}}
 
@@ -186,10 +180,7 @@ def test_goals_and_amounts_stand_on_the_initiatives_page_and_not_in_the_overview
 
     overview, initiative_chapter = initiatives.build_annex("Insatserna", computed, pages)
 
-    assert (overview.parts, initiative_chapter.parts[-2:]) == (
-        (computed[0],),
-        (computed[1], amounts),
-    )
+    assert (overview.parts, initiative_chapter.parts[-2:]) == ((computed[0],), (computed[1], amounts))
     assert initiative_chapter.starts_page
     assert not initiatives.build_annex("Insatserna", [], pages)[1].starts_page
 
@@ -202,10 +193,7 @@ def test_rule_gdpr_owners_words_tables_and_pictures_words_are_screened():
         annexes={"initiatives": (own_page, Chapter("Mål", (worded, Caption(number))))},
         pictures={None: [replace(PICTURE, caption=number)]},
     )
-    places = [
-        finding.where.removeprefix("avsnittet ")
-        for finding in document.scan_for_personal_numbers("")
-    ]
+    places = [finding.where.removeprefix("avsnittet ") for finding in document.scan_for_personal_numbers("")]
     assert places == ["Omslag", "Bron", "Mål", "Mål"]
     assert "9" not in iter_words(GOALS)
 
@@ -236,9 +224,7 @@ def test_the_board_is_that_of_the_year_with_the_dates_of_those_who_came_or_left(
     assert build_board_table(2010, seats, []) is None
 
 
-@pytest.mark.parametrize(
-    ("month", "day", "has_remark"), [(6, 29, True), (6, 30, False), (8, 31, False), (9, 1, True)]
-)
+@pytest.mark.parametrize(("month", "day", "has_remark"), [(6, 29, True), (6, 30, False), (8, 31, False), (9, 1, True)])
 def test_an_interim_report_covers_half_to_two_thirds_of_the_year(month, day, has_remark):
     assert bool(check_interim_period(date(2026, month, day))) is has_remark
 
@@ -298,10 +284,7 @@ def test_what_is_no_usable_picture_is_refused_with_the_reason(content, reason):
 
 
 def test_note_reference_is_described_with_its_current_title():
-    printed = [
-        Table("note_3", "Not 6. Kortfristiga fordringar", ("",), ()),
-        Caption("Not 7. Leasing"),
-    ]
+    printed = [Table("note_3", "Not 6. Kortfristiga fordringar", ("",), ()), Caption("Not 7. Leasing")]
 
     sentences = notes.describe_references("## Not 9 Leasing\nSe not 6, not 7 och not 8.", printed)
 

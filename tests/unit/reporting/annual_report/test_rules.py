@@ -9,25 +9,10 @@ import pytest
 
 from app.finance.statements.domain import FailedCheck, MissingInput, Statements
 from app.funding.figures.domain import prose, snapshots
-from app.funding.figures.domain.exhibits import (
-    Cell,
-    Chapter,
-    Chart,
-    DocumentSigner,
-    Row,
-    Table,
-    Unit,
-    WholeDocument,
-)
+from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, DocumentSigner, Row, Table, Unit, WholeDocument
 from app.funding.figures.domain.prose import ProseField
 from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import (
-    DocumentState,
-    PaperKind,
-    Signatory,
-    outline,
-    progress,
-)
+from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory, outline, progress
 from app.reporting.annual_report.domain.outline import AnnexKind, Draft, DraftSection
 
 FIELDS = {
@@ -40,18 +25,11 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
 
 def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
     former_member, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
-    assert domain.list_awaited_signers(
-        [former_member, stays], [stays, new], answered_ids=[], signature_count=0
-    ) == [stays]
-    assert (
-        domain.list_awaited_signers(
-            [former_member, stays], [stays, new], answered_ids=[1], signature_count=1
-        )
-        == []
-    )
-    assert domain.list_awaited_signers(
-        [former_member], [new], answered_ids=[], signature_count=0
-    ) == [new]
+    assert domain.list_awaited_signers([former_member, stays], [stays, new], answered_ids=[], signature_count=0) == [
+        stays
+    ]
+    assert domain.list_awaited_signers([former_member, stays], [stays, new], answered_ids=[1], signature_count=1) == []
+    assert domain.list_awaited_signers([former_member], [new], answered_ids=[], signature_count=0) == [new]
 
 
 def test_fields_are_filled_however_they_are_typed():
@@ -72,17 +50,12 @@ def test_a_typed_figure_is_pointed_out_and_stops_nothing(typed):
 
 def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
     assert prose.check_prose("Den 3 mars 2024 fanns 12 kriterier i § 5.", FIELDS) == []
-    assert (
-        "4 kr och 2 till."
-        in prose.check_prose(" ".join(f"{n} kr" for n in range(7)), FIELDS)[0].text
-    )
+    assert "4 kr och 2 till." in prose.check_prose(" ".join(f"{n} kr" for n in range(7)), FIELDS)[0].text
 
 
 def draft(*sections: DraftSection, **computed) -> Draft:
     exhibits = dict.fromkeys(("income_statement", "balance_sheet", "notes"), (TABLE,))
-    computed_statements = Statements(
-        PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed
-    )
+    computed_statements = Statements(PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
     return Draft(sections, computed_statements, None, {}, {})
 
 
@@ -104,9 +77,7 @@ def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
     assert [(flaw.text, flaw.stops) for flaw in document.flaws] == [("Summan är 2 och 3.", True)]
     explained = replace(document, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
     assert explained.flaws == []
-    assert explained.chapters[1] == Chapter(
-        outline.EXPLANATIONS_HEADING, ("Summan är 2 och 3. Det är 1 kr.",), 2
-    )
+    assert explained.chapters[1] == Chapter(outline.EXPLANATIONS_HEADING, ("Summan är 2 och 3. Det är 1 kr.",), 2)
     assert replace(document, explanations={"k": "{{fel}}"}).flaws[0].stops
 
 
@@ -118,19 +89,13 @@ def test_missing_books_cannot_be_explained_away():
 
 
 def test_empty_annex_gives_warning():
-    document = replace(
-        draft(), annexes={AnnexKind.SOCIAL: (), AnnexKind.SCORECARD: (Chapter("Styrkort"),)}
-    )
+    document = replace(draft(), annexes={AnnexKind.SOCIAL: (), AnnexKind.SCORECARD: (Chapter("Styrkort"),)})
     assert [flaw.stops for flaw in document.flaws] == [False]
     assert document.annexed == (Chapter("Styrkort"),)
 
 
 def test_a_section_is_not_moved_past_an_end():
-    assert (
-        outline.move_in_order([1, 2, 3], 1, -1)
-        == outline.move_in_order([1, 2, 3], 3, 1)
-        == [1, 2, 3]
-    )
+    assert outline.move_in_order([1, 2, 3], 1, -1) == outline.move_in_order([1, 2, 3], 3, 1) == [1, 2, 3]
 
 
 def test_a_plan_that_is_sent_has_come_to_its_end():
@@ -140,9 +105,7 @@ def test_a_plan_that_is_sent_has_come_to_its_end():
 
 def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_changes():
     chapters = (Chapter("Ett", ("Text", TABLE, Chart(TABLE, (0,), "Staplar"))),)
-    paper = WholeDocument(
-        "Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
-    )
+    paper = WholeDocument("Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),))
     assert snapshots.deserialize_document(snapshots.serialize_document(paper)) == paper
     reworded = replace(TABLE, caption="Annan")
     other = replace(TABLE, rows=(Row("r", "Rad", (Cell("2", 200, Unit.ORE),)),))
@@ -152,10 +115,7 @@ def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_chan
 
 def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out():
     text = "{{resultat}} kr, {{resultat}} kronor, {{resultat}} kring {{intäkter}} kr"
-    assert (
-        prose.fill_fields(text, FIELDS)
-        == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
-    )
+    assert prose.fill_fields(text, FIELDS) == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
     assert prose.fill_fields("{{resultat}} %", FIELDS) == "423 486 kr %"
     (remark,) = prose.check_prose("{resultat} och {annat}", FIELDS)
     assert (remark.text.startswith("”{resultat}” är inget helt fält"), remark.stops) == (True, True)

@@ -23,16 +23,11 @@ def test_fields_are_filled_and_notes_split_without_reading_any_sign():
     assert comment.blocks == [DEFICIT]
     assert note.heading == "Not 9 Hyra"
     assert note.parts[0].blocks == [
-        {
-            "stycke": "2026 för Insats med sekretess",
-            "utseende": [{"fran": 0, "till": 4, "fet": True}],
-        }
+        {"stycke": "2026 för Insats med sekretess", "utseende": [{"fran": 0, "till": 4, "fet": True}]}
     ]
 
 
 def test_a_frozen_document_keeps_blocks_beside_older_text():
     paper = WholeDocument("Slag", "Titel", date(2026, 1, 1), (Chapter("Ett", (TEXT, "- Äldre")),))
-    written, older = (
-        snapshots.deserialize_document(snapshots.serialize_document(paper)).chapters[0].parts
-    )
+    written, older = snapshots.deserialize_document(snapshots.serialize_document(paper)).chapters[0].parts
     assert (written.blocks, type(older)) == (TEXT.blocks, str)

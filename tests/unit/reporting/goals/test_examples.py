@@ -60,13 +60,8 @@ def test_the_parties_and_spans_of_time_are_not():
         (Role.AUDITOR, 4, "asked", True, False, ""),
     ],
 )
-def test_rule_anon_only_the_office_and_who_is_asked_read(
-    role, person, state, asks_chair, reads, task_prefix
-):
+def test_rule_anon_only_the_office_and_who_is_asked_read(role, person, state, asks_chair, reads, task_prefix):
     actor = Actor(person, person, "Någon", frozenset({(role, None)}))
     access = Access(ExampleState(state), {1}, asks_chair)
 
-    assert (actor.may(READ_EXAMPLE, access), describe_task(actor, access)[:3]) == (
-        reads,
-        task_prefix,
-    )
+    assert (actor.may(READ_EXAMPLE, access), describe_task(actor, access)[:3]) == (reads, task_prefix)

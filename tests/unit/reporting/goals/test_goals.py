@@ -65,9 +65,7 @@ GOALS_2024 = {
 
 @pytest.mark.parametrize("printed", GOALS_2024)
 def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
-    assert chapters.summarize_goals([judge_goal(*goal) for goal in GOALS_2024[printed]]).startswith(
-        printed
-    )
+    assert chapters.summarize_goals([judge_goal(*goal) for goal in GOALS_2024[printed]]).startswith(printed)
 
 
 @pytest.mark.parametrize(
@@ -126,8 +124,7 @@ def test_prose_neither_contradicts_its_own_numbers_nor_names_a_person(text, code
 
 
 @pytest.mark.parametrize(
-    ("target", "code"),
-    [(None, "social.no_target"), (-1, "social.no_target"), (101, "social.over_hundred")],
+    ("target", "code"), [(None, "social.no_target"), (-1, "social.no_target"), (101, "social.over_hundred")]
 )
 def test_a_target_suits_its_measure(target, code):
     assert get_error_code(judge_goal, "work", target) == code
@@ -144,12 +141,7 @@ def test_a_target_suits_its_measure(target, code):
 def test_rule_small_a_result_tells_of_no_single_person(typed, expected, verdict):
     outcome = judge_goal("persons", 50, typed)
 
-    assert (outcome.result, outcome.value, outcome.whole, outcome.verdict) == (
-        expected,
-        None,
-        None,
-        verdict,
-    )
+    assert (outcome.result, outcome.value, outcome.whole, outcome.verdict) == (expected, None, None, verdict)
 
 
 def test_rule_goal_what_is_missed_or_unjudged_needs_a_comment():
@@ -160,14 +152,9 @@ def test_rule_goal_what_is_missed_or_unjudged_needs_a_comment():
 
 
 def test_the_scorecard_has_a_word_and_a_shape_for_each_goal_and_says_why():
-    outcomes = (
-        judge_goal("yes", None, "Ja", comment="Bra."),
-        judge_goal("number", 4, "3", comment="Flyttat."),
-    )
+    outcomes = (judge_goal("yes", None, "Ja", comment="Bra."), judge_goal("number", 4, "3", comment="Flyttat."))
 
-    (chapter,) = chapters.build_scorecard(
-        [Area("Tomt", "", ()), Area("Samverkan", "", outcomes)], 2024
-    )
+    (chapter,) = chapters.build_scorecard([Area("Tomt", "", ()), Area("Samverkan", "", outcomes)], 2024)
 
     summary, table, comments = chapter.parts
     assert summary == "1 av 2 mål är uppnått."
@@ -186,17 +173,12 @@ MEASURES_2020 = [
     ("seats", Pair(40, 60)),
     ("persons", Pair(20, 26)),
     ("persons", Pair(18, 16)),
-    *(
-        ("difference", Pair(women, men, 44, 37))
-        for women, men in ((33, 30), (38, 31), (37, 26), (43, 37), (35, 28))
-    ),
+    *(("difference", Pair(women, men, 44, 37)) for women, men in ((33, 30), (38, 31), (37, 26), (43, 37), (35, 28))),
 ]
 
 
 def test_rule_even_the_gender_index_of_2020_is_91():
-    comparisons = [
-        gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020
-    ]
+    comparisons = [gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020]
 
     assert gender.compute_index(comparisons) == Reading("91 (10 av 11 mått)", 91)
     assert [n for n, comparison in enumerate(comparisons) if not comparison.even] == [1]
@@ -235,16 +217,9 @@ def test_typed_gender_numbers_are_whole():
     both = {"women": 3, "men": 2, "women_whole": 9}
 
     assert gender.parse_entered_pair("seats", both) == Pair(3, 2)
-    assert (
-        gender.parse_entered_pair("participants", both)
-        is gender.parse_entered_pair("seats", {})
-        is None
-    )
+    assert gender.parse_entered_pair("participants", both) is gender.parse_entered_pair("seats", {}) is None
     assert get_error_code(gender.parse_entered_pair, "difference", both) == "social.no_counts"
-    assert (
-        get_error_code(gender.parse_entered_pair, "difference", both | {"men_whole": 1})
-        == "social.over_whole"
-    )
+    assert get_error_code(gender.parse_entered_pair, "difference", both | {"men_whole": 1}) == "social.over_whole"
 
 
 # 2020 by platform, women and men: participants, new; to work (with extratjänst), studies, other
@@ -275,9 +250,7 @@ def build_participant_tables(platforms, least):
         reported, merge_with_default_choices([]), year=2020, min_group_size=least
     )
     tables = year_participants.tables(dict(enumerate(platforms)))
-    return year_participants, {
-        row.label: [c.text for c in row.cells] for table in tables for row in table.rows
-    }
+    return year_participants, {row.label: [c.text for c in row.cells] for table in tables for row in table.rows}
 
 
 def test_the_tables_of_2020_add_up_since_no_total_is_typed():

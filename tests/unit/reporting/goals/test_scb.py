@@ -131,9 +131,7 @@ def test_the_six_benefits_are_added_when_their_sum_was_not_chosen():
         "Boden;2020M01;1;2;3;4;5;6,5;100\n"
     )
 
-    assert parse_scb_file(text.encode(), OURS).figures == {
-        ("Boden", Gender.ALL, 2020, 1): (22, 100)
-    }
+    assert parse_scb_file(text.encode(), OURS).figures == {("Boden", Gender.ALL, 2020, 1): (22, 100)}
 
 
 MANY = f"region;månad;{SUM};Folkmängd\n" + "".join(f"By{'a' * n};2020M01;1;9\n" for n in range(31))
@@ -175,10 +173,7 @@ def test_a_refusal_names_its_cause(text, code, detail):
 def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed():
     figures = {
         (region, whom, year, month): (count + (500 if month == 12 else 0), inhabitants)
-        for region, inhabitants, counts in (
-            ("Boden", 1000, (141, 133)),
-            ("Piteå", 9000, (900, 900)),
-        )
+        for region, inhabitants, counts in (("Boden", 1000, (141, 133)), ("Piteå", 9000, (900, 900)))
         for year, count, months in zip((2019, 2020), counts, ((1, 2, 12), (1, 2)), strict=True)
         for month in months
         for whom in (Gender.WOMEN, Gender.MEN)
@@ -204,9 +199,7 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
 
 
 def test_names_in_steps_with_a_row_each():
-    text = (
-        f"{TITLE}\n\n;;;;2020M01\n2582 Boden\n;män\n;;20-64 år\n;;;{SUM};900\n;;;Folkmängd;8000\n"
-    )
+    text = f"{TITLE}\n\n;;;;2020M01\n2582 Boden\n;män\n;;20-64 år\n;;;{SUM};900\n;;;Folkmängd;8000\n"
     text += f";kvinnor\n;;20-64 år\n;;;{SUM};1100\n;;;Folkmängd;7400\n\nKälla: SCB\n"
 
     figures = parse_scb_file(text.encode(), OURS).figures
@@ -220,10 +213,7 @@ def test_a_later_file_replaces_a_month_whole():
 
     figures = merge_figures([by_gender, totals])
 
-    assert [key[1:] for key in figures if key[0] == "Boden"] == [
-        (Gender.MEN, 2020, 2),
-        (Gender.ALL, 2020, 1),
-    ]
+    assert [key[1:] for key in figures if key[0] == "Boden"] == [(Gender.MEN, 2020, 2), (Gender.ALL, 2020, 1)]
 
 
 def with_assistance(*rows, ages="20–64"):
@@ -266,9 +256,7 @@ def test_the_age_span_is_read_from_the_file():
     chart, table = equivalents.build_exhibits(file.figures, OURS, 2024, file.ages)
     assert "20–65 år" in chart.table.caption
     assert "Invånare 20–65 år" in table.columns
-    assert (
-        parse_scb_file(WIDE.encode(), OURS, "20–65").figures["Boden", Gender.MEN, 2020, 1][0] == 920
-    )
+    assert parse_scb_file(WIDE.encode(), OURS, "20–65").figures["Boden", Gender.MEN, 2020, 1][0] == 920
 
 
 def test_age_spans_are_never_compared():

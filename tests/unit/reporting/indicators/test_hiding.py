@@ -38,11 +38,7 @@ def test_rule_small_no_sum_or_difference_of_what_is_shown_is_a_small_group(answe
 
     for signs in product((-1, 0, 1), repeat=len(visible)):
         weight = dict(zip(visible, signs, strict=True))
-        touched = sum(
-            n
-            for cell, n in grid.items()
-            if sum(weight.get(margin, 0) for margin in (*cell, Gender.ALL))
-        )
+        touched = sum(n for cell, n in grid.items() if sum(weight.get(margin, 0) for margin in (*cell, Gender.ALL)))
         assert touched == 0 or touched >= 10
     assert find_hidden_margins(grid, 3) <= gone
 
@@ -58,10 +54,7 @@ def survey(number, **links):
             None,
             {
                 "women": {"sheets": [sheets]}
-                | {
-                    question.key: [0] * 5 + [n]
-                    for question, n in zip(questions, answers, strict=True)
-                }
+                | {question.key: [0] * 5 + [n] for question, n in zip(questions, answers, strict=True)}
             },
         )
         for name, (sheets, *answers) in links.items()
@@ -84,14 +77,9 @@ def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_fi
     before = aggregate_results(2024, surveys=[first], min_group_size=10).answered[0]
 
     few = aggregate_results(2024, surveys=[first, survey(2, A=(1, 1, 1))], min_group_size=10)
-    many = aggregate_results(
-        2024, surveys=[first, survey(2, A=(1, 1, 1), B=(12, 12, 12))], min_group_size=10
-    )
+    many = aggregate_results(2024, surveys=[first, survey(2, A=(1, 1, 1), B=(12, 12, 12))], min_group_size=10)
 
-    assert (few.answered[0].genders, few.answered[0].initiatives) == (
-        before.genders,
-        before.initiatives,
-    )
+    assert (few.answered[0].genders, few.answered[0].initiatives) == (before.genders, before.initiatives)
     assert "räknas inte in" in Report(few, few).chapter("1").parts[1].remark
     assert "räknas inte in" in Report(few, few).overview()[0].parts[0]
     assert many.answered[0].share == Share(60, 60)
@@ -100,9 +88,7 @@ def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_fi
 
 def test_rule_small_the_register_study_counts_persons():
     shares = [
-        aggregate_results(
-            2024, own_entries=[FigureEntry("11", part, 41)], min_group_size=10, fewest_persons=5
-        )
+        aggregate_results(2024, own_entries=[FigureEntry("11", part, 41)], min_group_size=10, fewest_persons=5)
         .answered[0]
         .share
         for part in (3, 5, 38)
@@ -118,17 +104,13 @@ def test_rule_small_too_few_answers_are_told_in_words_in_the_place_of_charts():
     counts = {"women": few.links[0].counts["women"] | {own_question.key: [4, 0, 0, 0, 0, 0]}}
     links = (replace(few.links[0], counts=counts), unused)
     year_results = aggregate_results(
-        2024,
-        surveys=[replace(few, questions=(own_question, reworded), links=links)],
-        min_group_size=10,
+        2024, surveys=[replace(few, questions=(own_question, reworded), links=links)], min_group_size=10
     )
     report = Report(year_results, aggregate_results(2023, min_group_size=10))
 
     summary, _, charts = report.overview()
 
     assert "2 frågor har för få svar" in summary.parts[0]
-    assert charts.parts == (
-        "Deltagare, pågående: för få svar för att visas, eller svar som röjer var och en.",
-    )
+    assert charts.parts == ("Deltagare, pågående: för få svar för att visas, eller svar som röjer var och en.",)
     assert report.chapter("egna").parts[1].endswith("För få svar, eller svar som röjer var och en.")
     assert "inte den nationella" in report.chapter("2").parts[1].remark

@@ -17,9 +17,7 @@ COUNTS = "Indikator;Grupp;Positiva svar;Antal svar;Kvinnor;Män\n1;Pågående;"
     "cell", ["87%", "87\xa0%", "0,87", "0.87", "87", "86,5 %", "0,8712", "87 % (90 %)", "87 av 100"]
 )
 def test_ordinary_spellings_of_a_share(cell):
-    assert parse_pasted_results(RIKET + cell, NATIONAL, 2024).entries == {
-        "1.ongoing": FigureEntry("1.ongoing", 87)
-    }
+    assert parse_pasted_results(RIKET + cell, NATIONAL, 2024).entries == {"1.ongoing": FigureEntry("1.ongoing", 87)}
 
 
 @pytest.mark.parametrize(
@@ -45,19 +43,14 @@ def test_ordinary_shapes_of_a_table(text):
 
 
 def test_columns_in_any_order():
-    parsed = parse_pasted_results(
-        "Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024
-    )
+    parsed = parse_pasted_results("Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024)
     assert parsed.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
 @pytest.mark.parametrize(
     "text",
     [
-        (
-            ";;Kvinnor;;Män;;Totalt\nIndikator;Grupp;2023;2024;2023;2024;2023;2024\n"
-            "1;Pågående;70%;76%;71%;73%;72%;75%"
-        ),
+        (";;Kvinnor;;Män;;Totalt\nIndikator;Grupp;2023;2024;2023;2024;2023;2024\n1;Pågående;70%;76%;71%;73%;72%;75%"),
         (
             "Indikator;Grupp;Förbundet;;;Riket;;\n;;Alla;Kvinnor;Män;Alla;Kvinnor;Män\n"
             "1;Pågående;80%;93%;82%;75%;76%;73%"
@@ -67,9 +60,7 @@ def test_columns_in_any_order():
 )
 def test_two_rows_of_headings_and_a_question_by_its_number(text):
     parsed = parse_pasted_results(text, NATIONAL, 2024)
-    assert list(parsed.entries.values()) == [
-        FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
-    ]
+    assert list(parsed.entries.values()) == [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)]
 
 
 def test_merged_cells_and_a_row_for_each_gender():
@@ -88,20 +79,11 @@ def test_merged_cells_and_a_row_for_each_gender():
         (COUNTS + "20;25;13 av 14;7/11", FigureEntry("1.ongoing", 20, 25, 13, 14, 7, 11)),
         (COUNTS + "20.0;25.0", FigureEntry("1.ongoing", 20, 25)),
         (COUNTS + "0,8;25", FigureEntry("1.ongoing", 20, 25)),
-        (
-            "Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8",
-            FigureEntry("1.ongoing", 20, 25),
-        ),
+        ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", FigureEntry("1.ongoing", 20, 25)),
         ("Kod;Alltid;Ofta;Vet ej;Totalt\n1.ongoing;18;7;2;27", FigureEntry("1.ongoing", 18, 25)),
         ("Grupp;Svar;Svarsfrekvens\nPersonal;22;71 %\nSumma;22", FigureEntry("svar.staff", 22)),
-        (
-            "Förbund;Kod;Positiva svar;Svar\nRiket;1.ongoing;75;100\nÄlven;;20;25",
-            FigureEntry("1.ongoing", 20, 25),
-        ),
-        (
-            "Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %",
-            FigureEntry("svar.staff", 22, 31),
-        ),
+        ("Förbund;Kod;Positiva svar;Svar\nRiket;1.ongoing;75;100\nÄlven;;20;25", FigureEntry("1.ongoing", 20, 25)),
+        ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", FigureEntry("svar.staff", 22, 31)),
     ],
 )
 def test_own_counts(text, entry):
@@ -134,11 +116,7 @@ def test_own_counts(text, entry):
         (COUNTS + "20;25,5", OWN, "inget antal"),
         (COUNTS + "20;25;13 av 14;9 av 11", OWN, "tillsammans fler än alla"),
         ("Grupp;Fråga;Positiva;Svar\nPågående;7;20;25", OWN, "på blanketten är inte indikator 7"),
-        (
-            "Kod;Riket\n1.ongoing;50\nhär står en lång mening utan någon fråga;50",
-            NATIONAL,
-            "finns inte bland",
-        ),
+        ("Kod;Riket\n1.ongoing;50\nhär står en lång mening utan någon fråga;50", NATIONAL, "finns inte bland"),
         ("Kod;Ja;Nej\n4.ongoing;70%;30%", NATIONAL, "Lägg ihop"),
         ("Kod;Ja;Nej\n1.ongoing;2;3", OWN, "har inte svaret"),
     ],
@@ -178,9 +156,7 @@ def test_the_sheet_to_fill_is_read_back_whole(source, cells):
 
 
 def test_a_count_of_so_many_under_the_heading_svar_is_the_result():
-    parsed = parse_pasted_results(
-        f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024
-    )
+    parsed = parse_pasted_results(f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024)
     assert list(parsed.entries.values()) == [FigureEntry("1.ongoing", 2, 3)]
 
 

@@ -10,12 +10,7 @@ from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.pasting import parse_pasted_results
 from app.reporting.indicators.domain.report import SUMMARY, Report
-from app.reporting.indicators.domain.results import (
-    Trend,
-    aggregate_results,
-    compute_trend,
-    list_implausible_figures,
-)
+from app.reporting.indicators.domain.results import Trend, aggregate_results, compute_trend, list_implausible_figures
 
 TEXT = (Path(__file__).parents[3] / "data" / "indicators_2021.tsv").read_text(encoding="utf-8")
 HEAD, *LINES = TEXT.splitlines()
@@ -34,9 +29,7 @@ def table(number):
 
 def build_report(own_entries, national=(), *, least=3, before=(), comments=None):
     now = aggregate_results(2021, own_entries=own_entries, national=national, min_group_size=least)
-    return Report(
-        now, aggregate_results(2020, own_entries=before, min_group_size=least), comments or {}
-    )
+    return Report(now, aggregate_results(2020, own_entries=before, min_group_size=least), comments or {})
 
 
 def read_table_rows(indicator_report, key):
@@ -51,9 +44,7 @@ def test_there_are_41_tables():
 @pytest.mark.parametrize("number", sorted(ROWS.keys() - NO_COUNT_GIVES))
 def test_a_table_of_2021_prints_its_key_figure_and_rikets(number):
     _, indicator, _, _, answers, own_share, _, _, riket, *_ = ROWS[number]
-    indicator_report = build_report(
-        *(read(table(number), source).entries.values() for source in Source)
-    )
+    indicator_report = build_report(*(read(table(number), source).entries.values() for source in Source))
 
     share, of, *_, national, _ = read_table_rows(indicator_report, indicator)["Alla"]
 
@@ -73,9 +64,7 @@ def test_the_counts_that_a_refusal_names_print_the_key_figure(number):
     _, indicator, _, _, _, own_share, *_ = ROWS[number]
     counts = read(table(number)).left[0].partition("Skriv i så fall ")[2].partition(".")[0]
 
-    indicator_report = build_report(
-        read(table(number).replace(own_share, counts, 1)).entries.values()
-    )
+    indicator_report = build_report(read(table(number).replace(own_share, counts, 1)).entries.values())
 
     assert read_table_rows(indicator_report, indicator)["Alla"][:2] == [own_share, counts]
 
@@ -119,8 +108,7 @@ def test_genders_that_do_not_add_up_to_the_answers_are_refused(row, fault):
 
 
 @pytest.mark.parametrize(
-    ("answers", "total"),
-    [((31, 26, 17, 25, 5), 98), ((26, 26, 17, 12, 4), 86), ((61, 16, 16, 16, 4), 112)],
+    ("answers", "total"), [((31, 26, 17, 25, 5), 98), ((26, 26, 17, 12, 4), 86), ((61, 16, 16, 16, 4), 112)]
 )
 def test_a_wrong_total_is_named_and_the_report_counts_its_own(answers, total):
     groups = ("Deltagare pågående", "Deltagare avslutade", "Personal", "Chefsgrupp", "Styrelse")
@@ -134,18 +122,13 @@ def test_a_wrong_total_is_named_and_the_report_counts_its_own(answers, total):
 
 
 def test_a_question_with_more_answers_than_its_group_is_named():
-    own_entries = [
-        *read(RESPONSES + "Styrelse\t4 (5)").entries.values(),
-        *read(table(30)).entries.values(),
-    ]
+    own_entries = [*read(RESPONSES + "Styrelse\t4 (5)").entries.values(), *read(table(30)).entries.values()]
     warnings = [text for _, text in list_implausible_figures(build_report(own_entries).now)]
     assert warnings == ["Frågan har 5 svar, men gruppen har bara 4."]
 
 
 def test_rule_small_the_seven_managers_of_2024_are_hidden_and_the_eleven_are_not():
-    indicator_report = build_report(
-        [FigureEntry("12.managers", 5, 7), FigureEntry("1.ended", 9, 11)], least=10
-    )
+    indicator_report = build_report([FigureEntry("12.managers", 5, 7), FigureEntry("1.ended", 9, 11)], least=10)
     assert read_table_rows(indicator_report, "12")["Alla"][:2] == ["dolt", "dolt"]
     assert read_table_rows(indicator_report, "1")["Alla"][:2] == ["82 %", "9 av 11"]
     assert "De nationella indikatorerna är 16." in indicator_report.method().parts[2]
@@ -156,10 +139,10 @@ def test_a_comment_that_names_other_per_cent_than_the_tables_is_pointed_out():
     indicator_report = build_report(
         [FigureEntry("1.ended", 9, 11)], before=[FigureEntry("1.ended", 16, 16)], comments=comments
     )
-    assert (
-        indicator_report.list_unmatched_percentages("1"),
-        indicator_report.list_unmatched_percentages(SUMMARY),
-    ) == (["81\xa0%"], [])
+    assert (indicator_report.list_unmatched_percentages("1"), indicator_report.list_unmatched_percentages(SUMMARY)) == (
+        ["81\xa0%"],
+        [],
+    )
     assert read_table_rows(indicator_report, "1")["Alla"][2:5] == ["100 %", "16 av 16", "↓ Lägre"]
 
 
@@ -181,23 +164,11 @@ def test_rule_margin_an_arrow_needs_more_than_two_points_and_one_answer(now, oth
 
 def test_women_and_men_are_printed_from_their_counts():
     entry = FigureEntry("1.ongoing", 20, 26, 13, 14, 7, 12)
-    indicator_report = build_report(
-        [entry], [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)], least=10
-    )
-    assert read_table_rows(indicator_report, "1")["Kvinnor"] == [
-        "93 %",
-        "13 av 14",
-        "–",
-        "–",
-        "–",
-        "76 %",
-        "↑ Högre",
-    ]
+    indicator_report = build_report([entry], [FigureEntry("1.ongoing", 75, women_part=76, men_part=73)], least=10)
+    assert read_table_rows(indicator_report, "1")["Kvinnor"] == ["93 %", "13 av 14", "–", "–", "–", "76 %", "↑ Högre"]
     assert indicator_report.now.answered[0].genders[Gender.MEN] == Share(7, 12)
 
 
 def test_rikets_total_outside_both_women_and_men_is_named():
     indicator_report = build_report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
-    assert [text[:12] for _, text in list_implausible_figures(indicator_report.now)] == [
-        "Riket: Alla "
-    ]
+    assert [text[:12] for _, text in list_implausible_figures(indicator_report.now)] == ["Riket: Alla "]

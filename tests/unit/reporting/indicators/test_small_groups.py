@@ -36,9 +36,7 @@ def survey(*links, number=1):
 
 
 def figure(*surveys, least=LEAST, persons=PERSONS):
-    [only] = aggregate_results(
-        2026, surveys=surveys, min_group_size=least, fewest_persons=persons
-    ).figures.values()
+    [only] = aggregate_results(2026, surveys=surveys, min_group_size=least, fewest_persons=persons).figures.values()
     return only
 
 
@@ -118,13 +116,10 @@ def test_goals_and_the_register_study_hide_the_same_shares_of_persons(pair):
     is_hidden = part < PERSONS or 0 < whole - part < PERSONS or part == whole < 2 * PERSONS
     typed = FigureEntry(REGISTER.key, part, whole)
 
-    study = aggregate_results(
-        2026, own_entries=[typed], min_group_size=PERSONS, fewest_persons=PERSONS
-    ).figures[REGISTER]
+    study = aggregate_results(2026, own_entries=[typed], min_group_size=PERSONS, fewest_persons=PERSONS).figures[
+        REGISTER
+    ]
 
     assert reveals_persons(part, whole, PERSONS) == is_hidden
-    assert (
-        build_persons_reading(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden
-        == is_hidden
-    )
+    assert build_persons_reading(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden == is_hidden
     assert (study.share is None) == is_hidden

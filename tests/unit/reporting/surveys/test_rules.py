@@ -52,9 +52,7 @@ def test_a_question_that_cannot_be_counted_is_refused(change, code):
 
 
 def test_rule_anon_nothing_but_a_draft_can_be_opened():
-    assert [transition.source for transition in SURVEY_MACHINE if transition.target == "open"] == [
-        SurveyState.DRAFT
-    ]
+    assert [transition.source for transition in SURVEY_MACHINE if transition.target == "open"] == [SurveyState.DRAFT]
     assert not [transition for transition in SURVEY_MACHINE if transition.target == "draft"]
 
 
@@ -65,21 +63,13 @@ def test_a_survey_opens_with_questions_links_and_time():
 
     assert reasons("ab", "a") == []
     assert reasons("a", "ab") == ["survey.no_questions"]
-    assert reasons("", "", overdue=True) == [
-        "survey.no_questions",
-        "survey.no_links",
-        "survey.overdue",
-    ]
+    assert reasons("", "", overdue=True) == ["survey.no_questions", "survey.no_links", "survey.overdue"]
 
 
 def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together():
     def counted(*sheets):
         added = (counting.build_single_form_counts(Gender.MEN, sheet) for sheet in sheets)
-        return repr(
-            counting.merge_counts(
-                counting.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added
-            )
-        )
+        return repr(counting.merge_counts(counting.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added))
 
     a, b = FIRST.key, SECOND.key
     assert counted({a: 0, b: 0}, {a: 5, b: 5}) == counted({b: 0, a: 5}, {a: 0, b: 5})
@@ -99,17 +89,11 @@ def test_only_the_latest_forms_are_remembered():
 def test_counts_that_cannot_be_are_pointed_out(row):
     right = {"sheets": [3], SECOND.key: [0, 0, 1, 0, 1, 1]}
 
-    assert counting.find_invalid_rows({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [
-        ("men", FIRST.key)
-    ]
+    assert counting.find_invalid_rows({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [("men", FIRST.key)]
 
 
 def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():
     translations = {"ar": {FIRST.text: "سؤال"}, "fi": {"Ja": "Kyllä"}}
 
-    assert [
-        language.code for language in wording.list_offered_languages(translations, [FIRST])
-    ] == ["sv", "ar"]
-    assert [
-        language.code for language in wording.list_offered_languages(translations, [SECOND])
-    ] == ["sv"]
+    assert [language.code for language in wording.list_offered_languages(translations, [FIRST])] == ["sv", "ar"]
+    assert [language.code for language in wording.list_offered_languages(translations, [SECOND])] == ["sv"]

@@ -11,12 +11,8 @@ from app.finance.ledger.domain.outlook import build_outlook
 from app.funding.ledger.domain import Ledger
 from app.reporting.year_end.domain.exports import build_association_facts, build_scb_facts
 
-LINES = all_lines(
-    [build_member_line(1, "Regionen"), build_member_line(2, "Norsjö"), build_member_line(3, "Malå")]
-)
-PARTIES = {"member-1": PartyType.REGION} | dict.fromkeys(
-    ("member-2", "member-3"), PartyType.MUNICIPALITY
-)
+LINES = all_lines([build_member_line(1, "Regionen"), build_member_line(2, "Norsjö"), build_member_line(3, "Malå")])
+PARTIES = {"member-1": PartyType.REGION} | dict.fromkeys(("member-2", "member-3"), PartyType.MUNICIPALITY)
 
 
 def books(*posts):
@@ -35,22 +31,13 @@ def map_nonzero_values(facts):
 
 def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives():
     outcome = books(("3510", "state", 90), ("4010", "individual", 60), ("6010", "rent", 7))
-    amounts = {
-        BudgetItem("individual", "A", None): (70, 0, 0),
-        BudgetItem("rent", "", None): (8, 0, 0),
-    }
+    amounts = {BudgetItem("individual", "A", None): (70, 0, 0), BudgetItem("rent", "", None): (8, 0, 0)}
     plan = BudgetPlan(1, 2024, 1, BudgetState.ADOPTED, "§ 1", None, amounts, LINES)
     decided = {"state": 100, "member-1": 50, "member-2": 30, "member-3": 20}
 
-    ore_by_key = map_nonzero_values(
-        build_association_facts(outlook(outcome, plan), outcome, decided, PARTIES)
-    )
+    ore_by_key = map_nonzero_values(build_association_facts(outlook(outcome, plan), outcome, decided, PARTIES))
 
-    assert [ore_by_key[f"from_{party}"] for party in ("state", "region", "municipalities")] == [
-        100,
-        50,
-        50,
-    ]
+    assert [ore_by_key[f"from_{party}"] for party in ("state", "region", "municipalities")] == [100, 50, 50]
     assert (ore_by_key["administration_budget"], ore_by_key["administration_outcome"]) == (8, 7)
 
 
@@ -64,19 +51,9 @@ def test_funds_that_are_booked_in_one_sum_are_given_to_no_member():
 
 
 def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
-    outcome = books(
-        ("2211", "provisions", 5),
-        ("2280", "provisions", 3),
-        ("5010", "board", 2),
-        ("6450", "board", 1),
-    )
+    outcome = books(("2211", "provisions", 5), ("2280", "provisions", 3), ("5010", "board", 2), ("6450", "board", 1))
     ore_by_key = map_nonzero_values(build_scb_facts(outcome, PARTIES))
-    assert [ore_by_key[key] for key in ("pensions", "provisions", "personnel", "other_costs")] == [
-        5,
-        3,
-        2,
-        1,
-    ]
+    assert [ore_by_key[key] for key in ("pensions", "provisions", "personnel", "other_costs")] == [5, 3, 2, 1]
 
 
 def test_eight_accounts_are_named_and_more_are_counted():

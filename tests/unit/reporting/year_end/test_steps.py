@@ -24,9 +24,7 @@ def build_year_facts(today, *, year=2026, done=None, began=date.min, **fields):
     duties_by_kind = {
         duty.kind: duty
         for during in (year - 1, year + 1)
-        for duty in build_duties(
-            during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began
-        )
+        for duty in build_duties(during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began)
         if domain.duty_year(year, duty.kind) == during
     }
     documents = {kind: fields.pop(kind) for kind in PaperKind if kind in fields}
@@ -46,45 +44,19 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
     [
         (build_year_facts("2025-09-01"), "●·······", "Påbörja budgeten"),
         (build_year_facts("2025-09-01", has_budget=True), "●·······", "Skriv planen"),
+        (build_year_facts("2025-09-01", has_budget=True, plan=DRAFT), "✓●······", "Skicka förslaget på samråd"),
+        (build_year_facts("2025-10-01", has_budget=True, consulting=True), "✓●······", "Följ samrådet"),
+        (build_year_facts("2025-11-01", has_budget=True, consulting=True, done=TALKED), "✓✓●·····", "Skriv planen"),
+        (build_year_facts("2026-01-10", done={DutyKind.BUDGET: "§ 39"}), "✓–✓●····", "Läs in bokföringen"),
         (
-            build_year_facts("2025-09-01", has_budget=True, plan=DRAFT),
-            "✓●······",
-            "Skicka förslaget på samråd",
-        ),
-        (
-            build_year_facts("2025-10-01", has_budget=True, consulting=True),
-            "✓●······",
-            "Följ samrådet",
-        ),
-        (
-            build_year_facts("2025-11-01", has_budget=True, consulting=True, done=TALKED),
-            "✓✓●·····",
-            "Skriv planen",
-        ),
-        (
-            build_year_facts("2026-01-10", done={DutyKind.BUDGET: "§ 39"}),
-            "✓–✓●····",
-            "Läs in bokföringen",
-        ),
-        (
-            build_year_facts(
-                "2025-12-01", has_budget=True, consulting=True, done={DutyKind.BUDGET: "§ 39"}
-            ),
+            build_year_facts("2025-12-01", has_budget=True, consulting=True, done={DutyKind.BUDGET: "§ 39"}),
             "✓●······",
             "Följ samrådet",
         ),
         (build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), "✓–●·····", None),
         (build_year_facts("2026-02-01", **BUDGET), "✓–✓●····", "Läs in bokföringen"),
-        (
-            build_year_facts("2026-09-01", booked_to=date(2026, 8, 31), **BUDGET),
-            "✓–✓●····",
-            "Skriv delårsrapporten",
-        ),
-        (
-            build_year_facts("2026-09-01", wants_interim=False, **BUDGET),
-            "✓–✓–●···",
-            "Läs in bokföringen",
-        ),
+        (build_year_facts("2026-09-01", booked_to=date(2026, 8, 31), **BUDGET), "✓–✓●····", "Skriv delårsrapporten"),
+        (build_year_facts("2026-09-01", wants_interim=False, **BUDGET), "✓–✓–●···", "Läs in bokföringen"),
         (
             build_year_facts("2026-11-01", interim=DocumentStatus(State.ADOPTED, DAY), **BUDGET),
             "✓–✓✓●···",
@@ -92,27 +64,15 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
         ),
         (build_year_facts("2027-02-01", disagrees=True, **BOOKED), "––––●···", "Visa avvikelserna"),
         (build_year_facts("2027-02-01", **BOOKED), "––––✓●··", "Skriv årsredovisningen"),
-        (
-            build_year_facts("2027-03-01", disagrees=True, **annual(State.PROPOSED)),
-            "✓–✓–✓●··",
-            None,
-        ),
+        (build_year_facts("2027-03-01", disagrees=True, **annual(State.PROPOSED)), "✓–✓–✓●··", None),
         (build_year_facts("2027-04-01", **annual(State.SIGNED, DAY, DAY)), "✓–✓–✓✓●·", None),
         (build_year_facts("2027-05-01", **annual(State.AUDITED, DAY, DAY, DAY)), "✓–✓–✓✓✓●", None),
         (build_year_facts("2027-07-01", **annual(State.CLOSED, DAY, DAY, DAY)), "✓–✓–✓✓✓✓", None),
         (build_year_facts("2027-07-01", done={DutyKind.ANNUAL_REPORT: "§ 12"}), "––––✓✓––", None),
         (build_year_facts("2027-07-01", began=date(2027, 6, 1)), "––––––––", None),
-        (
-            build_year_facts("2027-07-01", began=date(2027, 6, 1), annual=DRAFT),
-            "––––●···",
-            "Läs in bokföringen",
-        ),
+        (build_year_facts("2027-07-01", began=date(2027, 6, 1), annual=DRAFT), "––––●···", "Läs in bokföringen"),
         (build_year_facts("2027-02-01", done={DutyKind.ANNUAL_REPORT: NOT_OURS}), "––––––––", None),
-        (
-            build_year_facts("2025-10-01", done={DutyKind.BUDGET: NOT_OURS}),
-            "–––●····",
-            "Läs in bokföringen",
-        ),
+        (build_year_facts("2025-10-01", done={DutyKind.BUDGET: NOT_OURS}), "–––●····", "Läs in bokföringen"),
     ],
 )
 def test_the_steps_follow_what_there_is(year_facts, stepper, first):
@@ -120,22 +80,13 @@ def test_the_steps_follow_what_there_is(year_facts, stepper, first):
     now = domain.find_current_step(all_steps)
     assert "".join(SIGNS[step.state] for step in all_steps) == stepper
     assert (
-        next(
-            (
-                action.label
-                for action in (domain.list_missing_items(year_facts, now.stage) if now else ())
-            ),
-            None,
-        )
+        next((action.label for action in (domain.list_missing_items(year_facts, now.stage) if now else ())), None)
         == first
     )
 
 
 def test_a_step_says_its_last_day_until_it_is_done():
-    dates = {
-        step.label: step.date
-        for step in domain.build_steps(build_year_facts("2026-02-01", **BUDGET))
-    }
+    dates = {step.label: step.date for step in domain.build_steps(build_year_facts("2026-02-01", **BUDGET))}
     assert (dates["Budget"], dates["Delår"]) == ("20 nov 2025", "")
     assert dates["Årsredovisning"] == "senast 31 mars 2027"
 
@@ -160,32 +111,23 @@ def test_most_pressing_year_is_the_one_with_work_to_do(today, last, expected):
 
 def test_only_what_is_not_begun_can_be_waived():
     begun = build_year_facts("2025-10-01", has_budget=True, done={DutyKind.CONSULTATION: NOT_OURS})
-    assert [stage for stage in Stage if domain.can_be_waived(begun, stage)] == [
-        Stage.CLOSING,
-        Stage.REPORT,
-    ]
+    assert [stage for stage in Stage if domain.can_be_waived(begun, stage)] == [Stage.CLOSING, Stage.REPORT]
     assert domain.list_waived_stages(begun) == [Stage.CONSULTATION]
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():
-    table = build_balances_table(
-        build_outcome(2024, cash=900, state=900, opening=build_outcome(2023, cash=0))
-    )
+    table = build_balances_table(build_outcome(2024, cash=900, state=900, opening=build_outcome(2023, cash=0)))
     assert get_row_texts([table], "balances.0-cash") == ["Kassa och bank", "0,00", "900,00"]
     assert get_row_texts([table], "balances.1-state") == ["Driftbidrag från staten", "–", "−900,00"]
     assert get_row_texts([table], "balances.total")[2] == "0,00"
 
 
 def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan():
-    actions = domain.list_missing_items(
-        build_year_facts("2026-01-10", has_budget=True), Stage.BUDGET
-    )
+    actions = domain.list_missing_items(build_year_facts("2026-01-10", has_budget=True), Stage.BUDGET)
     assert [action.text for action in actions] == [
         "Verksamhetsplanen är inte påbörjad.",
         "Budgeten för 2026 är inte fastställd.",
     ]
     assert not list(
-        domain.list_missing_items(
-            build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET
-        )
+        domain.list_missing_items(build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
     )

@@ -48,17 +48,12 @@ def test_identifier_is_stable_and_unique():
 
 
 def test_meeting_folder_is_under_its_month():
-    assert (
-        format_meeting_folder(date(2016, 11, 18), "Styrelsen")
-        == "data/2016-11/2016-11-18-styrelsen"
-    )
+    assert format_meeting_folder(date(2016, 11, 18), "Styrelsen") == "data/2016-11/2016-11-18-styrelsen"
 
 
 def test_months_come_in_order_whatever_the_order_of_the_meetings():
     meetings = tuple(
-        AggregationFacts(
-            str(day), "Möte", "Styrelsen", day, "", format_meeting_folder(day, "x"), ()
-        )
+        AggregationFacts(str(day), "Möte", "Styrelsen", day, "", format_meeting_folder(day, "x"), ())
         for day in (date(2016, 11, 18), date(2016, 2, 12), date(2016, 11, 4))
     )
     package = PackageFacts("p", 2016, "F", "1", datetime(2017, 1, 1, tzinfo=UTC), meetings)

@@ -58,10 +58,7 @@ def test_a_struck_row_of_the_register_is_left_out_and_a_hidden_one_is_pointed_ou
 
 
 def test_a_struck_row_in_word_is_offered_and_quoted():
-    cells = [
-        [paragraph(run(text, "<w:strike/>" if row[1] == "Fel" else "")) for text in row]
-        for row in REGISTER
-    ]
+    cells = [[paragraph(run(text, "<w:strike/>" if row[1] == "Fel" else "")) for text in row] for row in REGISTER]
 
     rows = read(register, word_file(table(*cells)))
 
@@ -70,8 +67,7 @@ def test_a_struck_row_in_word_is_offered_and_quoted():
 
 
 @pytest.mark.parametrize(
-    ("rule", "count", "marked"),
-    [("WEEKLY;COUNT=200", 200, []), ("WEEKLY;COUNT=201", 200, [199]), ("HOURLY", 1, [0])],
+    ("rule", "count", "marked"), [("WEEKLY;COUNT=200", 200, []), ("WEEKLY;COUNT=201", 200, [199]), ("HOURLY", 1, [0])]
 )
 @pytest.mark.parametrize("title", ["Styrelsemöte", "Presidiet"])
 def test_a_series_that_is_cut_off_says_so(title, rule, count, marked):

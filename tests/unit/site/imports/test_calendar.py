@@ -56,10 +56,7 @@ Mötena hålls kl 9–12 på Kansliet, Storgatan 4 om inget annat anges.""",
 
 def parse_days(text):
     parsed = KIND.as_json(KIND.rows(read_pasted_text(text), Context()))
-    return [
-        [tuple(day_json.values()) for day_json in parsed[name]]
-        for name in ("meetings", "other_days")
-    ]
+    return [[tuple(day_json.values()) for day_json in parsed[name]] for name in ("meetings", "other_days")]
 
 
 @pytest.mark.parametrize("way", CALENDAR_FORMATS)
@@ -115,9 +112,7 @@ def test_a_series_without_an_end_is_followed_through_next_year():
     assert [day for day, _ in others] == ["2090-01-31", "2091-01-31"]
 
 
-@pytest.mark.parametrize(
-    "text", ["BEGIN:VCALENDAR\nBEGIN:VEVENT", build_icalendar("DTSTART:i morgon")]
-)
+@pytest.mark.parametrize("text", ["BEGIN:VCALENDAR\nBEGIN:VEVENT", build_icalendar("DTSTART:i morgon")])
 def test_a_damaged_calendar_is_named(text):
     with pytest.raises(DomainError) as refused:
         parse_days(text)
@@ -132,16 +127,12 @@ def test_overnight_meeting_that_does_not_name_the_board_is_doubted():
         ),
         Context(),
     )
-    assert [(str(row["held_on"]), str(row["ends_on"])) for row in rows] == [
-        ("2026-09-17", "2026-09-18")
-    ]
+    assert [(str(row["held_on"]), str(row["ends_on"])) for row in rows] == [("2026-09-17", "2026-09-18")]
     assert "inte att det är styrelsen" in rows[0].doubts[""]
 
 
 def test_a_house_number_is_no_hour_and_a_counted_series_ends():
     meetings, _ = parse_days("13 februari 2026 Styrelse, Storgatan 4-6, kl 9-12")
     assert meetings == [("2026-02-13", "09:00", "12:00", "Storgatan 4-6")]
-    _, others = parse_days(
-        build_icalendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2")
-    )
+    _, others = parse_days(build_icalendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2"))
     assert [day for day, _ in others] == ["2026-01-25", "2026-02-25"]

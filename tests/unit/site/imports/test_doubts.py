@@ -36,9 +36,7 @@ def kronor_by_year(row):
 
 
 def test_negative_amount_is_flagged_and_undecided_initiative_left_out():
-    cost, idea = parse_pasted(
-        "initiatives", "Insats;Ägare;2026;Status\nBron;Af;-600 000;\nIdén;Af;9 000;Ej beslutad"
-    )
+    cost, idea = parse_pasted("initiatives", "Insats;Ägare;2026;Status\nBron;Af;-600 000;\nIdén;Af;9 000;Ej beslutad")
 
     assert "minustecken" in cost.children[0].doubts["ore"]
     assert (cost.left_out, idea.left_out) == (False, True)
@@ -55,9 +53,7 @@ def test_initiatives_may_have_a_column_each():
 
 @pytest.mark.parametrize("words", ["per månad", "och en halv miljon 2027"])
 def test_money_in_words_that_are_not_counted_is_asked_about(words):
-    (row,) = parse_pasted(
-        "initiatives", f"Bron drivs av Björkå kommun och får 50 000 kr 2026 {words}."
-    )
+    (row,) = parse_pasted("initiatives", f"Bron drivs av Björkå kommun och får 50 000 kr 2026 {words}.")
 
     assert (row["owner"], "Räkna själv" in row.doubts[""]) == ("Björkå kommun", True)
 
@@ -91,8 +87,7 @@ def test_the_boards_own_decision_gives_its_days():
 
 def test_cross_marks_the_boards_day_and_ditto_mark_repeats_the_place():
     assert parse_meetings(
-        "År;Månad;Dag;Start;Slut;Plats;Styrelse;Presidium\n2026;Maj;29;9;10;Teams;;X\n"
-        "2026;Juni;12;13;15,3;”;X;"
+        "År;Månad;Dag;Start;Slut;Plats;Styrelse;Presidium\n2026;Maj;29;9;10;Teams;;X\n2026;Juni;12;13;15,3;”;X;"
     ) == [("12/06 13", "Teams")]
 
 
@@ -105,9 +100,7 @@ def test_a_remark_is_no_place_and_a_day_that_is_moved_no_meeting():
 
 def test_struck_hidden_or_former_people_are_left_out():
     notes = {"Ek": "", "Alm": "", "Ask": "", "Rönn": "Avgått", "Lind": "Slutat 2025-06-30"}
-    book = workbook(
-        ["Namn", "Roll", "Anteckning"], *([f"Bo {n}", "Ledamot", notes[n]] for n in notes)
-    )
+    book = workbook(["Namn", "Roll", "Anteckning"], *([f"Bo {n}", "Ledamot", notes[n]] for n in notes))
     book.active["A3"].font = Font(strike=True)
     book.active.row_dimensions[4].hidden = True
 
@@ -132,21 +125,16 @@ def test_a_name_that_is_struck_in_word_is_left_out():
 def test_member_made_chair_gets_one_seat_and_the_lists_author_none():
     rows = parse_pasted(
         "people",
-        "Björkå kommun har utsett Eva Ek till ledamot.\nEva Ek är ordförande.\n"
-        "Uppdaterad 2025-10-02 av Tuva Lindelöf",
+        "Björkå kommun har utsett Eva Ek till ledamot.\nEva Ek är ordförande.\nUppdaterad 2025-10-02 av Tuva Lindelöf",
     )
 
-    assert [(row["role"], row["member_organisation"]) for row in rows] == [
-        ("chair", "Björkå kommun")
-    ]
+    assert [(row["role"], row["member_organisation"]) for row in rows] == [("chair", "Björkå kommun")]
 
 
 def test_case_2025_10_is_not_merged_with_2025_1():
     rows = [[2025.1, "Plan", "2025-01-02", "Svar"], [2025.10, "Remiss", "2025-03-02", ""]]
 
-    _, first, tenth = parse_office_file(
-        "register", workbook(["Dnr", "Ärende", "Datum", "Åtgärd"], *rows)
-    )
+    _, first, tenth = parse_office_file("register", workbook(["Dnr", "Ärende", "Datum", "Åtgärd"], *rows))
 
     assert (first["number"], tenth["number"]) == ("2025.1", "2025.10")
 
@@ -154,26 +142,20 @@ def test_case_2025_10_is_not_merged_with_2025_1():
 def parse_paragraphs(text):
     (row,) = parse_pasted("minutes", f"Protokoll 2025-10-17\n{text}")
     return [
-        (paragraph["heading"], paragraph["clauses"], *paragraph.doubts)
-        for paragraph in row.list_children("paragraph")
+        (paragraph["heading"], paragraph["clauses"], *paragraph.doubts) for paragraph in row.list_children("paragraph")
     ]
 
 
-@pytest.mark.parametrize(
-    "written", ["§ 25:0{n} {heading}", "§ 1:{n} {heading}", "{heading}\t§ {n}"]
-)
+@pytest.mark.parametrize("written", ["§ 25:0{n} {heading}", "§ 1:{n} {heading}", "{heading}\t§ {n}"])
 def test_paragraphs_may_be_numbered_in_a_series_or_after_their_headings(written):
-    lines = [
-        written.format(n=n, heading=heading) for n, heading in enumerate(("Val", "Lokal"), start=1)
-    ]
+    lines = [written.format(n=n, heading=heading) for n, heading in enumerate(("Val", "Lokal"), start=1)]
 
     assert parse_paragraphs("\nText.\n".join(lines)) == [("Val", (), "clauses"), ("Lokal", ())]
 
 
 def test_a_decision_may_stand_on_the_headings_line_and_a_lettered_paragraph_is_pointed_out():
     assert parse_paragraphs(
-        "§ 3. Val: Namnen läses upp. Styrelsen beslutade att utse Eva Ek.\n"
-        "§ 4 a Rapporter\n§ 4 b Kurser"
+        "§ 3. Val: Namnen läses upp. Styrelsen beslutade att utse Eva Ek.\n§ 4 a Rapporter\n§ 4 b Kurser"
     ) == [("Val", ("att utse Eva Ek",)), ("Rapporter", (), "", "clauses")]
 
 
@@ -194,9 +176,7 @@ def test_only_the_current_chair_of_this_board_gets_the_chair_role(columns, cells
 
 def test_a_person_may_take_two_rows():
     (row,) = parse_pasted(
-        "people",
-        "Namn;Roll;Kontakt;Period\nEva Ek;Ledamot;eva@ek.example;2023-01-01 –\n"
-        ";;070-174 06 11;2026-12-31",
+        "people", "Namn;Roll;Kontakt;Period\nEva Ek;Ledamot;eva@ek.example;2023-01-01 –\n;;070-174 06 11;2026-12-31"
     )
 
     assert (row["telephone"], str(row["valid_to"])) == ("070-174 06 11", "2026-12-31")
@@ -214,13 +194,9 @@ def test_sheet_of_an_earlier_term_is_left_out_by_default():
 
 def test_email_broken_by_a_narrow_column_is_rejoined():
     lines = ("Eva Ek", "eva@norrmark.examp", "le")
-    source = Source(
-        "x.pdf", SourceFormat.PDF, tuple(SourceParagraph(line, page=1) for line in lines)
-    )
+    source = Source("x.pdf", SourceFormat.PDF, tuple(SourceParagraph(line, page=1) for line in lines))
 
-    assert [row["email"] for row in KINDS["people"].rows(source, Context())] == [
-        "eva@norrmark.example"
-    ]
+    assert [row["email"] for row in KINDS["people"].rows(source, Context())] == ["eva@norrmark.example"]
 
 
 @pytest.mark.parametrize(
@@ -240,9 +216,9 @@ def test_days_and_hours_that_excel_may_have_changed_are_asked_about(cells, flagg
 
 
 def test_coffee_is_not_the_meeting_nor_is_the_presidium_s_day_in_brackets():
-    assert parse_meetings(
-        "Styrelsen 2026\nfredag 13.2 kaffe 08.30, möte 09:00–12:00, Kansliet (presidium 3/2)"
-    ) == [("13/02 09", "Kansliet")]
+    assert parse_meetings("Styrelsen 2026\nfredag 13.2 kaffe 08.30, möte 09:00–12:00, Kansliet (presidium 3/2)") == [
+        ("13/02 09", "Kansliet")
+    ]
 
 
 def test_a_day_with_a_note_or_the_wrong_weekday_is_asked_about():
@@ -256,22 +232,16 @@ def test_a_day_with_a_note_or_the_wrong_weekday_is_asked_about():
 def test_a_yearly_budget_a_longer_period_and_a_name_like_a_sum_are_read():
     (row,) = parse_pasted(
         "initiatives",
-        "Insats;Ägare;Period;Årsbudget\n"
-        "Total hälsa;Af;2025-01-01 – 2025-12-31, förlängd till 2026-06-30;60 000",
+        "Insats;Ägare;Period;Årsbudget\nTotal hälsa;Af;2025-01-01 – 2025-12-31, förlängd till 2026-06-30;60 000",
     )
 
-    assert (kronor_by_year(row), "per år" in row.doubts[""]) == (
-        [(2025, 60_000), (2026, 60_000)],
-        True,
-    )
+    assert (kronor_by_year(row), "per år" in row.doubts[""]) == ([(2025, 60_000), (2026, 60_000)], True)
 
 
 def test_rows_of_costs_belong_to_the_initiative_above_them():
     text = "Insats;Ägare;Slag;2026\nBron;Af;Personal;50 000\n;;Lokal;8 000\n;;Totalt;58 000"
 
-    assert [kronor_by_year(row) for row in parse_pasted("initiatives", text)] == [
-        [(2026, 50_000), (2026, 8_000)]
-    ]
+    assert [kronor_by_year(row) for row in parse_pasted("initiatives", text)] == [[(2026, 50_000), (2026, 8_000)]]
 
 
 def test_number_gap_and_future_date_are_flagged():
@@ -309,15 +279,11 @@ def test_topic_does_not_change_a_meetings_body_and_a_past_day_is_flagged():
 
 
 def test_only_the_associations_grant_is_counted_and_compared_with_the_total():
-    (shared,) = parse_pasted(
-        "initiatives", "Insats;Ägare;2025;\n;;Parterna;Förbundet\nBron;Af;9000;8000"
-    )
+    (shared,) = parse_pasted("initiatives", "Insats;Ägare;2025;\n;;Parterna;Förbundet\nBron;Af;9000;8000")
     summed, part = parse_pasted(
         "initiatives", "Insats;Ägare;2025;Totalt\nBron;Af;60 000;600 000\nvarav lokal;Af;9 000;"
     )
-    (from_prose,) = parse_pasted(
-        "initiatives", "Bron (Af) får 70 000 kr 2025, en ökning med 9 000 kr från 2024."
-    )
+    (from_prose,) = parse_pasted("initiatives", "Bron (Af) får 70 000 kr 2025, en ökning med 9 000 kr från 2024.")
 
     assert kronor_by_year(shared) == [(2025, 8000)]
     assert part.left_out
@@ -340,9 +306,7 @@ def test_surname_first_names_and_absence_wordings_are_parsed():
 
     (row,) = KINDS["minutes"].rows(read_pasted_text(text), Context(bodies=("Styrelsen",)))
 
-    assert [
-        (attendee["name"], not attendee["present"]) for attendee in row.extra["attendance"]
-    ] == [
+    assert [(attendee["name"], not attendee["present"]) for attendee in row.extra["attendance"]] == [
         ("Eva Ek", False),
         ("Bo Alm", True),
         ("Siv Haddad Lind", False),
@@ -353,16 +317,12 @@ def test_surname_first_names_and_absence_wordings_are_parsed():
 def test_a_meeting_that_a_calendar_has_moved_comes_on_its_new_day_only():
     event = "BEGIN:VEVENT\nUID:1\nSEQUENCE:{0}\nDTSTART:2026021{0}T090000\nEND:VEVENT\n"
 
-    assert parse_meetings(f"BEGIN:VCALENDAR\n{event.format(2)}{event.format(0)}END:VCALENDAR") == [
-        ("12/02 09", "")
-    ]
+    assert parse_meetings(f"BEGIN:VCALENDAR\n{event.format(2)}{event.format(0)}END:VCALENDAR") == [("12/02 09", "")]
 
 
 def test_a_remark_that_may_change_a_row_is_quoted():
     (person,) = parse_pasted("people", "Namn;Roll;Status\nEva Ek;Ledamot;Nominerad, ej vald")
-    (grant,) = parse_pasted(
-        "initiatives", "Insats;Ägare;2026;Kommentar\nBron;Af;9 000;Avbröts i höstas"
-    )
+    (grant,) = parse_pasted("initiatives", "Insats;Ägare;2026;Kommentar\nBron;Af;9 000;Avbröts i höstas")
 
     assert "”Nominerad, ej vald”" in person.doubts[""]
     assert "”Avbröts i höstas”" in grant.doubts[""]
@@ -370,8 +330,7 @@ def test_a_remark_that_may_change_a_row_is_quoted():
 
 def test_a_meeting_that_is_called_off_below_the_list_is_left_out():
     assert parse_meetings(
-        "Styrelsen 2026\n13 februari kl 9-12, Kansliet\n24 april kl 9-12, Kansliet\n"
-        "Mötet den 24 april utgår."
+        "Styrelsen 2026\n13 februari kl 9-12, Kansliet\n24 april kl 9-12, Kansliet\nMötet den 24 april utgår."
     ) == [("13/02 09", "Kansliet")]
 
 

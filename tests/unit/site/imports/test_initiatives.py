@@ -110,9 +110,7 @@ def parse_rows(text):
 def test_every_list_format_gives_the_same_initiatives(way):
     parsed_rows = parse_rows(LIST_FORMATS[way])
     assert KIND.as_json(parsed_rows)["initiatives"] == [ROAD, STEP]
-    assert [
-        row.faults for top_row in parsed_rows for row in top_row.with_children() if row.faults
-    ] == []
+    assert [row.faults for top_row in parsed_rows for row in top_row.with_children() if row.faults] == []
     assert parsed_rows[1]["delegated"]
 
 
@@ -133,10 +131,7 @@ def test_a_workbook_with_a_sheet_for_each_year_and_one_for_payments():
 
 def test_one_amount_for_two_years_is_not_split_by_guessing():
     (row,) = parse_rows("Insats;Ägare;Period;Belopp\nVägval;Kommunen;2025–2026;1 220 000")
-    assert [(amount["year"], amount["ore"]) for amount in row.children] == [
-        (2025, None),
-        (2026, None),
-    ]
+    assert [(amount["year"], amount["ore"]) for amount in row.children] == [(2025, None), (2026, None)]
     assert "Fördela 1\xa0220\xa0000\xa0kr" in row.children[0].doubts["ore"]
     assert row.children[0].faults
     (row,) = parse_rows("Vägval, Björkå kommun, 2025–2026. Beviljat 500 tkr per år.")
@@ -181,9 +176,7 @@ def test_other_lists_are_not_taken_for_initiatives():
 
 def test_a_sentence_is_read_across_the_lines_of_a_pdf_and_a_table_below_it():
     blocks = (
-        SourceParagraph(
-            "Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True
-        ),
+        SourceParagraph("Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True),
         SourceParagraph("000 kr (2025), 500 000 kr (2026)."),
         build_table([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
     )

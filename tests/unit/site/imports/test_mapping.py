@@ -8,13 +8,7 @@ import pytest
 
 from app.site.imports.domain import drafts
 from app.site.imports.domain.rows import Context, format_row_fields
-from app.site.imports.domain.source import (
-    Source,
-    SourceFormat,
-    SourceParagraph,
-    build_table,
-    comparison_key,
-)
+from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table, comparison_key
 from app.site.imports.domain.stored_source import dump_source, load_source
 from app.site.imports.services import KINDS
 from app.site.imports.services.reading import read_file, read_source
@@ -30,10 +24,7 @@ def read(kind, source, **answers):
 
 
 def workbook(**sheets):
-    tables = (
-        build_table((row.split(";") for row in text.split("\n")), name)
-        for name, text in sheets.items()
-    )
+    tables = (build_table((row.split(";") for row in text.split("\n")), name) for name, text in sheets.items())
     return Source("fil", SourceFormat.WORKBOOK, tuple(tables))
 
 
@@ -51,9 +42,7 @@ def unanswered(reading):
 
 
 def warnings(reading):
-    marks = [
-        text for top in reading.rows for row in top.with_children() for text in row.doubts.values()
-    ]
+    marks = [text for top in reading.rows for row in top.with_children() for text in row.doubts.values()]
     return [*marks, *reading.unread, *(choice.doubt for choice in reading.choices if choice.doubt)]
 
 
@@ -76,9 +65,7 @@ def test_only_columns_known_to_be_granted_are_preselected(columns, kronor, unrea
 def test_a_person_overrides_the_suggestions():
     text = "Insats;Ägare;Budget 2026;Löner 2026;Lokal 2026\nBron;Af;90 000;50 000;8 000"
 
-    reading = read(
-        "initiatives", text, budget2026="none", löner2026="2026", lokal2026="Beviljat 2026"
-    )
+    reading = read("initiatives", text, budget2026="none", löner2026="2026", lokal2026="Beviljat 2026")
 
     assert (granted(reading), unread_kronor(reading)) == ({"Bron": {"2026": 58_000}}, [90_000])
 
@@ -100,24 +87,10 @@ def test_a_status_is_granted_only_when_it_is_known_or_answered():
     [
         ("Insats;Ägare;2026\nBeviljade\nA;Af;9000\nVäntar\nB;Af;8000", ["A"], ["Väntar"]),
         ("Insats;Ägare;2026\nUnga\nA;Af;9000", ["A"], ["Unga"]),
-        (
-            "Insats;Ägare;2026;Beslut\nA;Af;9000;2025-01-02\nB;Af;8000;Bordlagd 2025-01-02",
-            ["A"],
-            [],
-        ),
+        ("Insats;Ägare;2026;Beslut\nA;Af;9000;2025-01-02\nB;Af;8000;Bordlagd 2025-01-02", ["A"], []),
         ("Insats;Ägare;2026;Utgång\nA;Af;9000;Bifall\nB;Af;8000;Avskriven", ["A"], ["Avskriven"]),
-        (
-            workbook(
-                Stegen="Insats;Ägare;2026\nStegen;Af;9000", Utbetalt="Insats;Ägare;2026\nB;Af;8000"
-            ),
-            ["Stegen"],
-            [],
-        ),
-        (
-            workbook(Blad1="Insats;Ägare;2026\nA;Af;9000", Idéer="Insats;Ägare;2026\nB;Af;8000"),
-            ["A", "B"],
-            ["Idéer"],
-        ),
+        (workbook(Stegen="Insats;Ägare;2026\nStegen;Af;9000", Utbetalt="Insats;Ägare;2026\nB;Af;8000"), ["Stegen"], []),
+        (workbook(Blad1="Insats;Ägare;2026\nA;Af;9000", Idéer="Insats;Ägare;2026\nB;Af;8000"), ["A", "B"], ["Idéer"]),
     ],
 )
 def test_headings_sheets_and_decisions_are_statuses_too(source, names, expected_unanswered):
@@ -170,19 +143,13 @@ def test_a_role_and_a_remark_are_mapped_once():
 
     assert unanswered(read("people", text)) == ["Bisittare", "Flyttade i juni"]
     rows = read("people", text, bisittare="Ersättare", flyttadeijuni="former").rows
-    assert [(row["role"], row.left_out) for row in rows] == [
-        ("substitute", False),
-        ("substitute", True),
-    ]
+    assert [(row["role"], row.left_out) for row in rows] == [("substitute", False), ("substitute", True)]
 
 
 def test_a_second_list_beside_the_first_is_listed():
     reading = read("people", "Namn;E-post;Namn;E-post\nEva Ek;eva@ek.example;Bo Alm;bo@alm.example")
 
-    assert [cell.text for entry in reading.unread for cell in entry.cells] == [
-        "Bo Alm",
-        "bo@alm.example",
-    ]
+    assert [cell.text for entry in reading.unread for cell in entry.cells] == ["Bo Alm", "bo@alm.example"]
 
 
 @pytest.mark.parametrize(
@@ -205,14 +172,8 @@ def test_a_title_that_says_more_than_the_board_is_asked_about(title, is_taken, i
 @pytest.mark.parametrize(
     ("days", "expected"),
     [
-        (
-            ["19 september", "21 november", "13 februari"],
-            ["2031-09-19", "2031-11-21", "2032-02-13?"],
-        ),
-        (
-            ["21 november", "19 september", "13 februari"],
-            ["2031-02-13", "2031-09-19", "2031-11-21"],
-        ),
+        (["19 september", "21 november", "13 februari"], ["2031-09-19", "2031-11-21", "2032-02-13?"]),
+        (["21 november", "19 september", "13 februari"], ["2031-02-13", "2031-09-19", "2031-11-21"]),
         (["13 februari", "21 november", "11 april"], ["2031-02-13", "2031-11-21", "2032-04-11?"]),
     ],
 )
@@ -242,26 +203,12 @@ def test_a_row_that_says_no_is_left_out(kind, source):
     ("kind", "source", "expected_unanswered"),
     [
         ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nBo Alm;F.d. ledamot", "F.d."),
-        (
-            "people",
-            "Namn;Uppdrag\nEva Ek;Ledamot\nHar lämnat oss\nBo Alm;Ledamot",
-            "Har lämnat oss",
-        ),
-        (
-            "people",
-            workbook(Blad1="Namn;Roll\nEva Ek;Ledamot", Förr="Namn;Roll\nBo Alm;Ledamot"),
-            "Förr",
-        ),
-        (
-            "calendar",
-            workbook(Styrelsen="Datum;Tid\n2026-03-12;9-12", NNS="Datum;Tid\n2026-04-12;9-12"),
-            "NNS",
-        ),
+        ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nHar lämnat oss\nBo Alm;Ledamot", "Har lämnat oss"),
+        ("people", workbook(Blad1="Namn;Roll\nEva Ek;Ledamot", Förr="Namn;Roll\nBo Alm;Ledamot"), "Förr"),
+        ("calendar", workbook(Styrelsen="Datum;Tid\n2026-03-12;9-12", NNS="Datum;Tid\n2026-04-12;9-12"), "NNS"),
     ],
 )
-def test_words_around_a_row_that_are_not_understood_are_asked_about(
-    kind, source, expected_unanswered
-):
+def test_words_around_a_row_that_are_not_understood_are_asked_about(kind, source, expected_unanswered):
     reading = read(kind, source)
 
     assert unanswered(reading) == [expected_unanswered]
@@ -274,16 +221,10 @@ def test_a_corrected_amount_follows_its_column_to_another_year():
         [drafts.serialize_row(groups, row) for row in read("initiatives", text, **answers).rows]
         for answers in ({}, {"2026": "2027", "2027": "2028"})
     )
-    typed = {
-        "0": drafts.RowCorrection({}, None),
-        "0-1": drafts.RowCorrection({"ore": "8500"}, None),
-    }
+    typed = {"0": drafts.RowCorrection({}, None), "0-1": drafts.RowCorrection({"ore": "8500"}, None)}
     edited = [drafts.apply_corrections(groups, before[0], "0", typed)]
 
-    rows = [
-        drafts.deserialize_row(groups, row)
-        for row in drafts.carry_over_corrections(before, edited, after)
-    ]
+    rows = [drafts.deserialize_row(groups, row) for row in drafts.carry_over_corrections(before, edited, after)]
 
     assert KINDS["initiatives"].totals(rows) == {2027: 900_000, 2028: 850_000}
     assert drafts.list_orphans(before, edited, []) == [(before[0], edited[0])]
@@ -303,10 +244,7 @@ def test_corrections_survive_a_new_mapping():
     }
     edited = [drafts.apply_corrections(groups, row, str(n), typed) for n, row in enumerate(before)]
 
-    rows = [
-        drafts.deserialize_row(groups, row)
-        for row in drafts.carry_over_corrections(before, edited, after)
-    ]
+    rows = [drafts.deserialize_row(groups, row) for row in drafts.carry_over_corrections(before, edited, after)]
 
     assert KINDS["initiatives"].totals(rows) == {2025: 950_000, 2026: 800_000}
     assert rows[0]["owner"] == "Fk"
@@ -351,11 +289,7 @@ def make_rows(kind, generator, numbers):
 
 @pytest.mark.parametrize("kind", CLEAN)
 def test_a_clean_file_gives_no_warning(kind):
-    rows = [
-        ["Förbundets lista"],
-        list(CLEAN[kind]),
-        *make_rows(kind, random.Random(1), range(10, 16)),
-    ]
+    rows = [["Förbundets lista"], list(CLEAN[kind]), *make_rows(kind, random.Random(1), range(10, 16))]
 
     reading = read(kind, Source("fil", SourceFormat.WORKBOOK, (build_table(rows, "Blad1"),)))
 
@@ -400,20 +334,12 @@ def test_every_filled_cell_is_used_or_listed(kind):
 
         rows = [row for top in reading.rows for row in top.with_children()]
         displayed_texts = [
-            *(
-                text
-                for row in rows
-                for text in format_row_fields(reading.kind.by_name[row.group], row).values()
-            ),
+            *(text for row in rows for text in format_row_fields(reading.kind.by_name[row.group], row).values()),
             *(row.read for row in rows if not drafts.will_be_saved(reading.kind.by_name, row)),
             *(choice.text for choice in reading.choices if not choice.table),
             *(text for row in rows for text in row.doubts.values()),
             *(cell.text for entry in reading.unread for cell in entry.cells),
         ]
         everything = "|".join(map(comparison_key, displayed_texts))
-        lost = [
-            text
-            for text in cells
-            if text not in constants and comparison_key(text) not in everything
-        ]
+        lost = [text for text in cells if text not in constants and comparison_key(text) not in everything]
         assert lost == [], f"seed {seed}"

@@ -33,9 +33,7 @@ def build_source(*parts, form=SourceFormat.WORD, name="fil.docx") -> Source:
     blocks = []
     for part in parts:
         if isinstance(part, str):
-            blocks += [
-                SourceParagraph(line.lstrip("*"), bold=line[0] == "*") for line in part.splitlines()
-            ]
+            blocks += [SourceParagraph(line.lstrip("*"), bold=line[0] == "*") for line in part.splitlines()]
         else:
             blocks.append(part if isinstance(part, SourceParagraph) else build_table(part))
     return Source(name, form, tuple(blocks))
@@ -81,12 +79,7 @@ def facts_with_corrections(meeting, **values):
 def test_a_heading_is_read_however_it_is_written(heading):
     (paragraph,) = parse_paragraphs(FRONT, heading, "Text.")
 
-    assert [paragraph[name] for name in ("number", "heading", "case", "background")] == [
-        4,
-        "Budget",
-        "2025/7",
-        "Text.",
-    ]
+    assert [paragraph[name] for name in ("number", "heading", "case", "background")] == [4, "Budget", "2025/7", "Text."]
 
 
 @pytest.mark.parametrize(
@@ -106,19 +99,13 @@ def test_a_heading_is_read_however_it_is_written(heading):
 def test_a_decision_is_read_with_or_without_att(decision):
     (paragraph,) = parse_row(FRONT, "§ 1 Plan\nÄrendet\nText.", decision).list_children("paragraph")
 
-    assert (paragraph.extra["background"], paragraph.doubts, paragraph["confirmed"]) == (
-        "Text.",
-        {},
-        False,
-    )
+    assert (paragraph.extra["background"], paragraph.doubts, paragraph["confirmed"]) == ("Text.", {}, False)
     assert paragraph["clauses"] == ("att godkänna planen", "att anta budgeten")
 
 
 @pytest.mark.parametrize("decision", ["Beslut\nPlanen godkänns.", "Styrelsen beslutar om planen."])
 def test_decision_written_as_a_sentence_is_kept_verbatim(decision):
-    (paragraph,) = parse_row(
-        FRONT, "§ 1 Plan", decision, "*Underlag i ärendet\nPlanen."
-    ).list_children("paragraph")
+    (paragraph,) = parse_row(FRONT, "§ 1 Plan", decision, "*Underlag i ärendet\nPlanen.").list_children("paragraph")
 
     assert paragraph["clauses"] == (decision.split("\n")[-1],)
     assert paragraph.extra["background"] == "Underlag i ärendet\nPlanen."
@@ -138,9 +125,7 @@ def test_contents_and_cited_paragraphs_are_no_paragraphs():
     text = "§ 7 Plan\n6 § förvaltningslagen gäller.\n§ 3 Förbundsordningen\n§ 8 Budget\nText."
     paragraph_rows = parse_row(FRONT, contents, text).list_children("paragraph")
 
-    assert [
-        (paragraph["number"], paragraph.extra["background"][:3]) for paragraph in paragraph_rows
-    ] == [
+    assert [(paragraph["number"], paragraph.extra["background"][:3]) for paragraph in paragraph_rows] == [
         (7, "6 §"),
         (8, "Tex"),
     ]
@@ -150,10 +135,7 @@ def test_contents_and_cited_paragraphs_are_no_paragraphs():
 def test_a_leap_in_the_numbers_is_pointed_out():
     meeting = parse_row(FRONT, "§ 1 Plan\n§ 3 Budget")
 
-    assert [set(paragraph.doubts) for paragraph in meeting.list_children("paragraph")] == [
-        set(),
-        {"number"},
-    ]
+    assert [set(paragraph.doubts) for paragraph in meeting.list_children("paragraph")] == [set(), {"number"}]
     assert "last_number" in meeting.doubts
 
 
@@ -170,9 +152,7 @@ def test_headers_and_footers_of_a_pdf_are_left_out_and_a_sentence_goes_over_the_
     )
 
     assert parsed["held_on"] == "2025-02-14"
-    assert [
-        (paragraph["clauses"], paragraph["background"]) for paragraph in parsed["paragraphs"]
-    ] == [
+    assert [(paragraph["clauses"], paragraph["background"]) for paragraph in parsed["paragraphs"]] == [
         ([f"{begun[4:]} efter detta"], ""),
         (["sluta"], ""),
     ]
@@ -181,9 +161,7 @@ def test_headers_and_footers_of_a_pdf_are_left_out_and_a_sentence_goes_over_the_
 def test_text_that_was_copied_from_a_pdf_is_put_together_but_not_with_its_heading():
     heading = "Verksamhetsplan och budget 2025, med plan för de två följande åren"
     first = "I förslaget redovisas inledning, organisation och målgrupp för den ESF-"
-    (paragraph,) = parse_paragraphs(
-        FRONT, f"§ 1\n{heading}\n{first}\ninsats som pågår.", form=SourceFormat.TEXT
-    )
+    (paragraph,) = parse_paragraphs(FRONT, f"§ 1\n{heading}\n{first}\ninsats som pågår.", form=SourceFormat.TEXT)
 
     assert (paragraph["heading"], paragraph["background"]) == (heading, f"{first}insats som pågår.")
 
@@ -201,9 +179,7 @@ def test_text_that_was_copied_from_a_pdf_is_put_together_but_not_with_its_headin
     ],
 )
 def test_date_times_and_place_are_parsed(front):
-    minutes_facts = parse_facts(
-        front, "Justerat 20 februari 2025\nAnslaget tas ned 2025-03-17\n§ 1 Plan"
-    )
+    minutes_facts = parse_facts(front, "Justerat 20 februari 2025\nAnslaget tas ned 2025-03-17\n§ 1 Plan")
 
     assert (minutes_facts.held_on, minutes_facts.place) == (date(2025, 2, 14), "Kansliet, Björkå")
     assert (minutes_facts.opened_at, minutes_facts.closed_at) == (time(9), time(11, 30))
@@ -278,16 +254,11 @@ def test_rule_o3_secrecy_is_seen_however_it_is_said(wording):
 
 def test_personnummer_are_masked_in_nested_data():
     assert "1212" not in str(mask_nested({"rows": (("Eva 19121212-1212", 4),)}))
-    assert (
-        "står kvar i filen"
-        in parse_row(FRONT, f"§ 1 Plan\n{mask_nested('121212-1212')}").doubts[""]
-    )
+    assert "står kvar i filen" in parse_row(FRONT, f"§ 1 Plan\n{mask_nested('121212-1212')}").doubts[""]
 
 
 def test_attendee_description_and_short_paragraph_span():
-    attendee = EarlierAttendee(
-        "Siv Alm", replaces="Per Holm", recused_from=(5,), takes_minutes=True
-    )
+    attendee = EarlierAttendee("Siv Alm", replaces="Per Holm", recused_from=(5,), takes_minutes=True)
 
     assert attendee.words == "ledamot, tjänstgör för Per Holm, jäv i § 5, sekreterare"
     assert (format_paragraph_range([4]), format_paragraph_range([])) == ("§ 4", "")
@@ -331,10 +302,7 @@ def scan(name="Protokoll 2025-02-14.pdf"):
 
 @pytest.mark.parametrize(("answer", "withheld"), [("nej", False), ("ja", True), ("", True)])
 def test_rule_o3_a_scan_is_withheld_unless_somebody_says_it_has_no_secret(answer, withheld):
-    assert (
-        facts_with_corrections(scan(), first_number=1, last_number=2, withheld=answer).withheld
-        is withheld
-    )
+    assert facts_with_corrections(scan(), first_number=1, last_number=2, withheld=answer).withheld is withheld
 
 
 def test_rule_o3_secrecy_is_asked_about_when_a_pdf_with_text_may_hold_scanned_pages():
@@ -351,10 +319,10 @@ def test_a_scan_needs_only_body_date_first_and_last_paragraph_and_secrecy():
 
     minutes_facts = facts_with_corrections(scan(), first_number="§ 3", last_number="5")
 
-    assert (
-        minutes_facts.held_on,
-        [paragraph.number for paragraph in minutes_facts.paragraphs],
-    ) == (date(2025, 2, 14), [3, 4, 5])
+    assert (minutes_facts.held_on, [paragraph.number for paragraph in minutes_facts.paragraphs]) == (
+        date(2025, 2, 14),
+        [3, 4, 5],
+    )
     assert facts_with_corrections(scan(), first_number="0", last_number="0").paragraphs == ()
 
 
@@ -365,9 +333,7 @@ def test_an_impossible_range_is_refused(first, last):
 
 
 def test_the_confirmed_range_decides_and_text_outside_it_is_still_kept():
-    minutes_facts = facts_with_corrections(
-        parse_row(FRONT, "§ 1 Ett\n§ 2 Två\n§ 3 Tre"), first_number=2, last_number=2
-    )
+    minutes_facts = facts_with_corrections(parse_row(FRONT, "§ 1 Ett\n§ 2 Två\n§ 3 Tre"), first_number=2, last_number=2)
 
     assert [paragraph.number for paragraph in minutes_facts.paragraphs] == [2]
     assert join_text(minutes_facts.outside["before"]).endswith("§ 1 Ett")
@@ -391,12 +357,7 @@ LAYOUTS = {  # what follows the title, the first and last §, and whether they a
     "annex after the closing": (["§ 1 Val\n§ 2 Mötet avslutas\nStadgar\n§ 3 Syfte"], 1, 3, True),
     "an elected chair": (["*§ 1 Val\nEva Ek, ordförande\n*Beslut\n*§ 2 Plan"], 1, 2, False),
     "on the front page": (["§ 22 Siv Lind ersätter Bo Alm\n*§ 21 Val\n*§ 22 Slut"], 21, 22, False),
-    "table": (
-        [[["Punkt", "Ärende", "Ansvar"], ["1.", "Val", "FP"], ["2.", "Slut", ""]]],
-        1,
-        2,
-        False,
-    ),
+    "table": ([[["Punkt", "Ärende", "Ansvar"], ["1.", "Val", "FP"], ["2.", "Slut", ""]]], 1, 2, False),
     "other range stated": ([[["Paragrafer", "§§ 1–3"]], TWO], 1, 2, True),
     "second meeting": ([f"{TWO}Närvarande: Eva Ek\n§ 3 Budget"], 1, 3, True),
     "second meeting, nobody listed": ([f"{TWO}Möte 2025-05-16\n§ 3 Val"], 1, 3, True),
@@ -413,18 +374,11 @@ def test_first_and_last_paragraph_are_right_or_marked(parts, first, last, doubte
 
 
 def assert_every_word_is_kept(file: Source):
-    minutes_facts = facts_with_corrections(
-        KIND.rows(file, BODIES)[0], first_number=2, last_number=21
-    )
-    parts = [
-        *minutes_facts.outside.values(),
-        *(paragraph.blocks for paragraph in minutes_facts.paragraphs),
-    ]
+    minutes_facts = facts_with_corrections(KIND.rows(file, BODIES)[0], first_number=2, last_number=21)
+    parts = [*minutes_facts.outside.values(), *(paragraph.blocks for paragraph in minutes_facts.paragraphs)]
     source_text = " ".join([file.text, *(line.text for line in file.margins)])
 
-    assert set(re.findall(r"\w+", source_text)) <= set(
-        re.findall(r"\w+", " ".join(map(join_text, parts)))
-    )
+    assert set(re.findall(r"\w+", source_text)) <= set(re.findall(r"\w+", " ".join(map(join_text, parts))))
     assert not any(paragraph.confirmed for paragraph in minutes_facts.paragraphs)
 
 
@@ -434,19 +388,13 @@ def test_every_word_is_kept_in_any_layout(layout):
 
 
 @pytest.mark.parametrize(
-    "path",
-    sorted([*DATA.glob("2-*/*rotokoll*"), *DATA.glob("other-shapes/minutes/*")]),
-    ids=lambda path: path.name,
+    "path", sorted([*DATA.glob("2-*/*rotokoll*"), *DATA.glob("other-shapes/minutes/*")]), ids=lambda path: path.name
 )
 def test_a_clean_file_is_kept_whole_without_a_warning(path):
     file = documents.read_source(path.name, path.read_bytes())
 
     assert_every_word_is_kept(file)
-    assert [
-        parsed_row.doubts
-        for parsed_row in KIND.rows(file, BODIES)[0].with_children()
-        if parsed_row.doubts
-    ] == []
+    assert [parsed_row.doubts for parsed_row in KIND.rows(file, BODIES)[0].with_children() if parsed_row.doubts] == []
 
 
 @pytest.mark.parametrize(
@@ -499,8 +447,7 @@ def test_checkboxes_give_attendance_and_body_text_gives_no_attendees():
     listed = "Beslutande\nEva Ek, ordförande\n[ ] Bo Alm\n[X] Siv Lind"
 
     assert [
-        (attendee["name"], attendee["present"])
-        for attendee in parse_json(FRONT, listed, "§ 1 Val")["attendance"]
+        (attendee["name"], attendee["present"]) for attendee in parse_json(FRONT, listed, "§ 1 Val")["attendance"]
     ] == [("Eva Ek", True), ("Bo Alm", False), ("Siv Lind", True)]
     assert parse_json(FRONT, listed, "Nya Vägar")["attendance"] == []
 
@@ -540,10 +487,7 @@ def test_a_body_goes_by_name_or_abbreviation_and_no_heading_of_a_paragraph_names
 def test_a_day_far_from_its_word_is_read_whole_or_not_at_all():
     texts = (f"Anslaget {'x' * distance} 2025-02-20" for distance in range(40, 60))
 
-    assert {parse_row(FRONT, text, "§ 1 Val")["posted_on"] for text in texts} == {
-        date(2025, 2, 20),
-        None,
-    }
+    assert {parse_row(FRONT, text, "§ 1 Val")["posted_on"] for text in texts} == {date(2025, 2, 20), None}
 
 
 def test_attestation_or_notice_before_the_meeting_is_marked():
@@ -552,10 +496,7 @@ def test_attestation_or_notice_before_the_meeting_is_marked():
     assert set(meeting.doubts) == {"attested_on"}
 
 
-@pytest.mark.parametrize(
-    "days",
-    ["30–31 maj 2024", "30 och 31/5 2024", "30 maj - 1 juni 2024", "2024-05-30–31"],
-)
+@pytest.mark.parametrize("days", ["30–31 maj 2024", "30 och 31/5 2024", "30 maj - 1 juni 2024", "2024-05-30–31"])
 def test_a_meeting_of_several_days_is_dated_by_the_first_and_marked(days):
     meeting = parse_row(f"Styrelsen\nPlats och tid: Forum, {days} kl. 9–12", "§ 1 Val")
 
@@ -571,8 +512,6 @@ def test_a_meeting_of_several_days_is_dated_by_the_first_and_marked(days):
     ],
 )
 def test_plain_minutes_get_no_needless_warning(text):
-    meeting = parse_row(
-        "Förbundet Björkå", FRONT, "Närvarande: Gun Ek, Per Nyhlén\n§ 1 Bidrag", text
-    )
+    meeting = parse_row("Förbundet Björkå", FRONT, "Närvarande: Gun Ek, Per Nyhlén\n§ 1 Bidrag", text)
 
     assert [part.doubts for part in meeting.with_children()] == [{}, {}]

@@ -39,15 +39,12 @@ def test_file_with_another_layout_parses_the_same(path):
     reading = read_file(path.name, path.read_bytes(), Context(), KINDS[path.parent.name])
 
     assert reading.kind is KINDS[path.parent.name], reading.refusal
-    assert normalize(reading.kind.as_json(reading.rows)) == normalize(
-        json.loads(expected.read_text())
-    )
+    assert normalize(reading.kind.as_json(reading.rows)) == normalize(json.loads(expected.read_text()))
 
 
 def test_a_column_for_each_month_gives_days_with_their_own_hours_or_those_of_the_row():
     rows = parse_pasted(
-        "calendar",
-        "Plan 2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelsen;9-12;;13;;24 (kl 13-15)\nPresidiet;;16;;;",
+        "calendar", "Plan 2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelsen;9-12;;13;;24 (kl 13-15)\nPresidiet;;16;;;"
     )
 
     assert [(row.group, *map(str, list(row.values.values())[:2])) for row in rows] == [
@@ -64,9 +61,7 @@ def test_hours_that_are_said_in_two_ways_are_not_given_to_a_day_without_any():
 
 
 def test_a_ditto_mark_repeats():
-    _, case = parse_pasted(
-        "register", "Dnr;Ärende;Datum;I/U\n2025-1;Plan;2025-01-02;Uppr\n”;”;2025-01-03;”"
-    )
+    _, case = parse_pasted("register", "Dnr;Ärende;Datum;I/U\n2025-1;Plan;2025-01-02;Uppr\n”;”;2025-01-03;”")
 
     assert [record["direction"] for record in case.children] == ["made", "made"]
 
@@ -76,18 +71,10 @@ def test_crosses_give_attendance_and_a_column_gives_decisions():
 
     (row,) = KINDS["minutes"].rows(documents.read_source(path.name, path.read_bytes()), Context())
 
-    assert [
-        attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]
-    ] == ["Lars-Erik von Heland"]
-    assert [len(paragraph["clauses"]) for paragraph in row.list_children("paragraph")] == [
-        0,
-        1,
-        1,
-        2,
-        2,
-        0,
-        0,
+    assert [attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]] == [
+        "Lars-Erik von Heland"
     ]
+    assert [len(paragraph["clauses"]) for paragraph in row.list_children("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
     assert (row["place"], list(row.doubts)) == ("Kansliet, Storgatan 4, Björkå", ["place"])
 
 
@@ -112,29 +99,20 @@ def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
             ["Bo Alm", "Nej", "Siv Lind"],
         ]
     )
-    source = Source(
-        "Protokoll 2025-02-14", SourceFormat.WORD, (people, SourceParagraph("§ 1 Öppnande"))
-    )
+    source = Source("Protokoll 2025-02-14", SourceFormat.WORD, (people, SourceParagraph("§ 1 Öppnande")))
 
     (row,) = KINDS["minutes"].rows(source, Context())
 
     assert [
         (attendee["name"], not attendee["present"], attendee.get("replaces", ""))
         for attendee in row.extra["attendance"]
-    ] == [
-        ("Eva Ek", False, ""),
-        ("Bo Alm", True, ""),
-        ("Siv Lind", False, "Bo Alm"),
-    ]
+    ] == [("Eva Ek", False, ""), ("Bo Alm", True, ""), ("Siv Lind", False, "Bo Alm")]
 
 
 def test_ruled_pdf_table_row_continues_on_the_next_page():
     canvas = Canvas(BytesIO())
     head = ("Dnr", "Ärende", "Datum")
-    for rows in (
-        [head, ("2025-01", "Ansökan om", "2025-01-15")],
-        [head, ("", "medel", ""), ("2025-02", "Remiss", "")],
-    ):
+    for rows in ([head, ("2025-01", "Ansökan om", "2025-01-15")], [head, ("", "medel", ""), ("2025-02", "Remiss", "")]):
         for n, row in enumerate(rows):
             bottom = 600 - 20 * n
             for left, text in zip((50, 150, 250), row, strict=True):
@@ -147,19 +125,12 @@ def test_ruled_pdf_table_row_continues_on_the_next_page():
 
     (table,) = documents.read_source("x.pdf", canvas.getpdfdata()).tables
 
-    assert [line.text for line in table.lines[1:]] == [
-        "2025-01 | Ansökan om medel | 2025-01-15",
-        "2025-02 | Remiss",
-    ]
+    assert [line.text for line in table.lines[1:]] == ["2025-01 | Ansökan om medel | 2025-01-15", "2025-02 | Remiss"]
 
 
 def parse_blocks(kind: str, *blocks):
-    source_blocks = (
-        SourceParagraph(block) if isinstance(block, str) else build_table(block) for block in blocks
-    )
-    return KINDS[kind].rows(
-        Source("2025-02-14", SourceFormat.WORD, tuple(source_blocks)), Context()
-    )
+    source_blocks = (SourceParagraph(block) if isinstance(block, str) else build_table(block) for block in blocks)
+    return KINDS[kind].rows(Source("2025-02-14", SourceFormat.WORD, tuple(source_blocks)), Context())
 
 
 def test_dates_may_be_in_the_sammantrade_column_and_week_numbers_are_ignored():
@@ -181,23 +152,16 @@ def test_names_under_narvarande_are_no_crosses_and_an_empty_box_is_an_absence():
 
     (row,) = parse_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
 
-    assert [
-        attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]
-    ] == ["Bo Alm"]
-    assert [
-        (paragraph["number"], paragraph["heading"]) for paragraph in row.list_children("paragraph")
-    ] == [(1, "Öppnande")]
+    assert [attendee["name"] for attendee in row.extra["attendance"] if not attendee["present"]] == ["Bo Alm"]
+    assert [(paragraph["number"], paragraph["heading"]) for paragraph in row.list_children("paragraph")] == [
+        (1, "Öppnande")
+    ]
 
 
 def test_plain_text_minutes_may_number_items_without_a_paragraph_sign():
-    (row,) = parse_pasted(
-        "minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut."
-    )
+    (row,) = parse_pasted("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
 
-    assert [paragraph["heading"] for paragraph in row.list_children("paragraph")] == [
-        "Öppnande",
-        "Avslutning",
-    ]
+    assert [paragraph["heading"] for paragraph in row.list_children("paragraph")] == ["Öppnande", "Avslutning"]
 
 
 def roles(row):
@@ -207,11 +171,7 @@ def roles(row):
 def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
     canvas = Canvas(BytesIO())
     canvas.drawString(50, 760, "Protokoll, styrelsen 2025-02-14")
-    columns = {
-        50: ["Eva Ek, ordförande", "Bo Alm"],
-        220: ["Siv Lind", "Ola Ask", "Gun Rönn"],
-        390: ["Tuva Hägg"],
-    }
+    columns = {50: ["Eva Ek, ordförande", "Bo Alm"], 220: ["Siv Lind", "Ola Ask", "Gun Rönn"], 390: ["Tuva Hägg"]}
     for left, label in zip(columns, ("Ledamöter", "Ersättare", "Övriga"), strict=True):
         canvas.drawString(left, 720, label)
     for left, names in columns.items():  # cell by cell, as Word writes a table
@@ -259,8 +219,7 @@ def test_a_number_that_excel_has_changed_is_put_right_or_asked_about(written, re
 
 def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
     (row,) = parse_pasted(
-        "initiatives",
-        "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2 025;100 000;2025-02-14 punkt 3;45689",
+        "initiatives", "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2 025;100 000;2025-02-14 punkt 3;45689"
     )
 
     assert (row["paragraph"], row["case"]) == (3, "2025-02")
@@ -278,9 +237,7 @@ def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
     ],
 )
 def test_a_case_is_closed_only_when_the_file_says_so(state, closed, day, unsure):
-    _, case = parse_pasted(
-        "register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}"
-    )
+    _, case = parse_pasted("register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}")
 
     assert (case["closed"], str(case["closed_on"]), bool(case.doubts)) == (closed, day, unsure)
     assert case.children[0]["direction"] == "made"
@@ -299,10 +256,7 @@ def test_the_day_under_the_title_goes_before_one_in_a_sentence_and_a_page_s_head
         "Förbundet PROTOKOLL 2\n§ 1 Öppnande",
     )
 
-    assert (str(row["held_on"]), "takes_minutes" in row.extra["attendance"][0]) == (
-        "2025-02-14",
-        False,
-    )
+    assert (str(row["held_on"]), "takes_minutes" in row.extra["attendance"][0]) == ("2025-02-14", False)
 
 
 def test_an_order_above_a_name_is_that_person_s_alone():
@@ -312,9 +266,7 @@ def test_an_order_above_a_name_is_that_person_s_alone():
 
 
 def test_a_heading_for_both_sorts_gives_nobody_a_role():
-    (row,) = parse_pasted(
-        "people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example"
-    )
+    (row,) = parse_pasted("people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example")
 
     assert (row["role"], list(row.doubts)) == (None, ["role"])
 
@@ -326,9 +278,7 @@ def test_a_list_of_substitutes_alone_is_read():
 
 
 def test_a_row_without_name_role_or_address_is_nobody():
-    rows = parse_pasted(
-        "people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11"
-    )
+    rows = parse_pasted("people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11")
 
     assert [row["given_name"] for row in rows] == ["Eva"]
 

@@ -100,9 +100,7 @@ def parse_seats(text: str, context: Context = KNOWN):
 def test_a_list_of_any_shape_gives_the_same_seats(shape, context):
     names = ("given_name", "family_name", "role", "member_organisation", "order_of_call")
 
-    assert [
-        tuple(seat[name] for name in names) for seat in parse_seats(LISTS[shape], context)
-    ] == THREE
+    assert [tuple(seat[name] for name in names) for seat in parse_seats(LISTS[shape], context)] == THREE
 
 
 def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_nothing_else():
@@ -130,12 +128,7 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
 @pytest.mark.parametrize(
     ("text", "first", "last", "unsure"),
     [
-        (
-            "Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31",
-            "2023-04-01",
-            "2027-03-31",
-            0,
-        ),
+        ("Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31", "2023-04-01", "2027-03-31", 0),
         ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;230401;tills vidare", "2023-04-01", None, 0),
         ("Namn;Roll;Period\nÅsa Ek;Ledamot;2023–26", "2023-01-01", "2026-12-31", 2),
         ("Styrelsen 2023-2026\nÅsa Ek, ledamot fr.o.m. 1/10 2024", "2024-10-01", "2026-12-31", 1),
@@ -178,9 +171,7 @@ def test_other_bodies_auditors_office_and_former_members_are_distinguished():
         "Kansli:\nTuva Lindelöf, förbundschef\nAvgångna\nUlf Ro, ledamot"
     )
 
-    assert [
-        (r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in person_rows
-    ] == [
+    assert [(r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in person_rows] == [
         ("seats", "Styrelsen", "regular", "Björkå kommun", False),
         ("vacant", "Styrelsen", "substitute", "Arbetsförmedlingen", False),
         ("seats", "LSG", "member", "", False),
@@ -204,11 +195,7 @@ def test_a_bare_list_of_names_is_read():
 
 
 def test_three_word_name_is_split_by_the_email_or_flagged():
-    assert split_name("Mirjam Haddad Lind", "mirjam.hl@af.example") == (
-        "Mirjam",
-        "Haddad Lind",
-        True,
-    )
+    assert split_name("Mirjam Haddad Lind", "mirjam.hl@af.example") == ("Mirjam", "Haddad Lind", True)
     assert split_name("ANNA KARIN VON EK") == ("Anna Karin", "von Ek", True)
     assert "family_name" in parse_rows("Anna Karin Ek, ledamot")[0].doubts
 

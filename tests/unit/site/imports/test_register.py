@@ -31,9 +31,7 @@ def parse_json(text: str):
     ],
 )
 def test_numbers_are_kept_and_the_next_one_follows(first, last, following):
-    parsed = parse_json(
-        f"Dnr;Datum;I/U;Ärende\n{first};2025-01-15;Uppr;Plan\n{last};2025-02-01;Uppr;Budget"
-    )
+    parsed = parse_json(f"Dnr;Datum;I/U;Ärende\n{first};2025-01-15;Uppr;Plan\n{last};2025-02-01;Uppr;Budget")
 
     assert [case["number"] for case in parsed["cases"]] == [first, last]
     assert parsed["next_number"] == following
@@ -118,12 +116,8 @@ def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
     assert cases[1].list_children("record")[0]["direction"] == "out"
 
 
-@pytest.mark.parametrize(
-    "excel_text", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"]
-)
+@pytest.mark.parametrize("excel_text", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"])
 def test_a_number_that_excel_has_saved_as_a_month_is_the_number_again(excel_text):
-    parsed = parse_json(
-        f"Dnr;Datum;I/U;Ärende\n{excel_text};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål"
-    )
+    parsed = parse_json(f"Dnr;Datum;I/U;Ärende\n{excel_text};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål")
 
     assert {case["number"] for case in parsed["cases"]} == {"2025-02", "KSF 25"}

@@ -32,9 +32,7 @@ def to_bytes(document) -> bytes:
 
 
 def cells(content: bytes) -> list[list[str]]:
-    return [
-        [c.text for c in line.cells] for line in documents.read_source("x", content).tables[0].lines
-    ]
+    return [[c.text for c in line.cells] for line in documents.read_source("x", content).tables[0].lines]
 
 
 def pdf(*lines: tuple[int, int, str]) -> bytes:
@@ -84,10 +82,7 @@ def test_header_is_found_under_titles_by_any_synonym_and_only_once():
 
     head = find_header(read_pasted_text(text).separated, synonyms)
 
-    assert [(head.text(row, "email"), head.text(row, "from")) for row in head.below] == [
-        ("a", "b"),
-        ("c", ""),
-    ]
+    assert [(head.text(row, "email"), head.text(row, "from")) for row in head.below] == [("a", "b"), ("c", "")]
     assert [line.number for line in head.above] == [1, 2]
     assert find_header(read_pasted_text("a;b").separated, synonyms) is None
 
@@ -113,8 +108,7 @@ def test_word_numbering_labels_and_bold_are_read():
     levels = (("upperRoman", "§ %1"), ("lowerLetter", "%1.%2)"))
     numbering = document.part.numbering_part.element
     inside = "".join(
-        f'<w:lvl w:ilvl="{n}"><w:start w:val="1"/><w:numFmt w:val="{form}"/>'
-        f'<w:lvlText w:val="{text}"/></w:lvl>'
+        f'<w:lvl w:ilvl="{n}"><w:start w:val="1"/><w:numFmt w:val="{form}"/><w:lvlText w:val="{text}"/></w:lvl>'
         for n, (form, text) in enumerate(levels)
     )
     abstract = f'<w:abstractNum {nsdecls("w")} w:abstractNumId="77">{inside}</w:abstractNum>'
@@ -131,17 +125,12 @@ def test_word_numbering_labels_and_bold_are_read():
 
     labels = ["§ IV", "IV.a)", "IV.b)", "§ V", "V.a)", ""]
     assert [paragraph.label for paragraph in source.paragraphs] == labels
-    assert [(paragraph.bold, paragraph.heading) for paragraph in source.paragraphs[-2:]] == [
-        (0, 0),
-        (1, 1),
-    ]
+    assert [(paragraph.bold, paragraph.heading) for paragraph in source.paragraphs[-2:]] == [(0, 0), (1, 1)]
     assert [paragraph.text for paragraph in source.margins] == ["Sidhuvud"]
 
 
 def test_a_pdf_gives_lines_with_tabs_for_gaps():
-    source = documents.read_source(
-        "x", pdf((50, 0, "§ 1 Öppnande"), (50, 30, "Tid"), (200, 30, "kl. 9"))
-    )
+    source = documents.read_source("x", pdf((50, 0, "§ 1 Öppnande"), (50, 30, "Tid"), (200, 30, "kl. 9")))
 
     assert [(paragraph.text, paragraph.bold) for paragraph in source.paragraphs] == [
         ("§ 1 Öppnande", True),
@@ -153,11 +142,7 @@ def test_rule_gdpr_a_personnummer_is_masked_but_a_mobile_number_that_looks_like_
     text = "Pers.nr;Mobil;Anm\n800101 123;0701011231;pnr 0701011231 och 121212-1212"
     number = next(f"070101123{n}" for n in range(10) if parsing.is_luhn_valid(f"070101123{n}"))
 
-    assert cells(text.replace("0701011231", number).encode())[1] == [
-        MASKED,
-        number,
-        f"pnr {MASKED} och {MASKED}",
-    ]
+    assert cells(text.replace("0701011231", number).encode())[1] == [MASKED, number, f"pnr {MASKED} och {MASKED}"]
 
 
 def locked_pdf() -> bytes:
@@ -173,11 +158,7 @@ def locked_pdf() -> bytes:
         ("a.csv", lambda: b" \n", "moving_in.empty"),
         ("a.csv", lambda: bytes(26 * 1024 * 1024), "documents.too_large"),
         ("a.csv", lambda: b"a\n" * 20_001, "moving_in.too_long"),
-        (
-            "a.docx",
-            lambda: build_zip("word/document.xml", bytes(51 * 1024**2)),
-            "moving_in.too_long",
-        ),
+        ("a.docx", lambda: build_zip("word/document.xml", bytes(51 * 1024**2)), "moving_in.too_long"),
         ("a.doc", lambda: OLE, "moving_in.other_format"),
         ("a.xls", lambda: b"<html><table>", "moving_in.other_format"),
         ("a.ods", lambda: build_zip("content.xml", b"<a/>"), "moving_in.other_format"),
@@ -221,10 +202,7 @@ def test_invalid_telephone_number_is_rejected(typed):
         (["10/1/2024", "12/31/2026 9:00"], ["2024-10-01", "2026-12-31 9:00"]),
         (["10/1/2024", "12/31/2026", "31/1/2025"], None),
         (["10/1/2024", "2/3/2026"], None),
-        (
-            ["Ärende:\xa0beslut", "Ek\0\0", "2025.0", "9.00"],
-            ["Ärende: beslut", "Ek", "2025", "9.00"],
-        ),
+        (["Ärende:\xa0beslut", "Ek\0\0", "2025.0", "9.00"], ["Ärende: beslut", "Ek", "2025", "9.00"]),
     ],
 )
 def test_a_cell_is_read_as_its_program_meant_it(written, read):

@@ -19,9 +19,7 @@ from app.site.public.domain import (
     format_paragraph_slug,
 )
 
-WHOLE = Award(
-    "Växtplats", "Norsjö kommun", ApplicationOutcome.GRANTED, 45_000_000, 45_000_000, "Odling"
-)
+WHOLE = Award("Växtplats", "Norsjö kommun", ApplicationOutcome.GRANTED, 45_000_000, 45_000_000, "Odling")
 PART = WHOLE._replace(outcome=ApplicationOutcome.GRANTED_IN_PART, applied_ore=60_000_000)
 NO = WHOLE._replace(outcome=ApplicationOutcome.REJECTED, granted_ore=0, summary="")
 
@@ -53,10 +51,7 @@ def test_decision_note_gives_the_applicant_and_rejection_reasons():
         format_decision_note(["avslå ansökan"], [rejection])
         == "Norsjö kommun. Motivering: behovet delas inte av flera parter."
     )
-    assert (
-        format_decision_note(["fastställa planen", "anta budgeten."], [])
-        == "Fastställa planen; anta budgeten."
-    )
+    assert format_decision_note(["fastställa planen", "anta budgeten."], []) == "Fastställa planen; anta budgeten."
     long = format_decision_note(["fastställa " + "mycket " * 60], [])
     assert long.endswith("mycket …")
     assert len(long) < 180
@@ -66,9 +61,7 @@ def test_rule_gdpr_names_masked_in_the_paragraph_are_not_disclosed():
     without_summary = paragraph("bevilja Norsjö kommun medel för\u00a0insatsen Växtplats")
     masked = paragraph("bevilja Norsjö kommun medel för insatsen [maskat: personuppgift]")
 
-    with_summary = paragraph(
-        "bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling"
-    )
+    with_summary = paragraph("bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling")
     amount = paragraph("bevilja Norsjö kommun [maskat: sekretess] för insatsen Växtplats")
 
     assert filter_disclosed_awards(with_summary, [WHOLE]) == [WHOLE]
@@ -88,10 +81,7 @@ def test_rule_gdpr_names_masked_in_the_paragraph_are_not_disclosed():
 def test_rule_gdpr_only_unmasked_amounts_are_disclosed(amounts, expected):
     clause = f"bevilja Norsjö kommun {amounts} för Växtplats"
 
-    assert (
-        filter_disclosed_awards(paragraph(clause, background="Odling [maskat: sekretess]"), [PART])
-        == expected
-    )
+    assert filter_disclosed_awards(paragraph(clause, background="Odling [maskat: sekretess]"), [PART]) == expected
 
 
 @pytest.mark.parametrize(
@@ -113,9 +103,7 @@ def test_rule_gdpr_masked_reasons_are_not_disclosed_from_the_application():
     rejection = NO._replace(reasons="Behovet delas inte")
     clause = "avslå ansökan från Norsjö kommun om Växtplats med motiveringen att "
 
-    assert filter_disclosed_awards(paragraph(clause + "behovet delas inte"), [rejection]) == [
-        rejection
-    ]
+    assert filter_disclosed_awards(paragraph(clause + "behovet delas inte"), [rejection]) == [rejection]
     (masked,) = filter_disclosed_awards(paragraph(clause + "[maskat: sekretess] 0 kr"), [rejection])
     assert masked.reasons == ""
 
@@ -126,10 +114,7 @@ def test_rule_gdpr_masked_reasons_are_not_disclosed_from_the_application():
         (AppealPeriod(date(2026, 12, 28)), Appeal("Kan överklagas till 28 dec", "current")),
         (AppealPeriod(date(2026, 12, 24)), Appeal("Sista dagen att överklaga är i dag", "warning")),
         (AppealPeriod(date(2026, 12, 23)), Appeal("Tiden att överklaga är slut")),
-        (
-            AppealPeriod(by_members=True),
-            Appeal("Kan överklagas, sista dag är inte bestämd", "current"),
-        ),
+        (AppealPeriod(by_members=True), Appeal("Kan överklagas, sista dag är inte bestämd", "current")),
         (AppealPeriod(restarts=True), Appeal("Tiden att överklaga börjar om", "warning")),
         (None, Appeal()),
     ],
@@ -141,8 +126,4 @@ def test_rule_k20_appeal_period_is_described_to_the_public(period, expected):
 
 
 def test_any_paragraph_label_has_a_url_slug():
-    assert [format_paragraph_slug(label) for label in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
-        "62",
-        "63-2026",
-        "Nvsf-88",
-    ]
+    assert [format_paragraph_slug(label) for label in ("§ 62", "§ 63/2026", "Nvsf 88")] == ["62", "63-2026", "Nvsf-88"]

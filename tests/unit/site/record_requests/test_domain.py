@@ -9,9 +9,7 @@ LISTED = frozenset({1, 2})
 LAW = "28 kap. 1 § OSL"
 
 
-def find_error(
-    outcome, ids=(), *, uploads=False, provision=LAW, email="a@b.example", listed=LISTED
-):
+def find_error(outcome, ids=(), *, uploads=False, provision=LAW, email="a@b.example", listed=LISTED):
     answer = Answer(outcome, Delivery.EMAIL, email, frozenset(ids), provision)
     try:
         require_consistent_answer(answer, listed_ids=listed, has_uploads=uploads)

@@ -63,8 +63,7 @@ def test_a_file_that_cannot_be_read_says_so(media_type):
 
 
 @pytest.mark.parametrize(
-    ("limit", "value", "expected_pages"),
-    [("MAX_PAGES", 1, ["Ett"]), ("MAX_CHARACTERS", 10, ["Ett", "Två"])],
+    ("limit", "value", "expected_pages"), [("MAX_PAGES", 1, ["Ett"]), ("MAX_CHARACTERS", 10, ["Ett", "Två"])]
 )
 def test_a_limit_keeps_the_beginning_and_names_the_page(monkeypatch, limit, value, expected_pages):
     monkeypatch.setattr(documents, limit, value)

@@ -15,18 +15,10 @@ from app.meetings.legacy_minutes import domain
 from app.meetings.legacy_minutes.domain import EarlierFacts, EarlierParagraphFacts, TextBlock
 from app.site.imports.domain.minutes import attendance, front, layout, paragraphs
 from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, to_json_value
-from app.site.imports.domain.source import (
-    SECRECY,
-    Source,
-    SourceFormat,
-    SourceParagraph,
-    comparison_key,
-)
+from app.site.imports.domain.source import SECRECY, Source, SourceFormat, SourceParagraph, comparison_key
 
 SENTENCES = {
-    "moving_in.minutes_body": (
-        "Organet {body} finns inte här. Lägg till det först, eller välj ett av dessa: {known}."
-    ),
+    "moving_in.minutes_body": ("Organet {body} finns inte här. Lägg till det först, eller välj ett av dessa: {known}."),
     "moving_in.minutes_number": (
         "§ {number} har redan getts i Klubba, i {body} {year}. Samma nummer kan inte stå i två "
         "protokoll. Kontrollera dag, organ och paragrafnummer."
@@ -58,11 +50,7 @@ _DETAILS = (
 )
 _WITHHELD = Field("withheld", "Sekretess: text utanför paragraferna sparas bara i filen", Type.YES)
 _SCAN_WITHHELD = Field(
-    "withheld",
-    "Sekretess i filen",
-    Type.CHOICE,
-    required=True,
-    choices={"nej": "Nej", "ja": "Ja, eller vet inte"},
+    "withheld", "Sekretess i filen", Type.CHOICE, required=True, choices={"nej": "Nej", "ja": "Ja, eller vet inte"}
 )
 GROUPS = (
     Group(
@@ -72,12 +60,7 @@ GROUPS = (
         ("body", "held_on"),
         adds={"paragraph": "en paragraf"},
     ),
-    Group(
-        "scan",
-        "Inskannade protokoll",
-        (*_CONFIRMED, *_DETAILS, _SCAN_WITHHELD),
-        ("body", "held_on"),
-    ),
+    Group("scan", "Inskannade protokoll", (*_CONFIRMED, *_DETAILS, _SCAN_WITHHELD), ("body", "held_on")),
     Group("attendee", "Närvaro", (), saved=False),  # only carries a warning about ``attendance``
     Group(
         "paragraph",
@@ -95,11 +78,7 @@ GROUPS = (
     ),
 )
 _BODIES = re.compile(r"styrelse|arbetsutskott|beredningsgrupp|presidi", re.IGNORECASE)
-_BODY_NAMES = {
-    "arbetsutskott": "Arbetsutskottet",
-    "beredningsgrupp": "Beredningsgruppen",
-    "presidi": "Presidiet",
-}
+_BODY_NAMES = {"arbetsutskott": "Arbetsutskottet", "beredningsgrupp": "Beredningsgruppen", "presidi": "Presidiet"}
 _PRESENT = re.compile(r"(?:Närvarande|Beslutande)(?: ledamöter)?(?:[:\t]|$)")
 
 
@@ -120,9 +99,7 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
         if day and day < (values["held_on"] or day):
             doubts[name] = "Datumet ligger före sammanträdet."
     stated_range = front.find_stated_range([outer_text, *parts.margins, source.name])
-    numbers = (
-        (parts.sections[0].number, parts.sections[-1].number) if parts.sections else stated_range
-    )
+    numbers = (parts.sections[0].number, parts.sections[-1].number) if parts.sections else stated_range
     values["first_number"], values["last_number"] = numbers or (None, None)
     if doubt := _describe_range_doubt(source, parts, stated_range):
         doubts |= {"first_number": "Jämför med filen.", "last_number": doubt}
@@ -137,21 +114,15 @@ def read_minutes(source: Source, context: Context) -> Iterator[ImportRow]:
         doubts["withheld"] = doubt
     if MASKED in source.text:
         doubts[""] = "Filen innehåller personnummer. De läses inte av, men står kvar i filen."
-    own_name = " ".join(
-        [context.association, *labelled.get("", ()), *labelled.get("body", ()), *parts.margins]
-    )
-    suggestions = [
-        paragraphs.suggest_paragraph(s, values["body"], own_name) for s in parts.sections
-    ]
+    own_name = " ".join([context.association, *labelled.get("", ()), *labelled.get("body", ()), *parts.margins])
+    suggestions = [paragraphs.suggest_paragraph(s, values["body"], own_name) for s in parts.sections]
     children = list(_list_paragraph_rows(parts.sections, suggestions))
     # Without §§ nothing tells where the front page ends and the body text begins.
     people = attendance.suggest_attendees(labelled, outer_text, suggestions) if suggestions else []
     if source.blocks and attendance.is_doubtful(labelled, outer_text, people):
         warning = "Närvaron gick inte att läsa av säkert. Den sparas som den står i texten."
         children.append(ImportRow("attendee", {}, doubts={"": warning}, left_out=True))
-    attendance_json = [
-        {k: v for k, v in asdict(person).items() if v or k == "present"} for person in people
-    ]
+    attendance_json = [{k: v for k, v in asdict(person).items() if v or k == "present"} for person in people]
     yield ImportRow(
         "minutes" if source.blocks else "scan",
         values,
@@ -183,18 +154,14 @@ def _describe_secrecy_doubt(source: Source, parts: layout.Layout, *, is_mentione
     return ""
 
 
-def _describe_range_doubt(
-    source: Source, parts: layout.Layout, stated: tuple[int, int] | None
-) -> str:
+def _describe_range_doubt(source: Source, parts: layout.Layout, stated: tuple[int, int] | None) -> str:
     """Warn about missing §§, several meetings in one file or odd numbering; else ""."""
     if not parts.sections:
         reason = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
         return f"{reason}. Ange 0 i båda fälten om protokollet saknar paragrafnummer."
     later = [*(block for section in parts.sections for block in section.blocks), *parts.signatures]
     first, *others = (comparison_key(section.rest.text) for section in parts.sections)
-    if (first.isalpha() and first in others) or any(
-        map(_PRESENT.match, front.flatten_to_lines(later))
-    ):
+    if (first.isalpha() and first in others) or any(map(_PRESENT.match, front.flatten_to_lines(later))):
         return "Filen verkar ha flera sammanträden. Dela den, så att varje får sin egen fil."
     return next(_list_number_doubts(parts, stated), "")
 
@@ -204,13 +171,9 @@ def _list_number_doubts(parts: layout.Layout, stated: tuple[int, int] | None) ->
     first, last = parts.sections[0].number, parts.sections[-1].number
     if stated and stated != (first, last):
         yield f"Filen anger paragraferna {stated[0]}–{stated[1]}."
-    inner_lines = front.flatten_to_lines(
-        block for section in parts.sections for block in section.blocks[1:]
-    )
+    inner_lines = front.flatten_to_lines(block for section in parts.sections for block in section.blocks[1:])
     paragraph_matches = filter(None, map(layout.match_paragraph_start, inner_lines))
-    out_of_range = [
-        match[0] for match in paragraph_matches if not first <= int(match[1] or match[2]) <= last
-    ]
+    out_of_range = [match[0] for match in paragraph_matches if not first <= int(match[1] or match[2]) <= last]
     if strays := [*out_of_range, *parts.strays]:
         yield f"”{strays[-1][:40]}” kan också vara en av protokollets paragrafer."
     if last - first >= len(parts.sections):
@@ -225,13 +188,8 @@ def _read_meeting(
 ) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the meeting's body, date, times and place, and the doubts by field."""
     original_texts = {name: list(labelled.get(name, ())) for name in ("", "when", "where")}
-    shortened_texts = {
-        name: list(map(front.shorten_date_ranges, texts)) for name, texts in original_texts.items()
-    }
-    title, date_texts = (
-        [*shortened_texts[""], *parts.margins],
-        [*shortened_texts["when"], *shortened_texts["where"]],
-    )
+    shortened_texts = {name: list(map(front.shorten_date_ranges, texts)) for name, texts in original_texts.items()}
+    title, date_texts = ([*shortened_texts[""], *parts.margins], [*shortened_texts["when"], *shortened_texts["where"]])
     opening = front.flatten_to_lines(section.blocks[0] for section in parts.sections[:1])
     day, doubt = front.find_day(date_texts, [*title, *opening], filename)
     if shortened_texts != original_texts:
@@ -245,9 +203,7 @@ def _read_meeting(
         doubts["body"] = f"{body} finns inte här. Välj ett annat organ, eller lägg till det först."
     time_texts = [*date_texts, *shortened_texts[""]]
     time_texts = (
-        time_texts
-        if front.find_meeting_times(time_texts)[0]
-        else front.find_stray_hours(chain(*labelled.values()))
+        time_texts if front.find_meeting_times(time_texts)[0] else front.find_stray_hours(chain(*labelled.values()))
     )
     opened, closed = front.find_meeting_times(time_texts)
     place = front.extract_place(shortened_texts["where"][:2])
@@ -271,9 +227,9 @@ def _find_body(texts: Sequence[str], context: Context) -> str:
         # "Styrelsens arbetsutskott" is not the board.
         other_bodies = [body_name for body_name in named_bodies if body_name != context.board]
         for word in sorted(words & set(_BODY_NAMES)):
-            other_bodies += [
-                body_name for body_name in context.bodies if word in comparison_key(body_name)
-            ] or [_BODY_NAMES[word]]
+            other_bodies += [body_name for body_name in context.bodies if word in comparison_key(body_name)] or [
+                _BODY_NAMES[word]
+            ]
         if other_bodies or named_bodies or words:
             return other_bodies[0] if other_bodies else context.board
     return ""
@@ -283,9 +239,7 @@ def _list_paragraph_rows(
     sections: Sequence[layout.Section], suggestions: Sequence[paragraphs.Suggestion]
 ) -> Iterator[ImportRow]:
     for n, (section, suggestion) in enumerate(zip(sections, suggestions, strict=True)):
-        blocks = _to_text_blocks(
-            [section.blocks[0], *paragraphs.convert_tabbed_lines(section.blocks[1:])]
-        )
+        blocks = _to_text_blocks([section.blocks[0], *paragraphs.convert_tabbed_lines(section.blocks[1:])])
         text, doubts = domain.join_text(blocks), {}
         if n and section.number != sections[n - 1].number + 1:
             doubts["number"] = f"Paragrafen före har nummer {sections[n - 1].number}."
@@ -308,13 +262,7 @@ def build_minutes_facts(row: ImportRow) -> EarlierFacts:
     """
     first, last = row["first_number"], row["last_number"]
     if not (first == last == 0 or 0 < first <= last < first + _MAX_PARAGRAPHS):
-        raise DomainError(
-            "moving_in.minutes_range",
-            field="last_number",
-            first=first,
-            last=last,
-            most=_MAX_PARAGRAPHS,
-        )
+        raise DomainError("moving_in.minutes_range", field="last_number", first=first, last=last, most=_MAX_PARAGRAPHS)
     paragraph_facts: list[EarlierParagraphFacts] = []
     before: list[TextBlock] = []
     after: list[TextBlock] = []
@@ -322,9 +270,7 @@ def build_minutes_facts(row: ImportRow) -> EarlierFacts:
         if first <= child["number"] <= last:
             paragraph_facts.append(_build_paragraph_facts(child))
         elif child["confirmed"] or "blocks" not in child.extra:
-            raise DomainError(
-                "moving_in.minutes_outside", number=child["number"], first=first, last=last
-            )
+            raise DomainError("moving_in.minutes_outside", number=child["number"], first=first, last=last)
         else:
             (after if paragraph_facts else before).extend(child.extra["blocks"])
     missing = set(range(first or 1, last + 1)) - {paragraph.number for paragraph in paragraph_facts}

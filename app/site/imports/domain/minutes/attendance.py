@@ -18,8 +18,7 @@ _EMPTY_BOX = re.compile(r"☐|[\[(] ?[\])]")
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
 _NAME = rf"{_WORD}(?: (?:(?:von|af|de|van|der|la|el|al) )*(?:{_WORD}|[A-ZÅÄÖ]\.?(?= )))+"
 _NO_NAME = re.compile(
-    r"region\b|kommun|landsting|förbund|kassan|förmedling|ordf|ledamot|ersätt|\bvice\b",
-    re.IGNORECASE,
+    r"region\b|kommun|landsting|förbund|kassan|förmedling|ordf|ledamot|ersätt|\bvice\b", re.IGNORECASE
 )
 _REPLACES = re.compile(rf"(?:\b[Ff]ör|[Ee]rsätter|[Ee]rs\.) ({_NAME})")
 _UNENDED = re.compile(
@@ -28,26 +27,19 @@ _UNENDED = re.compile(
 )  # in a PDF
 _A_PARTY = re.compile(rf"(?:, | )(?=(?:{PARTY_PATTERN.pattern})(?!\w))")
 # Two columns that have been copied out of a PDF stand on one line.
-_NEXT_NAME = re.compile(
-    rf"(, (?:vice )?(?:ordf\w*\.?|ledamot|ersättare)|§ ?\d[\d ,–-]*) +(?={_NAME})"
-)
+_NEXT_NAME = re.compile(rf"(, (?:vice )?(?:ordf\w*\.?|ledamot|ersättare)|§ ?\d[\d ,–-]*) +(?={_NAME})")
 _POLITICAL_PARTY_PATTERN = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
 _SERVES_FOR = re.compile(r"(?i)(?:tjänstgör\w*|ersättare|i stället) för|ersätter")
 _ABSENT = r"frånv|förhind|(?:ej|inte) närv|\bsjuk\b"
-_SURNAME_FIRST_PATTERN = re.compile(
-    rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)"
-)
+_SURNAME_FIRST_PATTERN = re.compile(rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (EarlierCapacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
     (EarlierCapacity.CHAIR, r"\bordf"),
     (EarlierCapacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|(?:tjänstgör|i stället) för"),
-    (
-        EarlierCapacity.OFFICIAL,
-        r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator",
-    ),
+    (EarlierCapacity.OFFICIAL, r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator"),
 )
 _LISTS = {
     "members": EarlierCapacity.REGULAR,
@@ -70,13 +62,9 @@ def convert_tick_tables(blocks: Iterable[Block]) -> Iterator[Block]:
 def _list_ticked_people(table: SourceTable) -> Iterator[str]:
     """Yield a line per person in a table that marks attendance with crosses."""
     head, *lines = table.lines
-    serving = (
-        n for n, header_cell in enumerate(head.cells) if n and _SERVING.match(header_cell.text)
-    )
+    serving = (n for n, header_cell in enumerate(head.cells) if n and _SERVING.match(header_cell.text))
     substitute_column = next(serving, None)
-    replaced_column = next(
-        (n for n, header_cell in enumerate(head.cells) if _SERVES_FOR.match(header_cell.text)), None
-    )
+    replaced_column = next((n for n, header_cell in enumerate(head.cells) if _SERVES_FOR.match(header_cell.text)), None)
     for column, cell in enumerate(head.cells):
         marks = [line.at(column).text for line in lines]
         if comparison_key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
@@ -86,10 +74,7 @@ def _list_ticked_people(table: SourceTable) -> Iterator[str]:
                 is_present = bool(_TICKED.match(mark)) == _TICKS[comparison_key(cell.text)]
                 substitute = clean_line(line.at(substitute_column).text)
                 parts = [clean_line(text) for text in line.filled if text not in {mark, substitute}]
-                parts = [
-                    f"ersätter {part}" if part == line.at(replaced_column).text else part
-                    for part in parts
-                ]
+                parts = [f"ersätter {part}" if part == line.at(replaced_column).text else part for part in parts]
                 is_label = len(line.filled) == 1 and front.LABEL.fullmatch(line.text)
                 yield ", ".join(parts if is_present or is_label else [*parts, "frånvarande"])
                 if substitute and parts and not is_present:
@@ -111,28 +96,17 @@ def suggest_attendees(
     for attendee in list(by_name.values()):
         if attendee.replaces:
             by_name.setdefault(attendee.replaces, EarlierAttendee(attendee.replaces, present=False))
-    attester_clauses = [
-        c
-        for paragraph in paragraphs
-        for c in paragraph.clauses
-        if re.search(r"\bjustera(?:re)?\b", c)
-    ]
+    attester_clauses = [c for paragraph in paragraphs for c in paragraph.clauses if re.search(r"\bjustera(?:re)?\b", c)]
     attesters = " ".join(labelled.get("attester") or attester_clauses[:1])
-    secretaries = re.findall(
-        rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", outer_text
-    )[:1]
+    secretaries = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", outer_text)[:1]
     secretaries += re.findall(rf"({_NAME}), (?i:sekr|protokollförare)", outer_text)
     secretaries += re.findall(rf"(?m)^({_NAME})(?:\t.*)?\n(?i:sekreterare)", outer_text)
-    secretaries = [
-        n for n in secretaries if n in by_name and by_name[n].capacity is EarlierCapacity.OFFICIAL
-    ]
+    secretaries = [n for n in secretaries if n in by_name and by_name[n].capacity is EarlierCapacity.OFFICIAL]
     people = [
         replace(
             attendee,
-            attests=attendee.attests
-            or (attendee.name in attesters and attendee.capacity is not EarlierCapacity.CHAIR),
-            takes_minutes=attendee.takes_minutes
-            or attendee.name in (*labelled.get("secretary", ())[:1], *secretaries),
+            attests=attendee.attests or (attendee.name in attesters and attendee.capacity is not EarlierCapacity.CHAIR),
+            takes_minutes=attendee.takes_minutes or attendee.name in (*labelled.get("secretary", ())[:1], *secretaries),
             recused_from=tuple(p.number for p in paragraphs if _is_recused(attendee.name, p)),
         )
         for attendee in by_name.values()
@@ -140,9 +114,7 @@ def suggest_attendees(
     return sorted(people, key=lambda attendee: list(EarlierCapacity).index(attendee.capacity))
 
 
-def is_doubtful(
-    labelled: front.TextsByLabel, outer_text: str, people: Sequence[EarlierAttendee]
-) -> bool:
+def is_doubtful(labelled: front.TextsByLabel, outer_text: str, people: Sequence[EarlierAttendee]) -> bool:
     """Say whether the parsed attendance is unreliable: empty, misaligned or implausible."""
     lists = [labelled.get(label, ()) for label in ("members", "substitutes", "others", "absent")]
     chairs = sum(person.capacity is EarlierCapacity.CHAIR for person in people)
@@ -152,10 +124,7 @@ def is_doubtful(
         or _FORMATTING_HINT_PATTERN.search(outer_text)
         or not people
         or chairs != ("ordf" in outer_text.lower())
-        or any(
-            cells and not _parse_people(cells[:1]) and len(cells[0]) > len("Inga.")
-            for cells in lists
-        )
+        or any(cells and not _parse_people(cells[:1]) and len(cells[0]) > len("Inga.") for cells in lists)
         or any(re.search(r"(?: [a-zåäö]+){4}\.$", cell) for cells in lists for cell in cells)
     )
 
@@ -164,9 +133,7 @@ def _parse_people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     """Parse cells into names, each with the notes that follow it."""
     people: list[tuple[str, list[str]]] = []
     lines = _UNENDED.sub(lambda match: match[0].replace("\n", " "), "\n".join(cells)).split("\n")
-    if any(
-        _SURNAME_FIRST_PATTERN.match(line) and not re.match(_NAME, line) for line in lines
-    ):  # "Ek, Eva"
+    if any(_SURNAME_FIRST_PATTERN.match(line) and not re.match(_NAME, line) for line in lines):  # "Ek, Eva"
         lines = [_SURNAME_FIRST_PATTERN.sub(r"\2 \1", line) for line in lines]
     for cell in lines:
         text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
@@ -183,23 +150,16 @@ def _parse_people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     return people
 
 
-def _build_attendee(
-    name: str, notes: Sequence[str], listed_as: EarlierCapacity, *, present: bool
-) -> EarlierAttendee:
+def _build_attendee(name: str, notes: Sequence[str], listed_as: EarlierCapacity, *, present: bool) -> EarlierAttendee:
     text = ", ".join(notes)
     roles = (role for role, words in _ROLES if re.search(words, text, re.IGNORECASE))
     capacity = next(roles, listed_as)
     if listed_as is EarlierCapacity.OFFICIAL and capacity is not EarlierCapacity.SUBSTITUTE:
         capacity = listed_as  # a guest may be the chair of something else
     replaced = _REPLACES.search(text) if capacity is EarlierCapacity.SUBSTITUTE else None
-    remarks = (
-        remark.lower() if re.fullmatch(r"\w+(?:chef|are|ör)", remark) else remark
-        for remark in notes
-    )
+    remarks = (remark.lower() if re.fullmatch(r"\w+(?:chef|are|ör)", remark) else remark for remark in notes)
     titles = (
-        remark
-        for remark in remarks
-        if remark[:1].islower() and not remark.startswith(("sekr", "ej ", "protokoll"))
+        remark for remark in remarks if remark[:1].islower() and not remark.startswith(("sekr", "ej ", "protokoll"))
     )
     return EarlierAttendee(
         name,
@@ -214,6 +174,4 @@ def _build_attendee(
 
 def _is_recused(name: str, paragraph: Suggestion) -> bool:
     sentences = re.split(r"[.\n]", paragraph.background)
-    return any(
-        name in sentence and re.search(r"\bjäv", sentence, re.IGNORECASE) for sentence in sentences
-    )
+    return any(name in sentence and re.search(r"\bjäv", sentence, re.IGNORECASE) for sentence in sentences)

@@ -33,9 +33,7 @@ _LABELS = {
         r"övriga(?: (?:närvarande|deltaga\w+))?|tjänste(?:män|personer)|adjungerade|kansli"
         r"|förbundschef(?=:)"
     ),
-    "members": (
-        r"närvaro|närv\.?|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare"
-    ),
+    "members": (r"närvaro|närv\.?|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare"),
     "attester": r"(?:protokolls?)?justerare|justerande|(?:utses )?att justera|justeringsperson",
     "secretary": r"sekreterare|vid protokollet|protokollförare",
     "chair": r"ordförande",
@@ -75,9 +73,7 @@ _HOURS = re.compile(
     re.IGNORECASE,
 )
 _ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNORECASE)
-_POSTED = re.compile(
-    r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs|\btillkännag\w+", re.IGNORECASE
-)
+_POSTED = re.compile(r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs|\btillkännag\w+", re.IGNORECASE)
 _LISTS = {"members", "substitutes", "others", "absent", "chair", "vice", "secretary"}
 _ASIDE = 8  # points that a name may stand to the left of its label
 _EMPTY_CELL = "·"
@@ -175,18 +171,14 @@ def shorten_date_ranges(text: str) -> str:
     return _SEVERAL_DAYS.sub(shorten, text)
 
 
-def find_day(
-    date_texts: Sequence[str], title: Sequence[str], filename: str
-) -> tuple[date | None, str]:
+def find_day(date_texts: Sequence[str], title: Sequence[str], filename: str) -> tuple[date | None, str]:
     """Find the meeting date and any doubt about it; ``date_texts`` are labelled as such."""
     filename_day = next(_list_days([filename]), None)
     years = _YEAR.findall(" ".join([str(filename_day), *date_texts, *title, filename]))
     heads = [text for text in title if _TITLE.search(text) or DAY.fullmatch(text)]
     for texts in (date_texts, heads, title):
         if days := list(_list_days(texts)):
-            if other_days := {filename_day or days[0], *(days if texts is heads else ())} - {
-                days[0]
-            }:
+            if other_days := {filename_day or days[0], *(days if texts is heads else ())} - {days[0]}:
                 return days[0], f"Filen nämner också {min(other_days)}."
             return days[0], "Är det sammanträdets datum?" if texts is title else ""
         if years and (day := next(_list_days(texts, int(years[0])), None)):
@@ -226,11 +218,7 @@ def find_meeting_times(texts: Iterable[str]) -> tuple[str, str]:
 def extract_place(texts: Iterable[str]) -> str:
     """Return the text of "Plats och tid" without the date and times."""
     remainders = (_HOURS.sub("", DAY.sub("", _ADJOURNED.sub("", text))) for text in texts)
-    return ", ".join(
-        filter(
-            None, (part.strip(" .") for remainder in remainders for part in remainder.split(","))
-        )
-    )
+    return ", ".join(filter(None, (part.strip(" .") for remainder in remainders for part in remainder.split(","))))
 
 
 def find_stray_hours(lines: Iterable[str]) -> list[str]:
@@ -242,11 +230,7 @@ def find_stray_hours(lines: Iterable[str]) -> list[str]:
 def find_place_beside_times(texts: Iterable[str]) -> str:
     """Return the text beside the times, for minutes that have no label for the place."""
     matches = (_HOURS.search(DAY.sub("", text)) for text in texts)
-    adjacent_texts = (
-        match.string[match.end() :] or match.string[: match.start()] for match in matches if match
-    )
+    adjacent_texts = (match.string[match.end() :] or match.string[: match.start()] for match in matches if match)
     return extract_place(
-        candidate
-        for candidate in adjacent_texts
-        if not re.search(r"(?i)mötet?\b|sammanträdet?\b", candidate)
+        candidate for candidate in adjacent_texts if not re.search(r"(?i)mötet?\b|sammanträdet?\b", candidate)
     )

@@ -39,13 +39,10 @@ BULLET = re.compile(r"(?:[•·▪◦●\ue000-\uf8ff]\s*|[-–*]\s+)")
 LIST_NUMBER_PATTERN = re.compile(r"(?:\d{1,2}|[a-h])[.)]\s+")
 ATT = re.compile(r"att(?:\s+|:\s*)", re.IGNORECASE)
 BACKGROUND_LABEL_PATTERN = re.compile(
-    r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)",
-    re.IGNORECASE,
+    r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)", re.IGNORECASE
 )
 _IN_A_SERIES = re.compile(r"^§\s*(\d{1,2})[:.](\d{1,3})\b")
-_SIGN_LAST = re.compile(
-    r"^(?!\w*(?i:styrelsen|utskottet)\t)([^§\t]*[a-zåäö]{2}[^§\t]*)\t+§\s*(\d{1,4})$"
-)
+_SIGN_LAST = re.compile(r"^(?!\w*(?i:styrelsen|utskottet)\t)([^§\t]*[a-zåäö]{2}[^§\t]*)\t+§\s*(\d{1,4})$")
 _ANNEX = re.compile(r"bilaga\b", re.IGNORECASE)
 _SIGNATURES = re.compile(
     r"(?:vid protokollet|underskrifter|justeras|justerat|justerare|justerande|sekreterare"
@@ -116,25 +113,14 @@ def split_minutes(source: Source) -> Layout:
     sections = []
     for start, stop in zip(starts, ends[1:], strict=True):
         section_blocks = (
-            _join_wrapped(blocks[start.place : stop], _continues_paragraph)
-            if has_lines
-            else blocks[start.place : stop]
+            _join_wrapped(blocks[start.place : stop], _continues_paragraph) if has_lines else blocks[start.place : stop]
         )
-        rest = (
-            start.rest
-            + _get_first_line(section_blocks[0])[len(_get_first_line(blocks[start.place])) :]
-        )
+        rest = start.rest + _get_first_line(section_blocks[0])[len(_get_first_line(blocks[start.place])) :]
         sections.append(
-            Section(
-                start.number,
-                SourceParagraph(rest, bold=_is_emphasised(section_blocks[0])),
-                section_blocks,
-            )
+            Section(start.number, SourceParagraph(rest, bold=_is_emphasised(section_blocks[0])), section_blocks)
         )
     return Layout(
-        _join_wrapped(blocks[: ends[0]], _continues_front_page_line, by_lines=True)
-        if has_lines
-        else blocks[: ends[0]],
+        _join_wrapped(blocks[: ends[0]], _continues_front_page_line, by_lines=True) if has_lines else blocks[: ends[0]],
         sections,
         blocks[end:annex],
         blocks[annex:],
@@ -169,9 +155,7 @@ def ends_with_signature(section: Section) -> bool:
     """Say whether a § has a signature followed by a title, as if an annex begins."""
     has_signature = False
     for block in section.blocks[1:]:
-        if _SIGNATURES.match(_get_first_line(block).rpartition(", ")[2]) or _SIGNATURES.match(
-            _get_first_line(block)
-        ):
+        if _SIGNATURES.match(_get_first_line(block).rpartition(", ")[2]) or _SIGNATURES.match(_get_first_line(block)):
             has_signature = True
         elif match_decision_opening(_get_first_line(block)):
             has_signature = False
@@ -214,8 +198,7 @@ def _find_numbered_headings(blocks: Sequence[Block], source: Source) -> list[_St
     starts = [
         _Start(n, int(match[1]), match["rest"])
         for n, block in enumerate(blocks)
-        if isinstance(block, SourceParagraph)
-        and (match := _NUMBERED_HEADING_PATTERN.fullmatch(block.text))
+        if isinstance(block, SourceParagraph) and (match := _NUMBERED_HEADING_PATTERN.fullmatch(block.text))
     ]
     emphasised = [start for start in starts if _is_emphasised(blocks[start.place])]
     return emphasised or (starts if "protokoll" in source.text[:_FULL_LINE].lower() else [])
@@ -272,8 +255,7 @@ def _flatten_layout_tables(blocks: Iterable[Block]) -> Iterator[Block]:
             yield SourceTable(block.lines[:1], COLUMN_HEADS)
             yield from _flatten_layout_tables(_flatten_paragraph_table(block))
         elif any(
-            match_paragraph_start(first := line.filled[0].split("\n")[0])
-            or match_decision_opening(first)
+            match_paragraph_start(first := line.filled[0].split("\n")[0]) or match_decision_opening(first)
             for line in block.lines
         ):
             for line in block.lines:
@@ -313,19 +295,11 @@ def _get_cell_paragraphs(cell: SourceCell) -> Sequence[SourceParagraph]:
 
 def _strip_headers_and_footers(blocks: list[Block]) -> tuple[list[Block], list[str]]:
     """Split blocks into the body and the header and footer lines of a PDF's pages."""
-    lines = [
-        (place, block) for place, block in enumerate(blocks) if isinstance(block, SourceParagraph)
-    ]
-    pages = [
-        list(page_lines)
-        for page, page_lines in groupby(lines, key=lambda line: line[1].page)
-        if page
-    ]
+    lines = [(place, block) for place, block in enumerate(blocks) if isinstance(block, SourceParagraph)]
+    pages = [list(page_lines) for page, page_lines in groupby(lines, key=lambda line: line[1].page) if page]
     edges = [dict(page[:_FIRST] + page[-_LAST:]) for page in pages]
     shape_counts = Counter(
-        shape
-        for edge in edges
-        for shape in {_strip_page_number(paragraph) for paragraph in edge.values()}
+        shape for edge in edges for shape in {_strip_page_number(paragraph) for paragraph in edge.values()}
     )
     margin_places = {place for place, paragraph in lines if _MARGIN.match(paragraph.text)}
     margin_places |= {
@@ -375,9 +349,7 @@ def _join_wrapped(
         if isinstance(line, SourceTable):
             joined, run = [*joined, *run, _split_cells_into_names(line) if by_lines else line], []
         elif run and continues(run[-2:], line):
-            run[-1] = replace(
-                line, text=join_wrapped_lines(run[-1].text, line.text), starts=run[-1].starts
-            )
+            run[-1] = replace(line, text=join_wrapped_lines(run[-1].text, line.text), starts=run[-1].starts)
         else:
             run.append(line)
     return [*joined, *run]
@@ -388,39 +360,23 @@ def _split_cells_into_names(table: SourceTable) -> SourceTable:
 
     def format_cell(cell: SourceCell) -> str:
         lines = _join_wrapped(_get_cell_paragraphs(cell), _continues_front_page_line)
-        return "\n".join(
-            paragraph.text for paragraph in lines if isinstance(paragraph, SourceParagraph)
-        )
+        return "\n".join(paragraph.text for paragraph in lines if isinstance(paragraph, SourceParagraph))
 
     return build_table(map(format_cell, line.cells) for line in table.lines)
 
 
-def _continues_front_page_line(
-    above: Sequence[SourceParagraph], following: SourceParagraph
-) -> bool:
+def _continues_front_page_line(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
     """Say whether a front-page line continues the last; a full line may be a whole name."""
-    starts_lowercase = re.match(
-        r"(?!kl)[a-zåäö\d]", following.text
-    ) and not LIST_NUMBER_PATTERN.match(following.text)
-    in_a_name = above[-1].wrapped and re.search(
-        r":.*, .*(?:,| och) [A-ZÅÄÖ][\w-]+$", above[-1].text
-    )
-    continues = (
-        starts_lowercase
-        or ends_mid_word(above[-1].text)
-        or (in_a_name and ":" not in following.text)
-    )
+    starts_lowercase = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not LIST_NUMBER_PATTERN.match(following.text)
+    in_a_name = above[-1].wrapped and re.search(r":.*, .*(?:,| och) [A-ZÅÄÖ][\w-]+$", above[-1].text)
+    continues = starts_lowercase or ends_mid_word(above[-1].text) or (in_a_name and ":" not in following.text)
     return "\t" not in following.text and bool(continues)
 
 
 def _continues_paragraph(above: Sequence[SourceParagraph], following: SourceParagraph) -> bool:
     """Say whether a line is only a wrapped continuation of the line above."""
     line = above[-1]
-    if (
-        _starts_new_paragraph(following.text)
-        or "\t" in following.text
-        or line.bold != following.bold
-    ):
+    if _starts_new_paragraph(following.text) or "\t" in following.text or line.bold != following.bold:
         return False
     ended = re.search(r"[.:;!?]$", line.text)
     if ATT.match(following.text) and (ended or re.search(r"(?:,|\bsamt|\boch)$", line.text)):

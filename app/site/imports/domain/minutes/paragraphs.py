@@ -19,9 +19,7 @@ from app.site.imports.domain.minutes.layout import (
 from app.site.imports.domain.source import SourceParagraph, SourceTable, build_table, comparison_key
 
 _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
-_DNR = re.compile(
-    rf"[(,]?\s*\b(?i:d\.?nr|diarienr|diarienummer|ärendenr|ärendenummer)[.:\s]*{_NUMBER}\.?\)?"
-)
+_DNR = re.compile(rf"[(,]?\s*\b(?i:d\.?nr|diarienr|diarienummer|ärendenr|ärendenummer)[.:\s]*{_NUMBER}\.?\)?")
 _BARE_NUMBER = re.compile(rf"(?:^|\t|[(\[](?!20\d\d[-–/]20\d\d)(?=\S*[)\]]$)){_NUMBER}[)\]]?$")
 _DISPATCH_PATTERN = re.compile(
     r"(?:(?:beslut(?:et)?|protokollsutdrag|utdrag|kopia)(?: ska)?(?: skickas| sänds| expedieras)?"
@@ -43,9 +41,7 @@ _INFINITIVE = re.compile(  # only tells whether "att" fits before a line; "Anna 
     r"(?! \w+[ae]r\b|(?: [A-ZÅÄÖ]\w+)? [a-zåäö]+[aej]s\b)"
 )
 _NEXT_SENTENCE = re.compile(rf"\. (?=(?=[A-ZÅÄÖ]){_INFINITIVE.pattern}|Paragrafen )")
-CLOSING = re.compile(
-    r"(?i)(?:(?:mötet|sammanträdet)s? )?avslut\w*(?: av (?:mötet|sammanträdet))?\.?"
-)
+CLOSING = re.compile(r"(?i)(?:(?:mötet|sammanträdet)s? )?avslut\w*(?: av (?:mötet|sammanträdet))?\.?")
 _ROUTINE = re.compile(  # headings under which nobody expects a decision
     r"(?i)^(?:(?:mötet|sammanträdet)s? )?(?:öppna|avslut)\w*(?: av \w+)?\.?$|^information\b"
     r"|^övrig|^nästa (?:möte|sammanträde)"
@@ -55,9 +51,7 @@ _MAY_DECIDE = re.compile(  # even there: an amount, an "att", or a sentence that
     r"|\b(?!öppn|avslut)\w{3,}(?:des|as|gs|ns)\.$"
 )
 # Not after an "att" of the clause's own: "uppdra åt chefen att utreda och att återkomma" is one.
-_NEXT_CLAUSE = re.compile(
-    r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)"
-)
+_NEXT_CLAUSE = re.compile(r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)")
 _IN_THE_LINE = re.compile(r"(?<=[.!]) +(?=[-•] |\w+ (?:beslutar|beslutade|beslöt)\b|Beslut:)")
 _MIN_SENTENCE_WORDS = 5  # words
 _OF_APPEAL = re.compile(r"Beslutet (?:kan|får) (?:inte )?överklagas")
@@ -122,14 +116,9 @@ def suggest_paragraph(section: Section, body: str, own_name: str) -> Suggestion:
     own_decisions = [passage for passage in candidates if passage.is_own and passage.items]
     chosen = [passage for passage in own_decisions if passage.is_labelled] or own_decisions
     paragraph.clauses = [clause for passage in chosen for clause in _list_clauses(passage.items)]
-    dispatch_lines = [
-        item for passage in passages if passage.kind == "sent" for item in passage.items
-    ]
+    dispatch_lines = [item for passage in passages if passage.kind == "sent" for item in passage.items]
     paragraph.dispatch_to = [
-        name
-        for item in dispatch_lines
-        for name in _RECEIVERS.split(_strip_list_marker(item).rstrip("."))
-        if name
+        name for item in dispatch_lines for name in _RECEIVERS.split(_strip_list_marker(item).rstrip(".")) if name
     ]
     paragraph.background = "\n".join(
         clean_line(BULLET.sub("- ", line, 1) if BULLET.match(line) else line)
@@ -138,9 +127,7 @@ def suggest_paragraph(section: Section, body: str, own_name: str) -> Suggestion:
         for line in passage.lines
     )
     paragraph.doubt = _describe_doubt(paragraph, passages, body)
-    for match in filter(
-        None, (match_decision_opening(line) for passage in chosen for line in passage.lines)
-    ):
+    for match in filter(None, (match_decision_opening(line) for passage in chosen for line in passage.lines)):
         organisation = re.split(" (?:för|i) ", subject := match["subject"] or "", maxsplit=1)[1:]
         if organisation and not all(
             comparison_key(word) in comparison_key(own_name) for word in organisation[0].split()
@@ -160,19 +147,13 @@ def _describe_doubt(paragraph: Suggestion, passages: Sequence[_Passage], body: s
         may_decide = places or body_acts or _MAY_DECIDE.search(paragraph.background)
         is_routine = _ROUTINE.search(paragraph.heading or text) and not may_decide
         has_text = paragraph.background or paragraph.tables
-        return (
-            "Inget beslut hittades, men texten kan innehålla ett."
-            if has_text and not is_routine
-            else ""
-        )
+        return "Inget beslut hittades, men texten kan innehålla ett." if has_text and not is_routine else ""
     above, decision, *below = passages[places[0] - 1 :]
     is_quoted = above.kind == "aside" or (above.is_labelled and not above.lines)
     is_listed = all(map(_is_list_item, decision.items)) or all(map(ATT.match, paragraph.clauses))
     is_prose = decision.items[1:] and not is_listed
     has_more_text = any(passage.kind == "text" and not passage.is_labelled for passage in below)
-    is_unclear = (
-        is_prose or has_more_text or (not decision.is_labelled and (is_quoted or body_acts))
-    )
+    is_unclear = is_prose or has_more_text or (not decision.is_labelled and (is_quoted or body_acts))
     return "Det är oklart var beslutet börjar och slutar." if is_unclear else ""
 
 
@@ -189,9 +170,7 @@ def _add_line(passages: list[_Passage], text: str, body: str, *, bold: bool) -> 
     elif match := match_decision_opening(text):
         if match["label"] or not (is_fresh and last.kind in {"decision", "proposal"}):
             passages.append(_Passage("decision", is_labelled=bool(match["label"])))
-        passages[-1].is_own &= all(
-            _is_own_body(match[group_name], body) for group_name in ("owner", "subject")
-        )
+        passages[-1].is_own &= all(_is_own_body(match[group_name], body) for group_name in ("owner", "subject"))
         rest = text[match.end() :]
         if match["lead"] and rest and not (ATT.match(f"{rest} ") or ":" in match["lead"]):
             rest = text[match.start("lead") :]
@@ -275,9 +254,7 @@ def convert_tabbed_lines(blocks: Sequence[Block]) -> Iterator[Block]:
     for width, group in groupby(blocks, key=_count_columns):
         run = list(group)
         if width > 1 and len(run) > 1:
-            yield build_table(
-                re.split(r"\t+", line.text) for line in run if isinstance(line, SourceParagraph)
-            )
+            yield build_table(re.split(r"\t+", line.text) for line in run if isinstance(line, SourceParagraph))
         else:
             yield from run
 

@@ -25,17 +25,11 @@ S = ApplicationState
 
 
 class TestRequest:
-    def test_rule_o2_request_is_written_registered_and_emailed_with_document(
-        self, db_session, make, ask, outbox
-    ):
+    def test_rule_o2_request_is_written_registered_and_emailed_with_document(self, db_session, make, ask, outbox):
         application = make()
         request = ask(application, message="Ring gärna.")
 
-        assert (request.number, request.before_number, request.state) == (
-            1,
-            1,
-            CompletionState.OPEN,
-        )
+        assert (request.number, request.before_number, request.state) == (1, 1, CompletionState.OPEN)
         assert [(point.key, point.text) for point in request.points] == POINTS
         record = register.list_records(db_session, application.case_id)[-1]
         assert record.direction is RecordDirection.OUT
@@ -52,8 +46,7 @@ class TestRequest:
         application = make()
         context = ask(application).file_version.data
         assert context["inledning"] == (
-            "För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den "
-            "1 mars 2017."
+            "För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den 1 mars 2017."
         )
         assert [point["del"] for point in context["punkter"]] == ["Målgrupp", "Budget"]
         assert context["dnr"] == application.case.number
@@ -85,18 +78,14 @@ class TestRequest:
         assert [mail.recipient for mail in outbox()] == ["fatima@medlefors.example"]
         assert "Länken kräver ett konto" in outbox()[0].body
 
-    def test_paper_application_without_contact_is_emailed_to_organisation(
-        self, db_session, ask, outbox
-    ):
+    def test_paper_application_without_contact_is_emailed_to_organisation(self, db_session, ask, outbox):
         answers = full_answers(organisation={"email": "info@skolan.example"}) | {"contacts": {}}
         ask(create_application(db_session, state=S.SUBMITTED, on_paper=True, answers=answers))
         assert [mail.recipient for mail in outbox()] == ["info@skolan.example"]
 
 
 class TestWithdrawRequest:
-    def test_withdrawal_notifies_applicant_and_closes_sections(
-        self, db_session, make, ask, office_actor, outbox
-    ):
+    def test_withdrawal_notifies_applicant_and_closes_sections(self, db_session, make, ask, office_actor, outbox):
         application = make()
         request = ask(application)
         completions.withdraw_request(
@@ -116,20 +105,14 @@ class TestWithdrawRequest:
             completions.withdraw_request(db_session, **kwargs)
         assert error_code(refusal) == "transition.not_allowed"
 
-    def test_unsent_changes_are_reverted_and_logged(
-        self, db_session, make, ask, office_actor, applicant_actor, change
-    ):
+    def test_unsent_changes_are_reverted_and_logged(self, db_session, make, ask, office_actor, applicant_actor, change):
         application = make()
         before = queries.get_answers(db_session, application.id)
         ask(application)
         change(application, men=77)
-        completions.withdraw_request(
-            db_session, actor=office_actor, application_id=application.id, number=1
-        )
+        completions.withdraw_request(db_session, actor=office_actor, application_id=application.id, number=1)
         assert queries.get_answers(db_session, application.id) == before
-        (log_entry,) = [
-            entry for entry in audit_log.list_entries(db_session, application) if entry.details
-        ]
+        (log_entry,) = [entry for entry in audit_log.list_entries(db_session, application) if entry.details]
         assert log_entry.details["replaced"] == [["Målgrupp, Antal män", "77"]]
 
     def test_withdrawal_restores_submitted_attachments(
@@ -139,17 +122,13 @@ class TestWithdrawRequest:
         ask(application, points=[("files", "Bifoga intyget.")])
         attach(application, b"Intyg")
         change(application, men=39)
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         (sent,) = list_attachments(db_session, application.id)
 
         ask(application, points=[("files", "Bifoga planen.")])
         sent.removed_at = kernel_clock.now()
         added = attach(application, b"Plan")
-        completions.withdraw_request(
-            db_session, actor=office_actor, application_id=application.id, number=2
-        )
+        completions.withdraw_request(db_session, actor=office_actor, application_id=application.id, number=2)
         assert list(list_attachments(db_session, application.id)) == [sent]
         assert added.removed_at is not None
 
@@ -157,32 +136,20 @@ class TestWithdrawRequest:
         application = make()
         ask(application)
         with pytest.raises(NotFound):
-            completions.withdraw_request(
-                db_session, actor=office_actor, application_id=application.id, number=2
-            )
+            completions.withdraw_request(db_session, actor=office_actor, application_id=application.id, number=2)
 
 
 class TestAnswer:
-    def test_the_earlier_version_stays_beside_the_new_one(
-        self, db_session, make, ask, applicant_actor, outbox, change
-    ):
+    def test_the_earlier_version_stays_beside_the_new_one(self, db_session, make, ask, applicant_actor, outbox, change):
         application = make()
         request = ask(application)
-        before = applying_queries.get_submission(db_session, application.id, 1).content["sections"][
-            "target_group"
-        ]
+        before = applying_queries.get_submission(db_session, application.id, 1).content["sections"]["target_group"]
         change(application, men=77)
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
 
         assert (request.state, request.answer_number) == (CompletionState.ANSWERED, 2)
-        first = applying_queries.get_submission(db_session, application.id, 1).content["sections"][
-            "target_group"
-        ]
-        second = applying_queries.get_submission(db_session, application.id, 2).content["sections"][
-            "target_group"
-        ]
+        first = applying_queries.get_submission(db_session, application.id, 1).content["sections"]["target_group"]
+        second = applying_queries.get_submission(db_session, application.id, 2).content["sections"]["target_group"]
         assert first == before
         assert second == {**before, "men": 77}
         record = register.list_records(db_session, application.case_id)[-1]
@@ -190,16 +157,12 @@ class TestAnswer:
         assert record.content == "Komplettering av ansökan, version 2"
         assert outbox()[-1].heading == "Kvitto: komplettering av ansökan Vägen vidare"
 
-    def test_answer_is_refused_while_required_fields_are_missing(
-        self, db_session, make, ask, applicant_actor, change
-    ):
+    def test_answer_is_refused_while_required_fields_are_missing(self, db_session, make, ask, applicant_actor, change):
         application = make()
         ask(application)
         change(application, men=None, women=None)
         with pytest.raises(DomainError) as refusal:
-            completions.submit_completion(
-                db_session, actor=applicant_actor, application_id=application.id
-            )
+            completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert error_code(refusal) == "completion.still_missing"
         assert find_open_completion_request(db_session, application.id) is not None
 
@@ -207,53 +170,37 @@ class TestAnswer:
         application = make()
         ask(application)
         with pytest.raises(DomainError) as refusal:
-            completions.submit_completion(
-                db_session, actor=applicant_actor, application_id=application.id
-            )
+            completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert error_code(refusal) == "completion.nothing_changed"
 
     def test_rule_f5_overridden_parties_check_does_not_block_answer(
         self, db_session, make, ask, applicant_actor, office_actor, change
     ):
         application = make()
-        intake.override_parties(
-            db_session, actor=office_actor, application_id=application.id, reason="Förstudie."
-        )
+        intake.override_parties(db_session, actor=office_actor, application_id=application.id, reason="Förstudie.")
         ask(application, points=[("parties", "Skriv vad kommunen bidrar med.")])
         rows = full_answers()["parties"]["parties"][:1] * 2
         change(application, "parties", parties=rows)
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert find_open_completion_request(db_session, application.id) is None
 
     def test_without_a_request_there_is_nothing_to_answer(self, db_session, make, applicant_actor):
         with pytest.raises(DomainError) as refusal:
-            completions.submit_completion(
-                db_session, actor=applicant_actor, application_id=make().id
-            )
+            completions.submit_completion(db_session, actor=applicant_actor, application_id=make().id)
         assert error_code(refusal) == "completion.none_open"
 
-    def test_marking_answer_read_twice_logs_once(
-        self, db_session, make, ask, applicant_actor, office_actor, change
-    ):
+    def test_marking_answer_read_twice_logs_once(self, db_session, make, ask, applicant_actor, office_actor, change):
         application = make()
         ask(application)
         with pytest.raises(DomainError) as refusal:
-            completions.mark_read(
-                db_session, actor=office_actor, application_id=application.id, number=1
-            )
+            completions.mark_read(db_session, actor=office_actor, application_id=application.id, number=1)
         assert error_code(refusal) == "completion.not_answered"
 
         change(application, men=77)
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert [row.answer_number for row in list_waiting_applications(db_session)] == [2]
         for _ in range(2):
-            request = completions.mark_read(
-                db_session, actor=office_actor, application_id=application.id, number=1
-            )
+            request = completions.mark_read(db_session, actor=office_actor, application_id=application.id, number=1)
         assert request.read_at is not None
         assert [row.number for row in list_waiting_applications(db_session)] == [None]
         messages = [event.sentence for event in list_events(db_session, application.id)]
@@ -263,20 +210,11 @@ class TestAnswer:
         application = make()
         request = ask(application, points=[("files", "Bifoga intyget.")])
         attach(application, b"Intyg")
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert request.state is CompletionState.ANSWERED
-        assert (
-            applying_queries.get_submission(db_session, application.id, 2).content["files"][0][
-                "title"
-            ]
-            == "Intyg"
-        )
+        assert applying_queries.get_submission(db_session, application.id, 2).content["files"][0]["title"] == "Intyg"
 
-    def test_applied_amount_changes_only_when_answer_is_sent(
-        self, db_session, make, ask, applicant_actor, change
-    ):
+    def test_applied_amount_changes_only_when_answer_is_sent(self, db_session, make, ask, applicant_actor, change):
         application = make()
         ask(application, points=[("budget", "Sök mindre.")])
         budget = full_answers()["budget"]
@@ -289,7 +227,5 @@ class TestAnswer:
             {"financier": "Medlefors folkhögskola", "form": "own", "ore": before - lowered},
         ]
         change(application, "budget", financing=financing)
-        completions.submit_completion(
-            db_session, actor=applicant_actor, application_id=application.id
-        )
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=application.id)
         assert application.applied_ore == lowered

@@ -30,9 +30,7 @@ class TestCompletion:
 
         form |= {"point_budget": "Ange lokaler.", "message": "Ring gärna."}
         response = office.post(url, data=form)
-        assert response.headers["Location"].endswith(
-            f"{application_url(application)}/komplettering/1"
-        )
+        assert response.headers["Location"].endswith(f"{application_url(application)}/komplettering/1")
         request = find_open_completion_request(db_session, application.id)
         assert [(point.key, point.text) for point in request.points] == [
             ("target_group", "Fyll i ”Antal män”."),
@@ -65,9 +63,7 @@ class TestCompletion:
 
     def test_a_request_that_reaches_nobody_is_not_said_to_be_sent(self, office, db_session, outbox):
         answers = full_answers(organisation={"email": None}) | {"contacts": {}}
-        application = create_application(
-            db_session, state=S.SUBMITTED, on_paper=True, answers=answers
-        )
+        application = create_application(db_session, state=S.SUBMITTED, on_paper=True, answers=answers)
         url = f"{application_url(application)}/komplettering/ny"
         response = office.post(url, data=office.get(url).form() | {"point_budget": "Mer."})
         words = office.get(response.headers["Location"]).words
@@ -91,14 +87,9 @@ class TestCompletion:
         url = f"{application_url(application)}/komplettering/1/begaran.docx"
         assert office.get(url).data == applicant.get(url).data
         assert office.get(url).data.startswith(b"PK")
-        assert (
-            office.get(f"{application_url(application)}/komplettering/2/begaran.docx").status_code
-            == 404
-        )
+        assert office.get(f"{application_url(application)}/komplettering/2/begaran.docx").status_code == 404
 
-    def test_the_applicant_sees_what_to_change_and_sends_it(
-        self, applicant, office, db_session, make, ask, change
-    ):
+    def test_the_applicant_sees_what_to_change_and_sends_it(self, applicant, office, db_session, make, ask, change):
         application = make()
         ask(application)
         url = f"{application_url(application)}/komplettering/1"
@@ -119,15 +110,11 @@ class TestCompletion:
         response = applicant.post(f"{url}/svara", data=confirmation.form())
         assert response.headers["Location"].endswith(application_url(application))
         assert find_open_completion_request(db_session, application.id) is None
-        assert (
-            "kompletterade ansökan, version 2" in applicant.get(application_url(application)).words
-        )
+        assert "kompletterade ansökan, version 2" in applicant.get(application_url(application)).words
         words = office.get(url).words
         assert "Kompletteringen kom" in words
 
-    def test_the_applicant_writes_on_the_pages_that_were_asked_about_only(
-        self, applicant, db_session, make, ask
-    ):
+    def test_the_applicant_writes_on_the_pages_that_were_asked_about_only(self, applicant, db_session, make, ask):
         application = make()
         ask(application)
         url = f"{application_url(application)}/komplettering/1"
@@ -139,17 +126,12 @@ class TestCompletion:
         assert "Ändrad" in applicant.get(url).words
         other = applicant.post(f"{application_url(application)}/del/need", data={"need": "Annat."})
         assert other.status_code in {403, 409, 422}
-        assert (
-            application_queries.get_answers(db_session, application.id)["need"]
-            == full_answers()["need"]
-        )
+        assert application_queries.get_answers(db_session, application.id)["need"] == full_answers()["need"]
         applicant.post(f"{url}/svara", data={"anyway": "ja"})
         sent = queries.get_submission(db_session, application.id, 2).content["sections"]
         assert sent["target_group"]["men"] == 77
 
-    def test_a_change_that_the_sender_has_not_seen_is_not_sent(
-        self, applicant, db_session, make, ask
-    ):
+    def test_a_change_that_the_sender_has_not_seen_is_not_sent(self, applicant, db_session, make, ask):
         application = make()
         ask(application)
         url, section_url = (
@@ -174,22 +156,15 @@ class TestCompletion:
         ask(application)
         for key, following in (("target_group", "del/budget"), ("budget", "komplettering/1")):
             section_url = f"{application_url(application)}/del/{key}"
-            response = applicant.post(
-                section_url, data=applicant.get(section_url).form(section_url) | {"do": "next"}
-            )
-            assert response.headers["Location"].endswith(
-                f"{application_url(application)}/{following}"
-            )
+            response = applicant.post(section_url, data=applicant.get(section_url).form(section_url) | {"do": "next"})
+            assert response.headers["Location"].endswith(f"{application_url(application)}/{following}")
 
     def test_applicants_list_shows_that_completion_is_needed(self, applicant, make, ask):
         application = make()
         assert "Behöver kompletteras" not in applicant.get("/ansokningar").words
         ask(application)
         assert "Behöver kompletteras" in applicant.get("/ansokningar").words
-        assert (
-            "Lägg till eller ta bort bilagor"
-            not in applicant.get(application_url(application)).words
-        )
+        assert "Lägg till eller ta bort bilagor" not in applicant.get(application_url(application)).words
 
     def test_missing_required_answers_are_listed(self, applicant, db_session, make, ask, change):
         application = make()
@@ -229,10 +204,7 @@ class TestCompletion:
                 application_id=application.id,
                 number=2,
                 form_version=1,
-                content={
-                    **first.content,
-                    "files": [{"title": "Intyg", "sha256": "a" * 64, "filename": "i.pdf"}],
-                },
+                content={**first.content, "files": [{"title": "Intyg", "sha256": "a" * 64, "filename": "i.pdf"}]},
                 sha256="b" * 64,
                 submitted_at=first.submitted_at,
                 submitted_by="Fatima Hadad",
@@ -260,9 +232,7 @@ class TestCompletion:
         assert request.state is CompletionState.WITHDRAWN
         assert "Ingenting behöver kompletteras" in office.get(url).words
 
-    def test_overdue_request_is_flagged_for_applicant_and_office(
-        self, as_user, world, fatima, make, ask, clock
-    ):
+    def test_overdue_request_is_flagged_for_applicant_and_office(self, as_user, world, fatima, make, ask, clock):
         application = make()
         ask(application)
         clock.stop("2017-03-02 09:00")

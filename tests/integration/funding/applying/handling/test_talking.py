@@ -69,9 +69,7 @@ def test_a_request_is_answered_with_words_alone(applicant, browser, db_session, 
     assert (request.state, request.answer_text) == (CompletionState.ANSWERED, answer_text)
     assert answer_text in browser.get(f"{application_url(application)}/skillnad/2").text
     registered = "Komplettering av ansökan, version 2"
-    assert list_text_records(db_session, application) == [
-        (RecordDirection.IN, registered, f"{answer_text}\n")
-    ]
+    assert list_text_records(db_session, application) == [(RecordDirection.IN, registered, f"{answer_text}\n")]
 
 
 def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_session, make, outbox):
@@ -82,11 +80,7 @@ def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_ses
 
     assert "Ja, skriv" in post(browser, f"{url}/1", text="Ja, skriv den nya i en komplettering.")
     question, answer = list_text_records(db_session, application)
-    assert question == (
-        RecordDirection.IN,
-        "Fråga från den sökande",
-        "Fatima Hadad:\n\nKan vi byta startdag?\n",
-    )
+    assert question == (RecordDirection.IN, "Fråga från den sökande", "Fatima Hadad:\n\nKan vi byta startdag?\n")
     assert answer[:2] == (RecordDirection.OUT, "Svar på den sökandes fråga")
     email = outbox()[-1]
     assert email.recipient == "fatima@medlefors.example"
@@ -95,9 +89,7 @@ def test_a_question_is_registered_answered_and_mailed(applicant, browser, db_ses
     assert "Frågan är besvarad." in browser.get(f"{url}/1", follow_redirects=True).text
 
 
-def test_more_time_moves_the_last_day_of_the_completion(
-    applicant, browser, db_session, make, ask, outbox
-):
+def test_more_time_moves_the_last_day_of_the_completion(applicant, browser, db_session, make, ask, outbox):
     application = make()
     request = ask(application)
     url = f"{application_url(application)}/fragor"
@@ -113,9 +105,7 @@ def test_more_time_moves_the_last_day_of_the_completion(
     assert "Ny sista dag är den 15 mars 2017." in outbox()[-1].body
 
 
-def test_question_about_draft_is_registered_on_submission(
-    applicant, browser, db_session, make, applicant_actor
-):
+def test_question_about_draft_is_registered_on_submission(applicant, browser, db_session, make, applicant_actor):
     call = open_call(db_session, closes_on=date(2017, 2, 28))
     draft = make(S.DRAFT, call_id=call.id, answers=full_answers())
     url = f"{application_url(draft)}/fragor"
@@ -145,9 +135,7 @@ def test_the_office_answers_and_does_not_ask(browser, make):
 
 def test_invalid_answers_to_question_are_refused(db_session, make, applicant_actor, world):
     draft = make(S.DRAFT, call_id=open_call(db_session).id, answers=full_answers())
-    question = questions.ask_question(
-        db_session, actor=applicant_actor, application_id=draft.id, text="När?"
-    )
+    question = questions.ask_question(db_session, actor=applicant_actor, application_id=draft.id, text="När?")
     answer = partial(
         questions.answer_question,
         db_session,
@@ -165,9 +153,7 @@ def test_invalid_answers_to_question_are_refused(db_session, make, applicant_act
     assert refusal_code(text=" ") == "question.empty"
     assert refusal_code(given_until=date(2017, 2, 14)) == "question.day_over"
     submissions.submit_application(db_session, actor=applicant_actor, application_id=draft.id)
-    assert [record[1] for record in list_text_records(db_session, draft)] == [
-        "Fråga från den sökande"
-    ]
+    assert [record[1] for record in list_text_records(db_session, draft)] == ["Fråga från den sökande"]
     assert refusal_code(given_until=LATER) == "question.nothing_to_extend"
     answer()
     assert refusal_code() == "question.answered"

@@ -72,18 +72,8 @@ def test_the_office_is_warned_when_queued_mail_has_no_server(
 def test_each_goes_once_on_working_days_and_never_at_night(make, ask, count_emails_at, outbox):
     application = make()
     ask(application)  # to be answered on 1 March; the reminder's day, 26 February, is a Sunday
-    assert count_emails_at("02-26 12:00", "02-27 05:00", "02-27 09:00", "02-28 09:00") == [
-        1,
-        1,
-        2,
-        2,
-    ]
-    assert count_emails_at("03-03 21:30", "03-06 08:00", "03-07 08:00", "05-02 08:00") == [
-        2,
-        3,
-        3,
-        3,
-    ]
+    assert count_emails_at("02-26 12:00", "02-27 05:00", "02-27 09:00", "02-28 09:00") == [1, 1, 2, 2]
+    assert count_emails_at("03-03 21:30", "03-06 08:00", "03-07 08:00", "05-02 08:00") == [2, 3, 3, 3]
 
     first, second = outbox()[1:]
     assert "ska vara hos oss senast den 1 mars 2017" in first.body
@@ -113,9 +103,7 @@ def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, 
     assert len(outbox()) == 2
 
 
-def test_stopped_reminder_is_not_sent_until_resumed(
-    browser, db_session, make, ask, count_emails_at, clock
-):
+def test_stopped_reminder_is_not_sent_until_resumed(browser, db_session, make, ask, count_emails_at, clock):
     subject_key = f"completion_request:{ask(make()).id}"
     for _ in range(2):  # twice is once
         assert "Stoppad" in post(browser, "stoppa", om=subject_key, stoppad="ja")
@@ -148,19 +136,13 @@ def test_a_draft_near_its_last_day_is_reminded_of(db_session, make, count_emails
     assert "Sista dagen att skicka in den är den 31 mars 2017." in outbox()[0].body
 
 
-def test_rule_prep_only_members_that_have_said_nothing_are_reminded(
-    db_session, world, count_emails_at, outbox
-):
+def test_rule_prep_only_members_that_have_said_nothing_are_reminded(db_session, world, count_emails_at, outbox):
     application = create_application_in_preparation(db_session, world, due_on=date(2017, 2, 22))
     for index in (0, 1):
         send_opinion_for_member(db_session, world, application, index, stance=Stance.GRANT)
     opinion = snapshot_opinion(db_session, application, 2)
     opinions.recuse(
-        db_session,
-        actor=member(world, 2),
-        opinion_id=opinion.id,
-        version=opinion.version_id,
-        ground=Ground.PARTY,
+        db_session, actor=member(world, 2), opinion_id=opinion.id, version=opinion.version_id, ground=Ground.PARTY
     )
     db_session.flush()
     before = len(outbox())
@@ -169,13 +151,9 @@ def test_rule_prep_only_members_that_have_said_nothing_are_reminded(
     assert reminded == {user.person.email for user in world.group_users[3:]}
 
 
-def test_rule_agr_an_unsigned_agreement_is_reminded_of(
-    db_session, world, make, count_emails_at, outbox
-):
+def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, count_emails_at, outbox):
     application, director = make(S.DECIDED), world.actor(world.director, Role.DIRECTOR)
-    agreement = agreement_services.begin_agreement(
-        db_session, actor=director, application_id=application.id
-    )
+    agreement = agreement_services.begin_agreement(db_session, actor=director, application_id=application.id)
     agreement.our_signatory = "Maj Lindell"
     agreement_services.offer_agreement(db_session, actor=director, application_id=application.id)
     emails_before = len(outbox())
@@ -205,9 +183,7 @@ def test_arrivals_are_batched_into_one_email_to_office(db_session, world, clock,
     assert len(outbox()) == 2
 
 
-def test_office_is_not_notified_of_own_acts_or_when_opted_out(
-    browser, db_session, world, clock, outbox, office_actor
-):
+def test_office_is_not_notified_of_own_acts_or_when_opted_out(browser, db_session, world, clock, outbox, office_actor):
     arrivals.record_arrival(db_session, actor=office_actor, text="Ny ansökan", path="/")
     clock.move(minutes=11)
     arrivals.send_arrival_digest(db_session)
@@ -229,9 +205,7 @@ def test_a_round_without_a_last_day_is_never_late(db_session, world, count_email
     assert later == first
 
 
-def test_a_reminder_masks_a_personnummer_that_nobody_has_explained(
-    make, ask, count_emails_at, outbox
-):
+def test_a_reminder_masks_a_personnummer_that_nobody_has_explained(make, ask, count_emails_at, outbox):
     ask(make()).points[0].text = "Vem är 811228-9874?"  # the page would have refused it
 
     assert count_emails_at("02-27 09:00") == [2]

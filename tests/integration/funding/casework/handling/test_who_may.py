@@ -30,9 +30,7 @@ class TestPermissions:
     def test_only_the_office_handles(self, as_user, db_session, world, make, ask, fatima, who):
         application = make()
         ask(application)
-        stranger = create_login(
-            db_session, create_person(db_session, "Sven Främling", email="sven@annat.example")
-        )
+        stranger = create_login(db_session, create_person(db_session, "Sven Främling", email="sven@annat.example"))
         create_seat(db_session, stranger.person, Role.APPLICANT)
         users = {
             "applicant": fatima,
@@ -43,9 +41,7 @@ class TestPermissions:
         }
         browser = as_user(users[who])
         for act in self.ACTS:
-            response = browser.post(
-                f"{application_url(application)}/{act}", data={"reason": "Nej."}
-            )
+            response = browser.post(f"{application_url(application)}/{act}", data={"reason": "Nej."})
             assert response.status_code in {403, 404}, act
         assert application.state is S.SUBMITTED
         assert find_open_completion_request(db_session, application.id) is not None
@@ -76,42 +72,30 @@ class TestPermissions:
 
 class TestTasks:
     def list_application_tasks(self, db_session, actor, day) -> list[tuple[str, str, bool]]:
-        sorted_tasks = sort_tasks(
-            [task for task_group in tasks(db_session, actor, day) for task in task_group]
-        )
+        sorted_tasks = sort_tasks([task for task_group in tasks(db_session, actor, day) for task in task_group])
         return [
             (task.text, task.due.isoformat() if task.due else "", task.is_overdue(day))
             for task in sorted_tasks
             if "/ansokningar/" in task.href
         ]
 
-    def test_rule_o1_what_has_come_is_registered_the_next_working_day(
-        self, app, db_session, make, office_actor, clock
-    ):
+    def test_rule_o1_what_has_come_is_registered_the_next_working_day(self, app, db_session, make, office_actor, clock):
         clock.stop("2017-02-17 16:00")  # a Friday
         make()
         with app.test_request_context():
-            on_time = self.list_application_tasks(
-                db_session, office_actor, DUE.replace(month=2, day=20)
-            )
-            late = self.list_application_tasks(
-                db_session, office_actor, DUE.replace(month=2, day=21)
-            )
+            on_time = self.list_application_tasks(db_session, office_actor, DUE.replace(month=2, day=20))
+            late = self.list_application_tasks(db_session, office_actor, DUE.replace(month=2, day=21))
         assert on_time == [("Registrera ansökan Vägen vidare", "2017-02-20", False)]
         assert late[0][2]
 
-    def test_an_overdue_completion_is_late_at_the_office(
-        self, app, db_session, make, ask, office_actor
-    ):
+    def test_an_overdue_completion_is_late_at_the_office(self, app, db_session, make, ask, office_actor):
         ask(make(S.REGISTERED))
         with app.test_request_context():
             assert self.list_application_tasks(db_session, office_actor, DUE) == []
             late = self.list_application_tasks(db_session, office_actor, DUE.replace(day=2))
         assert late == [("Kompletteringen av Vägen vidare har inte kommit", "2017-03-01", True)]
 
-    def test_an_answer_waits_for_the_office(
-        self, app, db_session, make, ask, office_actor, fatima, world, change
-    ):
+    def test_an_answer_waits_for_the_office(self, app, db_session, make, ask, office_actor, fatima, world, change):
         application = make(S.REGISTERED)
         ask(application)
         change(application, men=77)
@@ -122,16 +106,12 @@ class TestTasks:
             office_tasks = self.list_application_tasks(db_session, office_actor, DUE)
         assert office_tasks == [("Granska kompletteringen av Vägen vidare", "2017-02-16", True)]
 
-    def test_the_applicant_is_asked_and_nobody_else(
-        self, app, db_session, make, ask, fatima, world
-    ):
+    def test_the_applicant_is_asked_and_nobody_else(self, app, db_session, make, ask, fatima, world):
         ask(make())
         me = world.actor(fatima, Role.APPLICANT)
         chair = world.actor(world.chair, Role.CHAIR)
         with app.test_request_context():
-            assert (
-                "Komplettera ansökan Vägen vidare",
-                "2017-03-01",
-                False,
-            ) in self.list_application_tasks(db_session, me, DUE)
+            assert ("Komplettera ansökan Vägen vidare", "2017-03-01", False) in self.list_application_tasks(
+                db_session, me, DUE
+            )
             assert self.list_application_tasks(db_session, chair, DUE) == []

@@ -23,9 +23,7 @@ class TestWorkspace:
             (S.IN_PREPARATION, "Under beredning", "Lämna till beredning"),
         ],
     )
-    def test_the_office_sees_where_it_is_and_the_one_next_step(
-        self, office, make, state, word, next_step
-    ):
+    def test_the_office_sees_where_it_is_and_the_one_next_step(self, office, make, state, word, next_step):
         page = office.get(application_url(make(state)))
         assert page.heading == "Vägen vidare"
         assert word in page.words
@@ -79,10 +77,7 @@ class TestWorkspace:
         answer(application)
         ask(application, points=[("files", "Byt avtalet.")])
         sent.removed_at, unsent = sent.added_at, attach(application, b"Nytt avtal")
-        old, new = (
-            f"{application_url(application)}/bilagor/{attachment.id}"
-            for attachment in (sent, unsent)
-        )
+        old, new = (f"{application_url(application)}/bilagor/{attachment.id}" for attachment in (sent, unsent))
         page = office.get(application_url(application)).text
         assert (old in page, new in page) == (True, False)
         assert (office.get(old).status_code, office.get(new).status_code) == (200, 404)
@@ -90,15 +85,11 @@ class TestWorkspace:
         answer(application)
         assert (office.get(old).status_code, office.get(new).status_code) == (404, 200)
 
-    def test_rule_f5_overridden_parties_check_is_not_listed_as_missing(
-        self, office, db_session, make, office_actor
-    ):
+    def test_rule_f5_overridden_parties_check_is_not_listed_as_missing(self, office, db_session, make, office_actor):
         same_type_parties = full_answers()["parties"]["parties"][:1] * 2
         application = make(answers=full_answers(parties={"parties": same_type_parties}))
         assert "Minst två slags parter" in office.get(application_url(application)).words
-        intake.override_parties(
-            db_session, actor=office_actor, application_id=application.id, reason="Förstudie."
-        )
+        intake.override_parties(db_session, actor=office_actor, application_id=application.id, reason="Förstudie.")
         words = office.get(application_url(application)).words
         assert "Minst två slags parter" not in words
         assert "Förstudie." in words
@@ -121,15 +112,11 @@ class TestWorkspace:
         assert "Medlefors folkhögskola" in page.words
 
     def test_decision_is_shown_once_attested(self, office, make):
-        words = office.get(
-            application_url(make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))
-        ).words
+        words = office.get(application_url(make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))).words
         assert "Avslagen" in words
         assert "§ 62" in words
 
-    def test_the_board_sees_it_from_the_agenda_on_and_only_reads(
-        self, as_user, db_session, world, make
-    ):
+    def test_the_board_sees_it_from_the_agenda_on_and_only_reads(self, as_user, db_session, world, make):
         board, application = as_user(world.chair), make(S.READY_FOR_BOARD)
         assert board.get(application_url(application)).status_code == 404
         application.state = S.ON_AGENDA
@@ -172,8 +159,7 @@ class TestActs:
         application = make()
         page = office.get(application_url(application))
         office.post(
-            f"{application_url(application)}/registrera",
-            data=page.form(f"{application_url(application)}/registrera"),
+            f"{application_url(application)}/registrera", data=page.form(f"{application_url(application)}/registrera")
         )
         assert "Ansökan är registrerad." in office.get(application_url(application)).words
 
@@ -211,9 +197,7 @@ class TestActs:
         office.post(f"{application_url(settled)}/reservera", data={"reserverad": "ja"})
         assert "redan avgjord" in office.get(application_url(settled)).words
 
-    def test_rule_f5_the_office_lets_a_draft_through_and_sees_only_its_name(
-        self, office, db_session, make
-    ):
+    def test_rule_f5_the_office_lets_a_draft_through_and_sees_only_its_name(self, office, db_session, make):
         draft = make(S.DRAFT)
         url = f"{application_url(draft)}/parter"
         page = office.get(url)
@@ -243,9 +227,7 @@ class TestActs:
 
     def test_rule_f5_override_on_submitted_application_redirects_to_it(self, office, make):
         application = make()
-        response = office.post(
-            f"{application_url(application)}/parter", data={"reason": "Förstudie."}
-        )
+        response = office.post(f"{application_url(application)}/parter", data={"reason": "Förstudie."})
         assert response.headers["Location"].endswith(application_url(application))
 
     @pytest.mark.parametrize("state", [S.DECIDED, S.WITHDRAWN])

@@ -34,8 +34,7 @@ from tests.integration.kernel.http.rights.people import find_user
 from tests.support.people import actor_of
 
 _RECORD_FILES = (
-    "SELECT r.case_id, r.serial, r.moved_in, f.file_version_id FROM record_file f "
-    "JOIN record r ON r.id = f.record_id"
+    "SELECT r.case_id, r.serial, r.moved_in, f.file_version_id FROM record_file f JOIN record r ON r.id = f.record_id"
 )
 MARK_CASES = (
     "UPDATE case_file SET confidentiality_provision = '28 kap. 12 § OSL', "
@@ -108,9 +107,7 @@ def add_missing_objects(session):
     comment = {"key": "need", "text": "Korta", "written_by": owner.name, "written_at": clock.now()}
     add("section_comment", application_id=draft_id, person_id=owner.person_id, **comment)
     session.execute(text("UPDATE application SET call_id = 1 WHERE state = 'draft'"))
-    for row in query(
-        "SELECT id FROM application_submission GROUP BY application_id HAVING max(number) = 1"
-    )(session):
+    for row in query("SELECT id FROM application_submission GROUP BY application_id HAVING max(number) = 1")(session):
         copy_row(session, "application_submission", row["id"], number=2)
     add("move", state="saved", changed_at=clock.now())
     session.execute(  # gives a finding to judge before the minutes are published
@@ -147,13 +144,7 @@ def add_meeting_objects(session, director):
     summons = find_last_summons_with_document(session, summoned.id)
     public = store_pdf(session, director, summons.data | {"offentligt": "Offentligt"})
     sent = {"kind": "revised", "sent_at": now, "sent_by": director.name, "late": False}
-    add(
-        "summons",
-        meeting_id=summoned.id,
-        version=summons.version + 1,
-        file_version_id=public.id,
-        **sent,
-    )
+    add("summons", meeting_id=summoned.id, version=summons.version + 1, file_version_id=public.id, **sent)
 
     record = session.execute(text("SELECT id, case_id FROM record ORDER BY id")).first()
     record_id = copy_row(session, "record", record.id, serial=999, moved_in=True)
@@ -161,14 +152,7 @@ def add_meeting_objects(session, director):
     minutes_fields = {"held_on": date(2015, 3, 2), "place": "", "attendance": []}
     add("earlier_minutes", body_id=summoned.body_id, case_id=record.case_id, **minutes_fields)
     minutes_id = session.scalar(text("SELECT max(id) FROM earlier_minutes"))
-    add(
-        "earlier_paragraph",
-        minutes_id=minutes_id,
-        number=1,
-        heading="Budget",
-        case_number="",
-        withheld=False,
-    )
+    add("earlier_paragraph", minutes_id=minutes_id, number=1, heading="Budget", case_number="", withheld=False)
 
 
 def add_signing_objects(session, director, meeting):
@@ -206,9 +190,7 @@ def list_findings(session):
 def list_project_rows(session):
     """Return a row of the forecast that counts one of the association's own projects."""
     rows = (row for row in read_outlook(session, YEAR).sums if row.entry and row.parts)
-    project_rows = (
-        row for row in rows if row.entry.item.activity and row.entry.item.activity.project_id
-    )
+    project_rows = (row for row in rows if row.entry.item.activity and row.entry.item.activity.project_id)
     return [{"year": YEAR, "key": row.key} for row in project_rows][:1]
 
 
@@ -239,8 +221,7 @@ _RETURNED = query(
 )
 _SAVED_MOVES = query("SELECT id AS move_id FROM move WHERE state = 'saved'", part_id=1)
 _VOIDED = query(
-    f"SELECT held_on AS day, x.id AS version_id FROM minutes_version x {_IN_MEETING} "
-    "WHERE voided_at IS NOT NULL"
+    f"SELECT held_on AS day, x.id AS version_id FROM minutes_version x {_IN_MEETING} WHERE voided_at IS NOT NULL"
 )
 _APPLICATIONS = query("SELECT id AS application_id FROM application WHERE id > 5")
 
@@ -248,8 +229,7 @@ _APPLICATIONS = query("SELECT id AS application_id FROM application WHERE id > 5
 BY_ENDPOINT = {
     "accounts.remove_passkey": query("SELECT id AS passkey_id FROM passkey"),
     "accounts.review_identity": query(
-        "SELECT u.person_id, i.id AS binding_id FROM outside_identity i "
-        "JOIN user_account u ON u.id = i.user_id"
+        "SELECT u.person_id, i.id AS binding_id FROM outside_identity i JOIN user_account u ON u.id = i.user_id"
     ),
     "accounts.unbind_identity": query("SELECT id AS binding_id FROM outside_identity"),
     "accounts.revoke_session": query(
@@ -257,27 +237,20 @@ BY_ENDPOINT = {
         "WHERE u.email LIKE 'fatima@%'"
     ),
     "annual_report.take_back": query(
-        "SELECT year, s.id AS signature_id FROM year_signature s "
-        "JOIN year_document d ON d.id = s.document_id LIMIT 1",
+        "SELECT year, s.id AS signature_id FROM year_signature s JOIN year_document d ON d.id = s.document_id LIMIT 1",
         name="arsredovisning",
     ),
-    "applications.call_reopen": query(
-        "SELECT call_id, id AS application_id FROM application WHERE state = 'draft'"
-    ),
+    "applications.call_reopen": query("SELECT call_id, id AS application_id FROM application WHERE state = 'draft'"),
     "applications.difference": _SUBMISSIONS,
     "applications.remove_view": query("SELECT id AS view_id FROM application_view"),
     "applications.submission": _SUBMISSIONS,
     "applications.submission_document": _SUBMISSIONS,
-    "applications.withdraw_invitation": query(
-        "SELECT application_id, id AS invitation_id FROM application_invitation"
-    ),
+    "applications.withdraw_invitation": query("SELECT application_id, id AS invitation_id FROM application_invitation"),
     "audit.workbook": _YEARS,
     "statements.workbook": _YEARS,
     "applications.agreement_step": _APPLICATIONS,
     "applications.offered_agreement": _APPLICATIONS,
-    "applications.settle_comment": query(
-        "SELECT application_id, id AS comment_id FROM section_comment"
-    ),
+    "applications.settle_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.sign_agreement": _APPLICATIONS,
     "association.remove_paragraph_pattern": query("SELECT id AS pattern_id FROM paragraph_pattern"),
     "budget_meeting.announcement": _SUMMONED,
@@ -285,9 +258,7 @@ BY_ENDPOINT = {
     "budget_meeting.send_to_registrar": _BOARDS,
     "disclosure.decide": list_findings,
     "disclosure.undo": list_findings,
-    "dispatch.reopen": query(
-        f"SELECT held_on AS day, x.id AS recipient_id FROM dispatch_recipient x {_IN_MEETING}"
-    ),
+    "dispatch.reopen": query(f"SELECT held_on AS day, x.id AS recipient_id FROM dispatch_recipient x {_IN_MEETING}"),
     "earlier.file": query(
         f"SELECT e.id AS minutes_id, file_version_id FROM ({_RECORD_FILES}) "
         "JOIN earlier_minutes e USING (case_id) WHERE moved_in"
@@ -380,7 +351,4 @@ def map_urls_by_endpoint(app, session):
     for rule, area in posts:
         fallback = samples.find_sampler(rule)
         add(rule, page_values[area] or (fallback(session) if fallback else ()))
-    return {
-        endpoint: list(endpoint_paths)[:MAX_URLS_PER_ROUTE]
-        for endpoint, endpoint_paths in paths.items()
-    }
+    return {endpoint: list(endpoint_paths)[:MAX_URLS_PER_ROUTE] for endpoint, endpoint_paths in paths.items()}

@@ -10,9 +10,7 @@ NOT_THERE = 999_999
 
 def build_url_with_unknown_ids(rule) -> str:
     """Return an address of the route, with ids that belong to nothing."""
-    values = {
-        name: make_unknown_value(name, converter) for name, converter in rule._converters.items()
-    }
+    values = {name: make_unknown_value(name, converter) for name, converter in rule._converters.items()}
     return rule.build({k: v for k, v in values.items() if k not in (rule.defaults or {})})[1]
 
 

@@ -22,12 +22,7 @@ from app.kernel.http import web
 from app.kernel.http.authz import current_actor
 from tests.conftest import build_settings, prepare_app
 from tests.integration.kernel.http.rights import objects
-from tests.integration.kernel.http.rights.people import (
-    INVOLVED,
-    STRANGERS,
-    add_strangers,
-    find_user,
-)
+from tests.integration.kernel.http.rights.people import INVOLVED, STRANGERS, add_strangers, find_user
 from tests.integration.kernel.http.rights.test_missing_objects import build_url_with_unknown_ids
 from tests.support import demonstration
 from tests.support.people import sign_in
@@ -70,9 +65,7 @@ class Trial:
             objects.add_missing_objects(session)
             users = add_strangers(session)
             users |= {word: find_user(session, key) for word, key in INVOLVED.items()}
-            self.clients = {
-                name: FlaskClient(app, use_cookies=True) for name in (*users, "anonymous")
-            }
+            self.clients = {name: FlaskClient(app, use_cookies=True) for name in (*users, "anonymous")}
             for name, user in users.items():
                 sign_in(session, self.clients[name], user)
             self.addresses = objects.map_urls_by_endpoint(app, session)
