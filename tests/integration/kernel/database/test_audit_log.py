@@ -132,10 +132,8 @@ def test_rule_o4_the_log_can_neither_be_changed_nor_emptied(db_session, actor, t
 def test_postgresql_also_refuses_to_truncate_the_log(db_session, actor):
     close(db_session, Thing(), actor)
     db_session.commit()
-    if db_session.get_bind().dialect.name == "sqlite":
-        statement = "DELETE FROM audit_entry"  # SQLite has no TRUNCATE
-    else:
-        statement = "TRUNCATE audit_entry"
+    is_sqlite = db_session.get_bind().dialect.name == "sqlite"
+    statement = "DELETE FROM audit_entry" if is_sqlite else "TRUNCATE audit_entry"  # SQLite has no TRUNCATE
 
     with pytest.raises(DBAPIError, match="append-only"):
         db_session.execute(text(statement))
