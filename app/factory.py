@@ -42,6 +42,7 @@ from app.funding.payments import wiring as payments
 from app.funding.preparation import wiring as preparation
 from app.funding.reports import wiring as reports
 from app.funding.rulings import wiring as rulings
+from app.imports.existing_data import wiring as existing_data
 from app.kernel import cli
 from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
@@ -59,22 +60,21 @@ from app.meetings.packets import wiring as packets
 from app.meetings.reader import wiring as reader
 from app.meetings.review import wiring as review
 from app.meetings.signing import wiring as signing
+from app.records.archive import wiring as archive
+from app.records.erasure import wiring as erasure
+from app.records.personal_data import wiring as personal_data
+from app.records.record_requests import wiring as record_requests
+from app.records.retention import wiring as retention
+from app.records.web_register import wiring as web_register
 from app.reporting.annual_report import wiring as annual_report
 from app.reporting.goals import wiring as goals
 from app.reporting.indicators import wiring as indicators
 from app.reporting.surveys import wiring as surveys
 from app.reporting.year_end import wiring as year_end
-from app.site.archive import wiring as archive
 from app.site.dashboard import wiring as dashboard
-from app.site.erasure import wiring as erasure
 from app.site.handbook import wiring as handbook
-from app.site.imports import wiring as imports
-from app.site.personal_data import wiring as personal_data
 from app.site.public import wiring as public
-from app.site.record_requests import wiring as record_requests
-from app.site.retention import wiring as retention
 from app.site.search import wiring as search
-from app.site.web_register import wiring as web_register
 
 # The order is visible: subscribers to a hook, such as the panels of a page, are called in it.
 PACKAGES = (
@@ -134,7 +134,7 @@ PACKAGES = (
     web_register,
     retention,
     search,
-    imports,
+    existing_data,
     erasure,
     handbook,
 )

@@ -1,1 +1,1 @@
-"""Features that span all other areas: dashboard, public pages, search, archive and imports."""
+"""Pages that span the areas below: the dashboard, public pages, search and the handbook."""

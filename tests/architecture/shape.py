@@ -17,7 +17,7 @@ MODULES = {
     "__init__", "wiring", "domain", "models", "queries", "policies", "services", "forms", "routes",
     "cli", "notifications", "documents", "exchange",
 }  # fmt: skip
-ALSO = {"site/archive": {"schemas"}}
+ALSO = {"records/archive": {"schemas"}}
 # These have no pages or tables, and name their modules freely.
 LIBRARIES = {"documents/kinds", "documents/letterhead", "documents/pdf", "documents/word"}
 PRIVATE = {"models", "forms", "routes"}

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import Column
 
 from app.kernel.database.db import Base
-from app.site.personal_data.domain import ABOUT, EXCLUDED_TABLES, PARTS
-from app.site.personal_data.queries import find_join_path, find_referenced_key
-from app.site.retention.domain.kinds import KINDS
+from app.records.personal_data.domain import ABOUT, EXCLUDED_TABLES, PARTS
+from app.records.personal_data.queries import find_join_path, find_referenced_key
+from app.records.retention.domain.kinds import KINDS
 
 # Rows that stand for a person: what points at them names somebody too.
 IN_SOMEBODYS_PLACE = {"person", "user_account", "attendance", "per_capsulam_voter"}

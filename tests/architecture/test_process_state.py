@@ -26,9 +26,9 @@ SHARED = {
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
         kernel/database/s3_storage:_get_api_loader kernel/mail/templating:_environment
         site/handbook/queries:load_chapter site/handbook/queries:load_search_index
-        kernel/text/lemmas:_dictionary site/archive/documents:_get_jinja_environment
-        site/archive/services/__init__:_load_schema site/imports/queries:_map_models_by_table
-        site/personal_data/queries:find_naming_table site/personal_data/queries:find_join_path
+        kernel/text/lemmas:_dictionary records/archive/documents:_get_jinja_environment
+        records/archive/services/__init__:_load_schema imports/existing_data/queries:_map_models_by_table
+        records/personal_data/queries:find_naming_table records/personal_data/queries:find_join_path
     """,
     "a pure function: the result follows from the arguments": """
         association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in
@@ -39,7 +39,7 @@ SHARED = {
         kernel/text/lemmas:_word_forms kernel/text/lemmas:_last_part_forms
         kernel/text/lemmas:_is_first_part kernel/text/number_formats:_parse_format
         kernel/text/swedish:format_day kernel/text/word_styles:_qualify
-        reporting/goals/domain/scb:_parse_labels site/imports/domain/headers:_normalize_column_name
+        reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states
         site/search/services/__init__:_tokenize_line
     """,

@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.site.record_requests.models import RecordRequest
-from app.site.web_register.queries import list_years
+from app.records.record_requests.models import RecordRequest
+from app.records.web_register.queries import list_years
 
 
 def _sample_record_requests(session: Session) -> Iterable[dict[str, Any]]:

@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.organisation.domain import PartyType
+from app.imports.existing_data import documents
+from app.imports.existing_data.domain.source import Source
 from app.kernel.core.actor import Role
-from app.site.imports import documents
-from app.site.imports.domain.source import Source
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
 from tests.support.kept import cached_factory

@@ -11,8 +11,8 @@ from app.association.accounts.models import User
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
-from app.site.erasure import services
-from app.site.erasure.domain import Ground, GroundKind
+from app.records.erasure import services
+from app.records.erasure.domain import Ground, GroundKind
 from tests.support import people, releases, traces
 from tests.support.installations import empty_app, run
 

@@ -9,12 +9,12 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.kernel.core.actor import Actor
-from app.site.record_requests import services as requests
-from app.site.record_requests.domain import Answer, Delivery, Outcome
-from app.site.record_requests.services import answering
-from app.site.retention import services as retention
-from app.site.retention.domain import Term
-from app.site.retention.domain.kinds import Disposable
+from app.records.record_requests import services as requests
+from app.records.record_requests.domain import Answer, Delivery, Outcome
+from app.records.record_requests.services import answering
+from app.records.retention import services as retention
+from app.records.retention.domain import Term
+from app.records.retention.domain.kinds import Disposable
 
 
 def play_public_records(session: Session, office: Actor, today: date) -> None:

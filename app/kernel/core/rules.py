@@ -627,7 +627,7 @@ RULES: tuple[Rule, ...] = (
         "Ingen allmän handling gallras utan att en person anger grunden. Numret och datumet står kvar.",
         "arkivlagen (1990:782)",
         (E,),
-        "site.erasure.services",
+        "records.erasure.services",
     ),
     Rule(
         "O9",

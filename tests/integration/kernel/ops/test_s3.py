@@ -16,6 +16,7 @@ from app.documents.screening.models import FileScan
 from app.documents.screening.services.scanning import scan_next_file
 from app.documents.sealing import services as sealing
 from app.documents.sealing.services import export_job, keys
+from app.imports.existing_data.services import progress
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.core.state_machine import JobState
@@ -28,11 +29,10 @@ from app.kernel.mail import outbox
 from app.kernel.mail.delivery import deliver_next
 from app.kernel.mail.transport import FolderMailer
 from app.kernel.ops import backup, cleanup, file_lock
-from app.site.erasure import services as erasure
-from app.site.imports.services import progress
+from app.records.erasure import services as erasure
 from app.site.search.models import SearchFile
 from app.site.search.services.reading import read_next_file
-from tests.integration.site.erasure.conftest import GROUND
+from tests.integration.records.erasure.conftest import GROUND
 from tests.support import s3
 from tests.support.installations import empty_app, run, store
 

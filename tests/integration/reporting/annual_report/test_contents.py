@@ -10,11 +10,11 @@ from PIL import Image
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.funding.figures.domain import snapshots
+from app.records.archive.services import papers
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services import adopting, audits, contents, sending, writing
-from app.site.archive.services import papers
 from tests.factories import reports
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT

@@ -14,15 +14,15 @@ from app.association.register import queries as register
 from app.documents.sealing import services as sealing
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
+from app.records.archive import services as exporting
+from app.records.archive.services.papers import list_bundles
 from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
-from app.site.archive import services as exporting
-from app.site.archive.services.papers import list_bundles
 from tests.factories import year_documents as make
 from tests.factories.people import PASSWORD
+from tests.integration.records.archive.conftest import make_pdfs
 from tests.integration.reporting.annual_report.conftest import REPORT
-from tests.integration.site.archive.conftest import make_pdfs
 from tests.support.oidc_provider import bind
 from tests.support.second_factor import build_signing_credentials
 

@@ -26,12 +26,12 @@ from app.funding.initiatives.models import Initiative
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
+from app.records.web_register import queries as web_register
 from app.reporting.goals import services as goals
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyState
 from app.reporting.surveys.services import designing
-from app.site.web_register import queries as web_register
 from tests.factories import reports, year_documents
 from tests.factories.surveys import build_link_path, create_draft_survey
 from tests.support import people

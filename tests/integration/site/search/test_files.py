@@ -16,8 +16,8 @@ from app.kernel.health.conditions import HealthState
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.legacy_minutes import services as legacy_minutes
 from app.meetings.legacy_minutes.domain import EarlierFacts
-from app.site.erasure import services as erasure
-from app.site.erasure.domain import Ground, GroundKind
+from app.records.erasure import services as erasure
+from app.records.erasure.domain import Ground, GroundKind
 from app.site.search import documents, wiring
 from app.site.search.models import SearchPassage
 from app.site.search.queries.files import get_progress, list_incomplete

@@ -18,6 +18,7 @@ from app.finance.ledger.queries import read_outlook
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
+from app.imports.existing_data.services import drafting as moving
 from app.kernel.core import clock
 from app.kernel.database.db import Base
 from app.meetings.agenda.domain import MeetingState
@@ -28,7 +29,6 @@ from app.meetings.minutes.queries import find_current_version
 from app.meetings.minutes.services import freezing
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
-from app.site.imports.services import drafting as moving
 from tests.browser import samples
 from tests.integration.kernel.http.rights.people import find_user
 from tests.support.people import actor_of

@@ -1,0 +1,1 @@
+"""Bringing in what an office had before Klubba."""

@@ -1,0 +1,22 @@
+"""Registers the imports package with the application."""
+
+from flask import Flask
+
+from app.imports.existing_data import cli, domain, routes
+from app.imports.existing_data.services import drafting, progress, saving
+from app.kernel.core import errors
+from app.kernel.database import outages
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.commands)
+    worker.long_jobs.subscribe(saving.save_next_queued_import)
+    outages.long_writers.subscribe(progress.describe_running)
+    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, 3600))
+    menu.add_item(
+        app, menu.USER_MENU, "Importera", "moving_in.index", order=73, permission=domain.MOVE_IN, covers=("moving_in.",)
+    )

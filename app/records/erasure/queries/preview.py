@@ -1,0 +1,64 @@
+"""What the page tells the office before an erasure: what goes with it, and what stays."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Record
+from app.documents.files.models import FileVersion
+from app.records.erasure.queries import (
+    Plan,
+    list_holding_records,
+    list_identical_files,
+    list_unregistered_annexes,
+    traces,
+)
+from app.records.erasure.queries.protection import find_file_protection
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    separately_erasable: Sequence[FileVersion]  # files that can go by themselves
+    holders: Sequence[Record]  # the records that lose a file which is erased by itself
+    rewritten_documents: Sequence[FileVersion]
+    packet_count: int
+    email_count: int
+    unsent_email_count: int
+    is_named_in_minutes: bool
+    identical_files: Sequence[tuple[FileVersion, Record | None]]
+
+
+def build_preview(session: Session, plan: Plan) -> Preview:
+    files = () if plan.protection else plan.files
+    all_traces = [traces.find_traces(session, file) for file in files]
+    documents = [
+        document
+        for trace in all_traces
+        for document in (*trace.documents, *(row.file_version for row in trace.submissions))
+        if document not in files and not document.is_erased
+    ]
+    emails = {email for file in files for email in traces.list_emails_with(session, file.sha256)}
+    return Preview(
+        separately_erasable=_list_erasable_files(session, plan.record) if plan.record else (),
+        holders=() if plan.record or not files else list_holding_records(session, files[0].id),
+        rewritten_documents=list(dict.fromkeys(documents)),
+        packet_count=len({packet.id for trace in all_traces for packet in trace.packets}),
+        email_count=len(emails),
+        unsent_email_count=sum(email.sent_at is None for email in emails),
+        is_named_in_minutes=any(traces.is_named_in_minutes(session, trace) for trace in all_traces),
+        identical_files=[
+            (file, next(iter(list_holding_records(session, file.id)), None))
+            for file in list_identical_files(session, plan)
+        ],
+    )
+
+
+def _list_erasable_files(session: Session, record: Record) -> list[FileVersion]:
+    """List a record's separately erasable files and its case's unregistered annexes.
+
+    A meeting's late annexes are in no record, so every record of its case offers them.
+    """
+    files = [link.file_version for link in record.files]
+    files += list_unregistered_annexes(session, record.case_id)
+    return [file for file in files if not (file.is_erased or find_file_protection(session, file))]

@@ -1,0 +1,139 @@
+"""Decide from the rows that refer to a file or a record whether it may be erased."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from sqlalchemy import Column, Select, literal, select, union
+from sqlalchemy.orm import Session
+
+from app.association.register.models import Record, RecordFile
+from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper
+from app.documents.files.models import FileVersion
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.records.erasure.domain import Protection, is_within_bookkeeping_term
+from app.records.record_requests.queries import select_awaited_record_ids
+
+# References from these tables allow erasure. Any unlisted table protects its files.
+_ALLOWING_TABLES = {
+    "record_file",
+    "annex",
+    "summons",
+    "packet",
+    "pdf_export",
+    "application_file",
+    "request_file",
+    "payment_request",
+    "report_version",
+    "contribution_entry",
+    "per_capsulam_paper",
+}
+_PROTECTING_TABLES = {
+    Protection.MINUTES: {
+        "minutes_version",
+        "attestation",
+        "attested_document",
+        "correction",
+        "extract",
+        "published_version",
+        "signing_request",
+    },
+    Protection.NOTICE: {"posting"},
+    Protection.DECISION: {"delegated_decision", "per_capsulam_decision", "decision_letter"},
+    Protection.ANNUAL_REPORT: {
+        "year_document",
+        "year_picture",
+        "year_sending",
+        "year_signature",
+        "audit_report",
+        "discharge",
+    },
+    Protection.AGREEMENT: {"agreement"},
+}
+_BOOKKEEPING_KINDS = {"rekvisition", "medlemsbidrag"}
+_ERASABLE_GENERATED_KINDS = {"kallelse", "insatsrapport", *_BOOKKEEPING_KINDS}
+# The tables that cite a record as the place of a decision.
+_DECISION_TABLES = {
+    "paragraph",
+    "signed_ruling",
+    "recorded_decision",
+    "application_decision",
+    "budget",
+    "year_document",
+}
+
+
+def list_referring_columns(model: type[db.Base]) -> Iterator[Column[Any]]:
+    """Yield the foreign keys to a model, from the schema so that new tables are included."""
+    for table in db.Base.metadata.tables.values():
+        for key in table.foreign_keys:
+            if key.column is model.__table__.c.id:
+                yield key.parent
+
+
+def _find_referring_tables(session: Session, model: type[db.Base], ids: Select[int]) -> set[str]:
+    parts = [select(literal(column.table.name)).where(column.in_(ids)) for column in list_referring_columns(model)]
+    return set(session.scalars(union(*parts)))
+
+
+def find_file_protection(session: Session, file: FileVersion) -> Protection | None:
+    """Return why a file must stay. What protects one version protects the whole document."""
+    versions = select(FileVersion.id).where(FileVersion.document_id == file.document_id)
+    tables = _find_referring_tables(session, FileVersion, versions)
+    for protection, protecting in _PROTECTING_TABLES.items():
+        if tables & protecting:
+            return protection
+    kind, today = file.document.kind, clock.today()
+    conditions = {
+        Protection.MINUTES: _select_legacy_minutes_records()
+        .join(RecordFile, RecordFile.record_id == Record.id)
+        .where(RecordFile.file_version_id == file.id),
+        Protection.DECISION: select(PerCapsulamPaper.id)
+        .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamPaper.decision_id)
+        .where(PerCapsulamPaper.file_version_id == file.id, PerCapsulamDecision.sent_at.is_not(None)),
+        Protection.MEETING_AHEAD: select(Summons.id)
+        .join(Meeting, Meeting.id == Summons.meeting_id)
+        .where(Summons.file_version_id == file.id, Meeting.held_on >= today),
+    }
+    for protection, statement in conditions.items():
+        if session.scalar(statement.limit(1)):
+            return protection
+    if kind in _BOOKKEEPING_KINDS and is_recent_bookkeeping(file):
+        return Protection.BOOKKEEPING
+    if tables - _ALLOWING_TABLES or (file.data and kind not in _ERASABLE_GENERATED_KINDS):
+        return Protection.IN_USE
+    holder_ids = select(RecordFile.record_id).filter_by(file_version_id=file.id)
+    return Protection.REQUESTED if _is_held_by_request(session, holder_ids) else None
+
+
+def _is_held_by_request(session: Session, record_ids: Select[int]) -> bool:
+    """Say whether a request for public records needs any of these records."""
+    statement = select(Record.id).where(
+        Record.id.in_(record_ids.correlate(None)), Record.id.in_(select_awaited_record_ids())
+    )
+    return session.scalar(statement.limit(1)) is not None
+
+
+def is_recent_bookkeeping(file: FileVersion) -> bool:
+    """Tell whether a file belongs to a payment whose books must still be kept."""
+    return file.document.kind in {"underlag", *_BOOKKEEPING_KINDS} and is_within_bookkeeping_term(
+        clock.local_date(file.created_at), clock.today()
+    )
+
+
+def find_record_protection(session: Session, record: Record) -> Protection | None:
+    """Return why a record must stay, apart from its files."""
+    if session.scalar(_select_legacy_minutes_records().where(Record.id == record.id)):
+        return Protection.MINUTES
+    own_id = select(Record.id).where(Record.id == record.id)
+    if _find_referring_tables(session, Record, own_id) & _DECISION_TABLES:
+        return Protection.DECISION
+    return Protection.REQUESTED if _is_held_by_request(session, own_id) else None
+
+
+def _select_legacy_minutes_records() -> Select[int]:
+    """Select the records that hold minutes from before Klubba."""
+    statement = select(Record.id).join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
+    return statement.where(Record.moved_in)

@@ -1,0 +1,268 @@
+"""All that is stored about one person, from every table that names people (rule GDPR)."""
+
+from collections import defaultdict, deque
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+from sqlalchemy import Column, ColumnElement, FromClause, Select, String, Table, and_, func, or_, select
+from sqlalchemy.orm import Session
+
+from app.association.accounts.models import Person, User
+from app.funding.casework.queries.lists import find_contact_entries
+from app.kernel.core.money import format_kronor
+from app.kernel.database import db
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.db import Base, get_table
+from app.kernel.database.text_search import contains
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.text.cleaning import fold_for_search
+from app.records.personal_data import domain
+from app.records.personal_data.domain import ExportRow, PersonalDataSource
+
+Facts = tuple[tuple[str, Any], ...]
+_ALL_SOURCES = [source for parts in domain.PARTS.values() for source in parts]
+_SUBJECT = ("subject_type", "subject_id")
+Hop = tuple[Column[Any], Column[Any]]  # a column that points, and the key that it points at
+
+_PERSON, _USER = get_table(Person), get_table(User)
+
+
+def list_person_data(session: Session, person: Person, *, is_own_request: bool) -> list[ExportRow]:
+    """List all data that names a person; private data only on their own request."""
+    # A name may match a namesake, so only the office searches by name.
+    contacts = _list_contact_facts(session, _list_person_emails(session, person), "" if is_own_request else person.name)
+    email = person.email.lower()
+    statements: dict[PersonalDataSource, db.Statement | db.BoundStatement] = {
+        source: _select_person_rows(source, person_id=person.id, email=email)
+        for source in _ALL_SOURCES
+        if is_own_request or not source.private
+    }
+    if former_email_conditions := list(_build_former_email_conditions(session, person)):
+        outbox_source = next(source for source in statements if source.table == OutboxMessage.__tablename__)
+        names_person = _build_person_condition(_get_person_column(outbox_source), person.id, email)
+        statements[outbox_source] = _select_rows(outbox_source).where(or_(names_person, *former_email_conditions))
+    return list(_list_export_rows(session, statements, contacts))
+
+
+@db.prepared
+def _select_person_rows(source: PersonalDataSource, /, *, person_id: int, email: str) -> db.Statement:
+    return _select_rows(source).where(_build_person_condition(_get_person_column(source), person_id, email))
+
+
+def _build_former_email_conditions(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
+    """Yield a condition for e-mails to each former address while it was the person's."""
+    changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
+        _build_person_condition(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
+    )
+    since = None
+    for address, until in session.execute(changes.order_by(AuditEntry.id)):
+        if address is not None:
+            created_at = OutboxMessage.created_at
+            during = created_at.between(since, until) if since else created_at <= until
+            yield and_(func.lower(OutboxMessage.recipient) == address.lower(), during)
+            since = until
+
+
+def list_unregistered_person_data(session: Session, *, name: str, email: str) -> list[ExportRow]:
+    """List data about someone with no person record, by e-mail or name in applications."""
+    lowered_email = email.lower()
+    email_sources = [
+        source for source in _ALL_SOURCES if lowered_email and _is_email_column(_get_person_column(source))
+    ]
+    statements = {
+        source: _select_rows(source).where(func.lower(_get_person_column(source)) == lowered_email)
+        for source in email_sources
+    }
+    return list(_list_export_rows(session, statements, _list_contact_facts(session, {lowered_email} - {""}, name)))
+
+
+def _list_export_rows(
+    session: Session,
+    statements: Mapping[PersonalDataSource, db.Statement | db.BoundStatement],
+    contacts: Iterable[Facts],
+) -> Iterator[ExportRow]:
+    """Yield the export rows section by section; contacts go with the applications."""
+    for heading, sources in domain.PARTS.items():
+        for source in (source for source in sources if source in statements):
+            yield from (ExportRow(heading, facts) for facts in _fetch_facts(session, source, statements[source]))
+        if heading == domain.APPLICATIONS:
+            yield from (ExportRow(heading, facts) for facts in contacts)
+
+
+def search_people(session: Session, *, name: str, email: str) -> Sequence[Person]:
+    """Find the people with an e-mail address, or with every word of a name."""
+    words, names = fold_for_search(name).split(), (Person.given_name, Person.family_name)
+    conditions = [and_(*(contains(session, word, *names) for word in words))] if words else []
+    if email:
+        user_person_ids = select(User.person_id).where(func.lower(User.email) == email.lower())
+        conditions += [func.lower(Person.email) == email.lower(), Person.id.in_(user_person_ids)]
+    statement = select(Person).where(or_(*conditions))
+    return session.scalars(statement.order_by(Person.family_name, Person.given_name, Person.id)).all()
+
+
+def _get_person_column(source: PersonalDataSource) -> Column[Any]:
+    return Base.metadata.tables[source.table].c[source.by]
+
+
+def _is_email_column(column: Column[Any]) -> bool:
+    """Say whether a column identifies people by e-mail address rather than by key."""
+    return column.table is not _PERSON and isinstance(column.type, String)
+
+
+def _select_rows(source: PersonalDataSource) -> Select[*tuple[Any, ...]]:
+    """Select each row's exported columns, followed by its subject if the table has one."""
+    table = Base.metadata.tables[source.table]
+    subject = [table.c[name] for name in _SUBJECT if name in table.c]
+    return (
+        select(*(column for _, column in _list_export_columns(source)), *subject)
+        .select_from(_join_tables(table, *(Base.metadata.tables[name] for name in source.about)))
+        .order_by(*table.primary_key)
+    )
+
+
+def _fetch_facts(
+    session: Session, source: PersonalDataSource, statement: db.Statement | db.BoundStatement
+) -> Iterator[Facts]:
+    """Run a source's query and yield each row's non-empty values with their labels."""
+    rows = list(map(tuple, db.fetch_rows(session, statement).all()))
+    if not rows:
+        return
+    columns = _list_export_columns(source)
+    subjects = _map_subject_names(session, {row[len(columns) :] for row in rows} - {()})
+    for row in rows:
+        facts = [
+            (label, _format_value(column, value))
+            for (label, column), value in zip(columns, row, strict=False)
+            if value not in (None, "")
+        ]
+        own_values = row[len(source.about) : len(columns)]
+        if facts and source.alone and all(value in (None, "") for value in own_values):
+            facts[0] = (source.alone, facts[0][1])
+        if facts:
+            yield (*facts, *subjects.get(row[len(columns) :], ()))
+
+
+def _format_value(column: Column[Any], value: Any) -> Any:
+    labels = domain.WORDS.get((column.table.name, column.name), {})
+    return format_kronor(value) if column.name == "ore" else labels.get(value, value)
+
+
+def _join_tables(table: Table, *targets: Table) -> FromClause:
+    """Outer-join a table with every table on the foreign key paths to the targets."""
+    joined: FromClause = table
+    joined_tables = {table}
+    for target in targets:
+        for column, key in find_join_path(table, target):
+            if key.table not in joined_tables:
+                joined_tables.add(key.table)
+                joined = joined.outerjoin(key.table, column == key)
+    return joined
+
+
+def _map_subject_names(session: Session, subjects: Collection[tuple[Any, ...]]) -> dict[tuple[Any, ...], Facts]:
+    """Map each (table, id) subject to its labelled display name."""
+    ids_by_table: defaultdict[str | None, list[int]] = defaultdict(list)
+    for kind, number in subjects:
+        if number is not None:
+            ids_by_table[kind].append(number)
+    names_by_subject: dict[tuple[Any, ...], Facts] = {}
+    for kind, numbers in ids_by_table.items():
+        subject = Base.metadata.tables.get(kind or "")
+        target = None if subject is None else find_naming_table(subject)
+        if subject is None or target is None:
+            continue
+        (key,) = subject.primary_key
+        column, label = domain.ABOUT[target.name]
+        rows = session.execute(
+            select(key, target.c[column])
+            .select_from(_join_tables(subject, target))
+            .where(key.between(min(numbers), max(numbers)))  # too many for a list of values
+        )
+        names_by_subject |= {(kind, number): ((label, name),) for number, name in rows if name}
+    return names_by_subject
+
+
+@cache
+def find_naming_table(table: Table) -> Table | None:
+    """Return the nearest table that says what a row belongs to, itself included."""
+    if len(table.primary_key) != 1:
+        return None
+    candidates = []
+    for name in domain.ABOUT:
+        target = Base.metadata.tables[name]
+        with suppress(LookupError):
+            candidates.append((len(find_join_path(table, target)), target))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
+
+
+def _list_person_emails(session: Session, person: Person) -> set[str]:
+    login_emails = select(_USER.c.email).where(_USER.c.person_id == person.id)
+    return {address.lower() for address in (person.email, *session.scalars(login_emails)) if address}
+
+
+def _list_contact_facts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
+    """Yield the applications' contact entries that match the e-mails or the name."""
+    for application, answers in find_contact_entries(session, emails, name=name):
+        facts = [
+            (label, domain.WORDS[domain.CONTACT].get(answers[name], answers[name]))
+            for name, label in domain.CONTACT_FIELDS.items()
+            if answers.get(name)
+        ]
+        yield (("Ansökan", application), *facts)
+
+
+def _list_export_columns(source: PersonalDataSource) -> list[tuple[str, Column[Any]]]:
+    """List the labelled columns to export: what a row belongs to, then its own."""
+    tables = Base.metadata.tables
+    parent_columns = [(domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about]
+    return parent_columns + [(label, tables[source.table].c[name]) for name, label in source.fields.items()]
+
+
+def _build_person_condition(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:
+    """Build a condition that a column refers to the person, by key or lower-case e-mail."""
+    users = select(_USER.c.id).where(_USER.c.person_id == person_id)
+    key = find_referenced_key(column)
+    if column.table is _PERSON or (key is not None and key.table is _PERSON):
+        return column == person_id
+    if column.name == "subject_id":
+        return and_(column.table.c.subject_type == _PERSON.name, column == person_id)
+    if column.name == "user_id":
+        return column.in_(users)
+    if key is None:
+        login_emails = select(func.lower(_USER.c.email)).where(_USER.c.person_id == person_id)
+        lowered = func.lower(column)
+        return (lowered != "") & or_(lowered == email, lowered.in_(login_emails))
+    return column.in_(select(key).where(key.table.c.person_id == person_id))
+
+
+def find_referenced_key(column: Column[Any]) -> Column[Any] | None:
+    """Return the primary key that a column refers to, directly or through other tables."""
+    for foreign in column.foreign_keys:
+        target = foreign.column
+        if list(target.table.primary_key) == [target]:
+            return target
+        return find_referenced_key(target)
+    return None
+
+
+@cache
+def find_join_path(table: Table, target: Table) -> tuple[Hop, ...]:
+    """Find the shortest foreign key path from one table to another.
+
+    Raises:
+        LookupError: when there is none.
+    """
+    queue: deque[tuple[Table, tuple[Hop, ...]]] = deque([(table, ())])
+    visited = {table, _PERSON, _USER}
+    while queue:
+        current, hops = queue.popleft()
+        if current is target:
+            return hops
+        for column in current.columns:
+            key = find_referenced_key(column)
+            if key is not None and key.table not in visited:
+                visited.add(key.table)
+                queue.append((key.table, (*hops, (column, key))))
+    raise LookupError(f"{table} does not lead to {target}")

@@ -1,0 +1,146 @@
+"""The office's answer to a request, and what it is reminded of before records go out."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import RecordDirection
+from app.documents.files import services as files
+from app.documents.screening import queries as screening_queries
+from app.documents.screening import services as screening
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.text import sensitive
+from app.kernel.text.sensitive import SensitiveFinding
+from app.records.record_requests import documents, domain, queries, services
+from app.records.record_requests.domain import Answer, Delivery, Upload
+from app.records.record_requests.models import RequestedRecord
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
+    from app.records.record_requests.models import RecordRequest
+
+_HEADING = "Svar på begäran om allmän handling"
+
+
+def list_files(record: Record) -> list[FileVersion]:
+    """List a record's files that have not been erased."""
+    return [link.file_version for link in record.files if not link.file_version.is_erased]
+
+
+def list_findings(record: Record) -> list[SensitiveFinding]:
+    """List a record's secrecy marks and the sensitive content found in its files."""
+    # Imported late: it loads the PDF libraries, which a web process seldom needs.
+    from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
+
+    where = f"Handling {record.number}"
+    provision = record.confidentiality_provision or record.case.confidentiality_provision
+    findings = list(sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where))
+    for file in list_files(record):
+        findings += scan_stored_file(file.sha256, file.media_type, where)
+    return findings
+
+
+def answer_request(
+    session: Session,
+    *,
+    actor: Actor,
+    request_id: int,
+    answer: Answer,
+    uploads: Sequence[Upload] = (),
+    release_reason: str = "",
+) -> None:
+    """Register the answer and, for e-mail, screen and send it; it may be repeated.
+
+    ``uploads`` are masked copies, or records that are not in the register.
+    """
+    request = queries.get_request(session, request_id, lock=True)
+    listed = queries.list_records(session, request.id)
+    listed_ids = frozenset(record.id for record in listed)
+    if not answer.record_ids <= listed_ids:
+        raise NotFound
+    domain.require_consistent_answer(answer, listed_ids=listed_ids, has_uploads=bool(uploads))
+    released_records = [record for record in listed if record.id in answer.record_ids]
+    findings: list[SensitiveFinding] = []
+    if answer.delivery is Delivery.EMAIL:
+        _require_sendable_attachments(released_records, uploads)
+        findings = list(_scan_email(request, answer, released_records, uploads))
+        screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+        if unapproved := screening_queries.list_unapproved_findings(session, findings):
+            names = "; ".join(finding.description for finding in unapproved)
+            raise DomainError("record_request.unapproved", field="release_reason", findings=names)
+
+    request.outcome, request.answered_on = answer.outcome, clock.today()
+    request.email = answer.email
+    request.provision = answer.provision if answer.outcome.withholds else ""
+    if not answer.outcome.withholds:
+        request.decision_asked_on = None
+    session.execute(
+        update(RequestedRecord)
+        .filter_by(request_id=request.id, given_on=None)
+        .where(RequestedRecord.record_id.in_(answer.record_ids))
+        .values(given_on=request.answered_on)
+    )
+    numbers = [record.number for record in released_records]
+    email = documents.build_answer(session, request, answer, numbers)
+    copies = services.store_uploads(session, actor, uploads)
+    letter = files.store(
+        session,
+        actor=actor,
+        kind="meddelande",
+        title=_HEADING,
+        filename=f"Svar {clock.today()}.txt",
+        media_type="text/plain",
+        content=documents.format_answer(session, email).encode("utf-8-sig"),
+    )
+    label = domain.OUTCOME_LABELS[answer.outcome].lower()
+    released_files = [file for record in released_records for file in list_files(record)]
+    facts = {
+        "outcome": answer.outcome,
+        "delivery": answer.delivery,
+        "records": numbers,
+        # The reason for e-mailing is erased with any of these records and files.
+        "approval_ids": screening_queries.list_approval_ids(session, findings),
+        "record_ids": [request.record_id, *sorted(answer.record_ids)],
+        "file_version_ids": [file.id for file in (letter, *copies, *released_files)],
+    }
+    services.record_audit(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
+    services.register_in_case(session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies])
+    if answer.delivery is Delivery.EMAIL:
+        services.send_email(session, request, email, [*released_files, *copies])
+
+
+def _require_sendable_attachments(released_records: Sequence[Record], uploads: Sequence[Upload]) -> None:
+    """Refuse records without files unless there are uploads, and too large a total."""
+    on_paper = [record for record in released_records if not list_files(record)]
+    if on_paper and not uploads:
+        raise DomainError("record_request.no_file", field="file", number=on_paper[0].number)
+    size = sum(file.size for record in released_records for file in list_files(record))
+    if size + sum(len(upload.content) for upload in uploads) > domain.MAX_ATTACHED_MB * 1024**2:
+        raise DomainError("record_request.too_large", field="delivery")
+
+
+def _scan_email(
+    request: RecordRequest, answer: Answer, released_records: Sequence[Record], uploads: Sequence[Upload]
+) -> Iterator[SensitiveFinding]:
+    """Scan the answer for sensitive content; an approval holds for this request and address."""
+    from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above
+
+    findings = [finding for record in released_records for finding in list_findings(record)]
+    findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
+    for number, upload in enumerate(uploads, start=1):
+        sha256 = hashlib.sha256(upload.content).hexdigest()
+        findings += [
+            screening_queries.to_file_finding(sha256, f"Bifogad fil {number}", *row)
+            for row in scan_file(upload.content, files.detect_incoming_type(*upload))
+        ]
+    for finding in findings:
+        yield replace(finding, place=f"request:{request.id}:{answer.email}:{finding.place}")

@@ -1,0 +1,25 @@
+"""Registers the requests for public records with the application."""
+
+from flask import Flask
+
+from app.association.register.services import case_deadlines, case_panels
+from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.records.record_requests import domain, routes
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    hooks.tasks.subscribe(routes.list_tasks)
+    case_deadlines.subscribe(routes.list_deadlines)
+    case_panels.subscribe(routes.build_case_panel)
+    menu.add_item(
+        app,
+        "Diarium",
+        "Utlämnande",
+        "record_requests.index",
+        order=66,
+        permission=domain.HANDLE_REQUESTS,
+        covers=("record_requests.", "web_register.review"),
+    )

@@ -1,0 +1,27 @@
+"""Registers the retention package with the application."""
+
+from flask import Flask
+
+from app.kernel.core import errors, hooks
+from app.kernel.http import menu
+from app.kernel.jobs import worker
+from app.records.retention import domain, routes
+from app.records.retention.services.unsent import delete_unused_logins
+
+_SWEEP_INTERVAL = 3600  # seconds
+
+
+def init_app(app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    hooks.tasks.subscribe(routes.list_tasks)
+    worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, _SWEEP_INTERVAL))
+    menu.add_item(
+        app,
+        "Diarium",
+        "Gallring",
+        "retention.index",
+        order=68,
+        permission=domain.READ_RETENTION,
+        covers=("retention.", "erasure."),
+    )

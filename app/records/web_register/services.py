@@ -1,0 +1,29 @@
+"""Choosing the records whose content everybody may read."""
+
+from collections.abc import Collection
+
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register
+from app.kernel.core.actor import Actor
+from app.kernel.database import audit_log
+from app.records.web_register import queries
+
+_record_audit = audit_log.Recorder("web_register")
+
+
+def choose_public_records(session: Session, *, actor: Actor, year: int, record_ids: Collection[int]) -> None:
+    """Make these of a year's records public and hide the rest, logging each change.
+
+    A record that is erased, marked or has a personnummer is left as it is.
+    """
+    changed_ids = [
+        row.id
+        for row in queries.list_rows(session, year)
+        if not row.obstacle and row.is_public != (row.id in record_ids)
+    ]
+    for record in register.list_records_by_ids(session, changed_ids):
+        record.is_public = not record.is_public
+        action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
+        sentence = f"{verb} handling {record.number} i det publika diariet"
+        _record_audit(session, actor, record.case, action, sentence)

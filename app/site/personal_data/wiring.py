@@ -1,9 +1,0 @@
-"""Registers the personal data package with the application."""
-
-from flask import Flask
-
-from app.site.personal_data import routes
-
-
-def init_app(app: Flask) -> None:
-    app.register_blueprint(routes.pages)

@@ -1,0 +1,94 @@
+"""A register is saved many cases at a time, with the same result as one by one."""
+
+import sqlite3
+
+import pytest
+from sqlalchemy import select
+from sqlalchemy.exc import OperationalError
+
+from app.association.register import queries as register
+from app.association.register import services as register_services
+from app.association.register.domain import build_counter_name
+from app.association.register.models import Case
+from app.imports.existing_data.domain import drafts
+from app.imports.existing_data.models import Move
+from app.imports.existing_data.queries import load_import_context
+from app.imports.existing_data.services import KINDS, drafting, progress, saving, undo
+from app.imports.existing_data.services import register as register_import
+from app.imports.existing_data.services.reading import read_file
+from app.kernel.database import audit_log, counters, outages
+from tests.factories.moving import upload_for_import
+
+FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
+2015/1;Lokal;2015-01-05;In;Älvby kommun;Offert;2015-02-01;
+2015/1;Lokal;2015-01-09;Ut;Älvby kommun;Svar;2015-02-01;
+2015/2;Revision;2015-02-05;In;Revisorn;Rapport;;
+2015/3;Resor;2015-03-05;In;Regionen;Fråga;;
+2015/4;Personal;2015-04-05;In;Facket;Skrivelse;;OSL 39:1
+2015/17;Avtal;2015-05-05;In;Regionen;Utkast;;
+"""
+
+
+def import_register(session):
+    reading = read_file("diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"])
+    move = drafting.add_to_draft(session, actor=None, readings=[reading])
+    saving.save_import(session, actor=None, move=move)
+    return move
+
+
+@pytest.mark.both_databases
+def test_batched_cases_get_records_log_and_counters_and_can_be_undone(db_session, office, monkeypatch):
+    monkeypatch.setattr(register_import, "_BATCH_SIZE", 2)
+
+    move = import_register(db_session)
+
+    cases = db_session.scalars(select(Case).order_by(Case.id)).all()
+    assert [(case.number, case.state, bool(case.confidentiality_provision)) for case in cases] == [
+        ("2015/1", "closed", False),
+        ("2015/2", "open", False),
+        ("2015/3", "open", False),
+        ("2015/4", "open", True),
+        ("2015/17", "open", False),
+    ]
+    entries = audit_log.list_entries(db_session, cases[0])[::-1]
+    actions = [entry.action.partition(".")[2] for entry in entries]
+    assert actions == ["open_case", "move_in", "close", "register_record", "register_record"]
+    assert {entry.id for entry in entries} <= set(move.made["audit_entry"])
+    assert len(audit_log.list_state_changes(db_session, cases[0])) == 1
+    assert counters.get_last(db_session, build_counter_name(2015)) == 17
+    with db_session.begin_nested() as attempt:
+        record = register_services.register_record(db_session, actor=None, case_id=cases[0].id, content="Anteckning")
+        assert record.serial == 3
+        attempt.rollback()
+
+    undo.undo_import(db_session, actor=None, move_id=move.id)
+
+    assert register.list_case_numbers(db_session) == []
+    assert counters.get_last(db_session, build_counter_name(2015)) == 0
+
+
+def test_a_long_import_blocks_others_on_sqlite(db_session, office, monkeypatch):
+    upload_for_import(office, ("diarium.csv", FILE.encode()), kind="register")
+    move = db_session.scalars(select(Move)).one()
+    assert "får andra vänta" not in office.get(f"/forbundet/flytta-in/{move.id}").words
+
+    monkeypatch.setattr(drafts, "MAX_SYNCHRONOUS_ROWS", 5)
+
+    assert "får andra vänta" in office.get(f"/forbundet/flytta-in/{move.id}").words
+
+
+def test_a_request_that_times_out_names_the_import_while_it_is_saved(app, db_session, office):
+    locked = sqlite3.OperationalError("database is locked")
+    locked.sqlite_errorcode = sqlite3.SQLITE_BUSY
+    counter = progress.Progress(db_session, 1, 5000)
+    for _ in range(1200):
+        counter.advance()
+
+    def explain():
+        with app.test_request_context(method="POST", headers={"Accept": "application/json"}):
+            error = OperationalError("BEGIN IMMEDIATE", (), locked)
+            return app.make_response(app.handle_user_exception(error)).json["sentence"]
+
+    assert explain() == "En import sparas just nu och har kommit till rad 1 200 av 5 000."
+    db_session.commit()
+    assert explain() == outages.DATABASE_LOCKED.words

@@ -1,0 +1,200 @@
+"""What somebody typed goes from every copy: rows, the log, e-mail, documents and the index.
+
+Each test types a marker into every free-text field on the way to a record, erases the record, and
+searches the whole installation. A neighbouring text must stay.
+"""
+
+from __future__ import annotations
+
+from datetime import date
+from pathlib import Path
+
+import pytest
+from sqlalchemy import select
+
+import app
+from app.association.register.models import Record
+from app.finance.budget.domain.consulting import Answer, Stance
+from app.finance.budget.services import consulting
+from app.funding.applications.domain import ApplicationState
+from app.funding.applying.services import completions, questions, submissions
+from app.funding.payments import queries as payments
+from app.funding.payments.domain import RequestContent
+from app.funding.payments.services import adjusting, requesting
+from app.funding.reports import services as reports
+from app.kernel.core.actor import Role
+from app.kernel.database import audit_chain
+from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.mail import outbox as mail
+from app.records.erasure import services
+from app.records.record_requests import domain as request_domain
+from app.records.record_requests import services as requests
+from app.records.record_requests.services.answering import answer_request
+from tests.factories import economy
+from tests.factories import reports as report_factories
+from tests.factories.applications import create_application
+from tests.factories.people import actor_for, create_login, create_person
+from tests.integration.records.erasure.conftest import DIAGNOSIS, GROUND, NAME
+from tests.support import traces
+
+MARKED = f"Det gäller {NAME}.\n\nHon har {DIAGNOSIS} (sedan 2016?)"
+
+
+def find_last_record(session):
+    session.flush()
+    return session.scalars(select(Record).order_by(Record.id.desc())).first()
+
+
+def erase_and_assert_no_trace(session, actor, *records):
+    audit_chain.seal_new_rows(session)
+    session.commit()
+    assert traces.find_traces(NAME), "the text was never stored"
+    for record in records:
+        services.erase_record(session, actor=actor, record_id=record.id, ground=GROUND)
+    session.commit()
+    traces.assert_erased(NAME, DIAGNOSIS)
+
+
+def test_every_writer_of_a_text_file_has_a_test_here():
+    root = Path(app.__file__).parent
+    writers = {
+        path.relative_to(root).as_posix()
+        for path in root.rglob("*.py")
+        if any(call in path.read_text() for call in ("store_text_file(", 'kind="meddelande"'))
+    }
+    assert writers == {
+        "finance/budget/services/consulting.py",
+        "funding/applications/services.py",
+        "funding/applying/services/completions.py",
+        "funding/applying/services/questions.py",
+        "funding/payments/services/__init__.py",
+        "records/record_requests/services/answering.py",
+    }
+
+
+def test_question_and_completion_texts_are_erased_everywhere(db_session, director, outbox):
+    user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
+    application = create_application(db_session, applicant=user.person)
+    applicant = {"actor": actor_for(user, (Role.APPLICANT, None)), "application_id": application.id}
+    office = applicant | {"actor": director}
+    submissions.submit_application(db_session, **applicant)
+    due_on = date(2017, 3, 1)
+    completions.request_completion(db_session, points=[("budget", "Förklara")], due_on=due_on, **office)
+    other = questions.ask_question(db_session, text="Det gäller", **applicant)
+    question = questions.ask_question(db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant)
+    question_record = find_last_record(db_session)
+    questions.answer_question(db_session, question_id=question.id, text=f"Hälsa {NAME}", **office)
+    answer_record, message = find_last_record(db_session), outbox()[-1]
+    completion = completions.submit_completion(db_session, text=f"Svar: {MARKED}", **applicant)
+    record = find_last_record(db_session)
+    file = {"record_id": record.id, "file_version_id": record.files[1].file_version_id}
+
+    services.erase_file(db_session, actor=director, ground=GROUND, **file)
+    erase_and_assert_no_trace(db_session, director, question_record, answer_record)
+
+    assert {question.text, question.answer, completion.answer_text} == {ERASED_TEXT}
+    assert (other.text, application.state) == ("Det gäller", ApplicationState.SUBMITTED)
+    assert [row for row in outbox() if row.failed_at] == [message]
+
+
+@pytest.mark.both_databases
+def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, world, director, clock):
+    initiative, user = economy.create_financed_initiative(db_session, world)
+    clock.stop("2017-04-10T10:00")
+    owner = actor_for(user, (Role.APPLICANT, None))
+    amounts = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
+    request = requesting.save_request(
+        db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
+    )
+    records = []
+    for note in (f"Stryk {NAME}", MARKED):  # the first is left only in the log and the e-mail
+        db_session.flush()
+        requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
+        db_session.flush()
+        request_args = {"actor": director, "row": request, "version": request.version_id}
+        requesting.return_request(db_session, note=note, **request_args)
+        records.append(find_last_record(db_session))
+
+    def enter(note):
+        db_session.flush()
+        version = payments.get_account_version(db_session, initiative)
+        return adjusting.Adjustment(director, initiative, version, note)
+
+    earlier = {"amounts": {economy.RENT: 500_000}, "day": date(2017, 4, 3)}
+    payment = adjusting.record_earlier_payment(db_session, enter("Förskott"), **earlier)
+    # As a settlement does, with one reason for both.
+    adjusting.release_to_frame(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
+    claim = adjusting.Claim(100_000, date(2017, 6, 1), "Bankgiro", "670-6600")
+    adjusting.claim_repayment(db_session, enter(f"Lön till {NAME}"), claim=claim)
+
+    erase_and_assert_no_trace(db_session, director, *records, find_last_record(db_session))
+
+    (claimed,) = payments.list_outstanding_claims(db_session, initiative)
+    assert (claimed.ore, claimed.note, payment.note) == (100_000, ERASED_TEXT, "Förskott")
+
+
+def test_consultation_answers_are_erased_everywhere(db_session, office, world, director):
+    office.post("/budget/2018")
+    form = office.get("/budget/2018/1/andra").form() | {"individual-0": "5 000 000"}
+    office.post("/budget/2018/1/andra", data=form)
+    emails = {member.id: "kansli@medlem.example" for member in world.members}
+    consultation = consulting.send_proposal(
+        db_session, actor=director, year=2018, due_on=date(2017, 3, 1), message="", emails=emails
+    )
+    view, other = consultation.views[:2]
+    records = []
+    for member, text, name in (
+        (view, f"Om {NAME}", "Siv"),
+        (view, MARKED, f"Petra {NAME}"),
+        (other, "Det gäller", "Siv"),
+    ):
+        answer = Answer(Stance.REMARKS, text, name, date(2017, 2, 15))
+        consulting.save_answer(db_session, actor=None, view=member, version=member.version_id, answer=answer)
+        records.append(find_last_record(db_session))
+
+    erase_and_assert_no_trace(db_session, director, *records[:2])
+
+    assert (view.stance, view.text, other.text) == (Stance.REMARKS, ERASED_TEXT, "Det gäller")
+
+
+@pytest.mark.both_databases
+def test_report_return_and_correction_reasons_are_erased_everywhere(db_session, director):
+    initiative = report_factories.create_initiative(db_session, director, year=2016)
+    report = report_factories.send_report(db_session, director, initiative)
+    first = find_last_record(db_session)
+    report_args = {"actor": director, "initiative": initiative, "number": report.number}
+    reports.return_report(db_session, version=report.version_id, reason=MARKED, **report_args)
+    db_session.flush()
+    answers = report.answers | {"reason": f"{NAME} är borttagen"}
+    reports.save_report(db_session, version=report.version_id, answers=answers, **report_args)
+    reports.send_report(db_session, version=report.version_id, **report_args)
+
+    erase_and_assert_no_trace(db_session, director, first, find_last_record(db_session))
+
+    assert [version.batch.reason for version in report.versions] == ["", ERASED_TEXT]
+
+
+@pytest.mark.parametrize("erased", ["the record", "the answer"])
+def test_reason_for_emailing_a_personnummer_is_erased(db_session, office, director, erased, outbox):
+    requests.receive_request(
+        db_session,
+        actor=director,
+        received_on=date(2017, 2, 15),
+        subject="Ett annat ärende",
+        uploads=[request_domain.Upload("intyg.txt", b"Om 19121212-1212")],
+    )
+    record = find_last_record(db_session)
+    request = requests.receive_request(db_session, actor=director, received_on=date(2017, 2, 15), subject="Intyget")
+    request_args = {"actor": director, "request_id": request.id}
+    requests.add_records(db_session, record_ids=[record.id], **request_args)
+    answer = request_domain.Answer(
+        request_domain.Outcome.GIVEN,
+        request_domain.Delivery.EMAIL,
+        "fragar@annat.example",
+        frozenset({record.id}),
+        message=MARKED if erased == "the answer" else "",
+    )
+    answer_request(db_session, answer=answer, release_reason=f"{NAME} frågar själv", **request_args)
+    mail.mark_sent(outbox()[-1])
+
+    erase_and_assert_no_trace(db_session, director, record if erased == "the record" else find_last_record(db_session))

@@ -1,0 +1,345 @@
+"""Readers suggest what columns and statuses mean, and account for every filled cell."""
+
+import json
+import random
+from datetime import date
+
+import pytest
+
+from app.imports.existing_data.domain import drafts
+from app.imports.existing_data.domain.rows import Context, format_row_fields
+from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table, comparison_key
+from app.imports.existing_data.domain.stored_source import dump_source, load_source
+from app.imports.existing_data.services import KINDS
+from app.imports.existing_data.services.reading import read_file, read_source
+from tests.factories.moving import DATA, KIND_OF_FOLDER, read_pasted_text
+
+CONTEXT = Context("Samordningsförbundet Björkådalen", today=date(2025, 1, 1))
+
+
+def read(kind, source, **answers):
+    source = read_pasted_text(source) if isinstance(source, str) else source
+    answers = {comparison_key(text): meaning for text, meaning in answers.items()}
+    return read_source(source, CONTEXT, KINDS[kind], answers)
+
+
+def workbook(**sheets):
+    tables = (build_table((row.split(";") for row in text.split("\n")), name) for name, text in sheets.items())
+    return Source("fil", SourceFormat.WORKBOOK, tuple(tables))
+
+
+def granted(reading):
+    initiatives = reading.kind.as_json(reading.rows)["initiatives"]
+    return {entry["name"]: entry["kronor_by_year"] for entry in initiatives}
+
+
+def unread_kronor(reading):
+    return [entry.as_json()["kronor"] for entry in reading.unread]
+
+
+def unanswered(reading):
+    return [choice.text for choice in reading.choices if not choice.meaning]
+
+
+def warnings(reading):
+    marks = [text for top in reading.rows for row in top.with_children() for text in row.doubts.values()]
+    return [*marks, *reading.unread, *(choice.doubt for choice in reading.choices if choice.doubt)]
+
+
+@pytest.mark.parametrize(
+    ("columns", "kronor", "unread"),
+    [
+        ("Total kostnad 2026;Förbundets andel 2026", {"2026": 200_000}, [100_000]),
+        ("VT 2026;HT 2026", {"2026": 300_000}, []),
+        ("Beviljat 2025;Äskat 2026", {"2025": 100_000}, [200_000]),
+        ("Budget 2026;Önskemål 2027", {"2026": 100_000}, [200_000]),
+        ("2026;Belopp sökt", {"2026": 100_000}, [200_000]),
+    ],
+)
+def test_only_columns_known_to_be_granted_are_preselected(columns, kronor, unread):
+    reading = read("initiatives", f"Insats;Ägare;{columns}\nBron;Af;100 000;200 000")
+
+    assert (granted(reading), unread_kronor(reading)) == ({"Bron": kronor}, unread)
+
+
+def test_a_person_overrides_the_suggestions():
+    text = "Insats;Ägare;Budget 2026;Löner 2026;Lokal 2026\nBron;Af;90 000;50 000;8 000"
+
+    reading = read("initiatives", text, budget2026="none", löner2026="2026", lokal2026="Beviljat 2026")
+
+    assert (granted(reading), unread_kronor(reading)) == ({"Bron": {"2026": 58_000}}, [90_000])
+
+
+def test_a_status_is_granted_only_when_it_is_known_or_answered():
+    rows = [
+        f"{name};Af;{status};9000"
+        for name, status in zip("ABCD", ["Pågår", "Nekad", "Vilande", "vilande"], strict=True)
+    ]
+    text = "\n".join(["Insats;Ägare;Status;2026", *rows])
+
+    assert list(granted(read("initiatives", text))) == ["A"]
+    assert unanswered(read("initiatives", text)) == ["Vilande"]
+    assert list(granted(read("initiatives", text, vilande="yes", pågår="no"))) == ["C", "D"]
+
+
+@pytest.mark.parametrize(
+    ("source", "names", "expected_unanswered"),
+    [
+        ("Insats;Ägare;2026\nBeviljade\nA;Af;9000\nVäntar\nB;Af;8000", ["A"], ["Väntar"]),
+        ("Insats;Ägare;2026\nUnga\nA;Af;9000", ["A"], ["Unga"]),
+        ("Insats;Ägare;2026;Beslut\nA;Af;9000;2025-01-02\nB;Af;8000;Bordlagd 2025-01-02", ["A"], []),
+        ("Insats;Ägare;2026;Utgång\nA;Af;9000;Bifall\nB;Af;8000;Avskriven", ["A"], ["Avskriven"]),
+        (workbook(Stegen="Insats;Ägare;2026\nStegen;Af;9000", Utbetalt="Insats;Ägare;2026\nB;Af;8000"), ["Stegen"], []),
+        (workbook(Blad1="Insats;Ägare;2026\nA;Af;9000", Idéer="Insats;Ägare;2026\nB;Af;8000"), ["A", "B"], ["Idéer"]),
+    ],
+)
+def test_headings_sheets_and_decisions_are_statuses_too(source, names, expected_unanswered):
+    reading = read("initiatives", source)
+
+    assert (list(granted(reading)), unanswered(reading)) == (names, expected_unanswered)
+
+
+@pytest.mark.parametrize(
+    ("last", "names", "is_marked"),
+    [
+        ("Summa;;30 000", "AB", False),
+        ("Hela ramen;;30 000", "AB", False),
+        (";;30 000", "AB", False),
+        ("Summa;;31 000", "AB", True),
+        ("Kvar;;5 000", "AB", True),
+        ("C;Af;30 000", "ABC", False),
+        ("Total rehab;Af;20 000", ["A", "B", "Total rehab"], False),
+    ],
+)
+def test_a_row_is_a_sum_because_it_adds_up(last, names, is_marked):
+    reading = read("initiatives", f"Insats;Ägare;2026\nA;Af;10 000\nB;Fk;20 000\n{last}")
+
+    assert (list(granted(reading)), bool(warnings(reading))) == (list(names), is_marked)
+
+
+def test_another_amount_on_a_second_sheet_is_marked():
+    head = "Insats;Ägare;2026\n"
+
+    (row,) = read("initiatives", workbook(Blad1=f"{head}A;Af;9000", Blad2=f"{head}A;Af;8000")).rows
+
+    assert ([amount["ore"] for amount in row.children], list(row.doubts)) == ([900_000], [""])
+
+
+def test_a_sheet_with_other_names_is_listed_until_it_is_mapped():
+    source = workbook(
+        Nu="Dnr;Datum;In/Ut;Ärende\n2025/1;2025-02-03;Uppr;Budget",
+        Förr="Beteckning;När;Väg;Vad\n2024/1;2024-02-05;Uppr;Val",
+    )
+    answers = {"beteckning": "number", "när": "Datum", "väg": "direction", "vad": "heading"}
+
+    assert [entry.where for entry in read("register", source).unread] == ["Förr, rad 1–2"]
+    mapped = read("register", source, **answers)
+    assert [row["number"] for row in mapped.rows[1:]] == ["2024/1", "2025/1"]
+    assert mapped.unread == []
+
+
+def test_a_role_and_a_remark_are_mapped_once():
+    text = "Namn;Uppdrag;Anm\nEva Ek;Bisittare;\nBo Alm;Bisittare;Flyttade i juni"
+
+    assert unanswered(read("people", text)) == ["Bisittare", "Flyttade i juni"]
+    rows = read("people", text, bisittare="Ersättare", flyttadeijuni="former").rows
+    assert [(row["role"], row.left_out) for row in rows] == [("substitute", False), ("substitute", True)]
+
+
+def test_a_second_list_beside_the_first_is_listed():
+    reading = read("people", "Namn;E-post;Namn;E-post\nEva Ek;eva@ek.example;Bo Alm;bo@alm.example")
+
+    assert [cell.text for entry in reading.unread for cell in entry.cells] == ["Bo Alm", "bo@alm.example"]
+
+
+@pytest.mark.parametrize(
+    ("title", "is_taken", "is_marked"),
+    [
+        ("Styrelsemöte Brf Eken", False, True),
+        ("Styrelsemöte i föreningen", True, True),
+        ("Extra styrelsemöte Björkådalen", True, False),
+    ],
+)
+def test_a_title_that_says_more_than_the_board_is_asked_about(title, is_taken, is_marked):
+    text = f"Ämne;Datum;Tid;Plats\nStyrelsemöte;2026-02-10;9-12;Här\n{title};2026-05-10;9-12;Här"
+
+    row = read("calendar", text).rows[-1]
+
+    assert (not row.left_out, bool(row.doubts)) == (is_taken, is_marked)
+    assert not read("calendar", text, **{title: "ours"}).rows[-1].left_out
+
+
+@pytest.mark.parametrize(
+    ("days", "expected"),
+    [
+        (["19 september", "21 november", "13 februari"], ["2031-09-19", "2031-11-21", "2032-02-13?"]),
+        (["21 november", "19 september", "13 februari"], ["2031-02-13", "2031-09-19", "2031-11-21"]),
+        (["13 februari", "21 november", "11 april"], ["2031-02-13", "2031-11-21", "2032-04-11?"]),
+    ],
+)
+def test_a_day_without_a_year_follows_its_neighbours(days, expected):
+    text = "\n".join(["Möten 2031", *(f"{day} kl 9-12 Styrelsemöte, Kansliet" for day in days)])
+
+    rows = read("calendar", text).rows
+
+    assert [f"{row['held_on']}{'?' * bool(row.doubts)}" for row in rows] == expected
+
+
+@pytest.mark.parametrize(
+    ("kind", "source"),
+    [
+        ("initiatives", "Insats;Ägare;2026\nA;Af;9000\nB (avslag);Af;8000"),
+        ("initiatives", "Insats;Ägare;2026;Beviljad?\nA;Af;9000;Ja\nB;Af;8000;Nej"),
+        ("initiatives", "Insats;Ägare;2026;Beviljad\nA;Af;9000;x\nB;Af;8000;"),
+        ("calendar", "Datum;Tid;Plats;Status\n2026-03-12;9-12;Här;\n2026-04-12;9-12;Här;Inställt"),
+        ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nBo Alm (avgått);Ledamot"),
+    ],
+)
+def test_a_row_that_says_no_is_left_out(kind, source):
+    assert [row.left_out for row in read(kind, source).rows] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("kind", "source", "expected_unanswered"),
+    [
+        ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nBo Alm;F.d. ledamot", "F.d."),
+        ("people", "Namn;Uppdrag\nEva Ek;Ledamot\nHar lämnat oss\nBo Alm;Ledamot", "Har lämnat oss"),
+        ("people", workbook(Blad1="Namn;Roll\nEva Ek;Ledamot", Förr="Namn;Roll\nBo Alm;Ledamot"), "Förr"),
+        ("calendar", workbook(Styrelsen="Datum;Tid\n2026-03-12;9-12", NNS="Datum;Tid\n2026-04-12;9-12"), "NNS"),
+    ],
+)
+def test_words_around_a_row_that_are_not_understood_are_asked_about(kind, source, expected_unanswered):
+    reading = read(kind, source)
+
+    assert unanswered(reading) == [expected_unanswered]
+    assert ["" in row.doubts for row in reading.rows] == [False, True]
+
+
+def test_a_corrected_amount_follows_its_column_to_another_year():
+    groups, text = KINDS["initiatives"].by_name, "Insats;Ägare;2026;2027\nA;Af;9000;8000"
+    before, after = (
+        [drafts.serialize_row(groups, row) for row in read("initiatives", text, **answers).rows]
+        for answers in ({}, {"2026": "2027", "2027": "2028"})
+    )
+    typed = {"0": drafts.RowCorrection({}, None), "0-1": drafts.RowCorrection({"ore": "8500"}, None)}
+    edited = [drafts.apply_corrections(groups, before[0], "0", typed)]
+
+    rows = [drafts.deserialize_row(groups, row) for row in drafts.carry_over_corrections(before, edited, after)]
+
+    assert KINDS["initiatives"].totals(rows) == {2027: 900_000, 2028: 850_000}
+    assert drafts.list_orphans(before, edited, []) == [(before[0], edited[0])]
+
+
+def test_corrections_survive_a_new_mapping():
+    text = "Insats;Ägare;2025;Plan 2026\nA;Af;9000;8000\nB;Af;7000;6000"
+    groups = KINDS["initiatives"].by_name
+    before, after = (
+        [drafts.serialize_row(groups, row) for row in read("initiatives", text, **answers).rows]
+        for answers in ({}, {"plan2026": "2026"})
+    )
+    typed = {
+        "0": drafts.RowCorrection({"owner": "Fk"}, None),
+        "0-0": drafts.RowCorrection({"ore": "9500"}, None),
+        "1": drafts.RowCorrection({}, left_out=True),
+    }
+    edited = [drafts.apply_corrections(groups, row, str(n), typed) for n, row in enumerate(before)]
+
+    rows = [drafts.deserialize_row(groups, row) for row in drafts.carry_over_corrections(before, edited, after)]
+
+    assert KINDS["initiatives"].totals(rows) == {2025: 950_000, 2026: 800_000}
+    assert rows[0]["owner"] == "Fk"
+
+
+LISTS = [p for p in sorted(DATA.glob("[1345]-*/*")) if p.suffix != ".json"]
+
+
+@pytest.mark.parametrize("path", LISTS, ids=lambda path: path.name)
+def test_a_stored_source_reads_the_same(path):
+    kind = KINDS[KIND_OF_FOLDER[path.parent.name[0]]]
+    first = read_file(path.name, path.read_bytes(), CONTEXT, kind)
+
+    source = load_source(json.loads(json.dumps(dump_source(first.source))))
+
+    again = read_source(source, CONTEXT, kind, {})
+    assert (again.rows, again.choices, again.unread) == (first.rows, first.choices, first.unread)
+
+
+CLEAN = {
+    "people": {
+        "Förnamn": "Eva{}", "Efternamn": "Ek{}", "E-post": "{}@ek.example", "Uppdrag": "Ledamot",
+        "Medlem": "{}by kommun", "Fr.o.m.": "2025-01-01",
+    },
+    "register": {
+        "Dnr": "2024-{n}", "Ärende": "Sak{}", "Datum": "2024-02-03", "In/Ut": "In",
+        "Från/Till": "Part{}", "Handling": "Brev{}",
+    },
+    "initiatives": {"Insats": "Bro{}", "Huvudman": "Part{}", "2025": "{n}7000", "2026": "{n}9000"},
+    "calendar": {"Datum": "2026-03-{n}", "Tid": "9-12", "Plats": "Rum{}", "Ämne": "Styrelsemöte"},
+}  # fmt: skip
+
+
+def make_word(generator):
+    return "".join(generator.choices("bcdfgjkmqwxz", k=7))
+
+
+def make_rows(kind, generator, numbers):
+    patterns = CLEAN[kind].values()
+    return [[p.format(make_word(generator), n=n) for p in patterns] for n in numbers]
+
+
+@pytest.mark.parametrize("kind", CLEAN)
+def test_a_clean_file_gives_no_warning(kind):
+    rows = [["Förbundets lista"], list(CLEAN[kind]), *make_rows(kind, random.Random(1), range(10, 16))]
+
+    reading = read(kind, Source("fil", SourceFormat.WORKBOOK, (build_table(rows, "Blad1"),)))
+
+    assert len(reading.rows) >= 6
+    assert warnings(reading) == []
+
+
+def make_untidy_table(kind, generator, first, name):
+    """Return a table with stray columns, rows and notes, and the cells that are unique in it."""
+    rows = [list(CLEAN[kind]), *make_rows(kind, generator, range(first, first + 4))]
+    if generator.random() < 0.3:
+        rows[0] = [make_word(generator) for _ in rows[0]]
+    for _ in range(generator.randrange(3)):
+        at = generator.randrange(1, len(rows[0]) + 1)
+        for row in rows:
+            row.insert(at, make_word(generator) if generator.random() < 0.7 else "")
+    cells = [text for row in rows[1:] for text in row if text]
+    for _ in range(generator.randrange(3)):
+        stray = [make_word(generator) if generator.random() < 0.3 else "" for _ in rows[0]]
+        rows.insert(generator.randrange(2, len(rows) + 1), stray)
+        cells += filter(None, stray)
+    return build_table(rows, name), cells
+
+
+@pytest.mark.parametrize("kind", CLEAN)
+def test_every_filled_cell_is_used_or_listed(kind):
+    """Used means found in a row's values or in a question, whatever the reader claims."""
+    constants = set(CLEAN[kind].values())
+    for seed in range(40):
+        generator, blocks, cells = random.Random(seed), [], []
+        form = generator.choice([SourceFormat.WORKBOOK, SourceFormat.WORD])
+        for sheet in range(generator.randint(1, 3)):
+            name = f"Blad{sheet}" if form is SourceFormat.WORKBOOK else ""
+            table, texts_in_table = make_untidy_table(kind, generator, 10 + 4 * sheet, name)
+            blocks.append(table)
+            cells += texts_in_table
+        if form is SourceFormat.WORD:
+            cells.append(f"Dessutom gäller {make_word(generator)} tills vidare.")
+            blocks.append(SourceParagraph(cells[-1]))
+
+        reading = read(kind, Source("fil", form, tuple(blocks)))
+
+        rows = [row for top in reading.rows for row in top.with_children()]
+        displayed_texts = [
+            *(text for row in rows for text in format_row_fields(reading.kind.by_name[row.group], row).values()),
+            *(row.read for row in rows if not drafts.will_be_saved(reading.kind.by_name, row)),
+            *(choice.text for choice in reading.choices if not choice.table),
+            *(text for row in rows for text in row.doubts.values()),
+            *(cell.text for entry in reading.unread for cell in entry.cells),
+        ]
+        everything = "|".join(map(comparison_key, displayed_texts))
+        lost = [text for text in cells if text not in constants and comparison_key(text) not in everything]
+        assert lost == [], f"seed {seed}"

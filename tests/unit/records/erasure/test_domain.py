@@ -1,0 +1,51 @@
+"""How a file's name is found in old log sentences and in documents' data."""
+
+from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256
+from app.records.erasure import domain
+from app.records.erasure.domain import redact_passages
+
+FILE = domain.FileIdentity("a" * 64, "intyg.pdf", frozenset({"Intyg"}), frozenset({"Kopia"}))
+
+
+def test_renames_are_followed_both_ways_and_no_further():
+    sentences = [
+        "döpte om bilagan ”Anna” till ”Intyg ”B””",
+        "döpte om bilagan ”Intyg ”B”” till ”Underlag”",
+        "döpte om bilagan ”Budget” till ”Budget 2027”",
+    ]
+    assert domain.follow_renames({"Underlag"}, sentences) == {"Anna", "Intyg ”B”", "Underlag"}
+
+
+def test_only_a_whole_title_counts_as_quoted():
+    assert domain.is_quoted("tog bort bilagan ”Intyg”", {"Intyg"})
+    assert domain.is_quoted("lade till handlingen Intyg", {"Intyg"})
+    assert not domain.is_quoted("tog bort bilagan ”Intyg 2”", {"Intyg"})
+
+
+def test_only_the_files_own_entries_are_blanked():
+    others = [
+        {"nr": "2", "titel": "Intyg", "sha256": "b" * 64},
+        {"nr": "3", "titel": "Kopia", "sha256": FILE.sha256},
+        {"nr": "4", "titel": "Budget"},
+    ]
+    renamed = {"nr": "1", "titel": "Förr", "text": "Bilaga 1, Förr", "sha256": FILE.sha256}
+    data = {
+        "rubrik": "Intyg",
+        "arenden": [{"bilagor": [renamed, *others]}],
+        "ovriga_bilagor": [{"nr": "5", "titel": "Intyg"}],
+        "underlag": ["faktura.pdf", "intyg.pdf"],
+    }
+    blanked = {"titel": "Gallrad fil", "text": "Bilaga 1, Gallrad fil", "sha256": ERASED_SHA256}
+
+    assert domain.redact_file_lists(data, FILE) == {
+        "rubrik": "Intyg",
+        "arenden": [{"bilagor": [renamed | blanked, *others]}],
+        "ovriga_bilagor": [{"nr": "5", "titel": "Gallrad fil"}],
+        "underlag": ["faktura.pdf", ERASED_FILENAME],
+    }
+
+
+def test_short_text_is_blanked_only_as_a_whole_line_or_after_a_colon():
+    body = "Hej Jan\n\nJa\n\nSkäl: Ja\nSvara Ja\nJa, tack"
+
+    assert redact_passages(body, ["Ja"], "-") == "Hej Jan\n\n-\n\nSkäl: -\nSvara Ja\nJa, tack"
