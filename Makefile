@@ -43,7 +43,7 @@ lint: dev
 	$(BIN)/ruff check .
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/djlint templates --lint
-	$(BIN)/python -m app.devtools.docs --check
+	$(BIN)/python -m scripts.docs --check
 	@$(BIN)/python -m tests.architecture.shape
 
 bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
@@ -62,16 +62,16 @@ mutants: dev  ## Run mutation tests on the domain code: make mutants m="register
 	@$(BIN)/mutmut results | grep -v "not checked" || echo "The unit tests notice every change."
 
 docs: dev  ## Regenerate the generated pages of docs/reference/
-	$(BIN)/python -m app.devtools.docs
+	$(BIN)/python -m scripts.docs
 
 handbook-pictures: dev  ## Take the pictures in docs/handbok/bilder from the demonstration (needs chromium)
-	$(BIN)/python -m app.devtools.screenshots handbook
+	$(BIN)/python -m scripts.screenshots handbook
 
 migration: dev  ## Generate the next migration from the models: make migration m="add case number"
-	$(BIN)/python scripts/migration.py "$(m)" $(renamed)
+	$(BIN)/python -m scripts.migration "$(m)" $(renamed)
 
 release: dev  ## Prepare a release for review and commit: make release version=0.2.0
-	$(BIN)/python scripts/release.py "$(version)"
+	$(BIN)/python -m scripts.release "$(version)"
 
 first-migration:
 	@echo 'Migration 001 is released and stands. Write the next one: make migration m="what it does"' >&2

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import os
 import sys
 import tempfile
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from alembic import command
@@ -14,16 +12,13 @@ from alembic.operations import ops
 from alembic.script import ScriptDirectory
 from sqlalchemy.exc import OperationalError
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT))
-os.chdir(ROOT)
-
-from app import PACKAGES  # noqa: E402 -- the root must be on the path first
-from app.devtools import migrations  # noqa: E402
-from app.kernel.database import append_only  # noqa: E402
-from app.kernel.database.db import make_engine  # noqa: E402
-from app.kernel.ops import schema  # noqa: E402
-from app.kernel.ops.schema import alembic_config  # noqa: E402
+from app import PACKAGES
+from app.config import ROOT
+from app.kernel.database import append_only
+from app.kernel.database.db import make_engine
+from app.kernel.ops import schema
+from app.kernel.ops.schema import alembic_config
+from scripts import migration_steps
 
 VERSIONS = ROOT / "migrations" / "versions"
 HEAD = ROOT / "migrations" / ".current-alembic-head"
@@ -38,9 +33,9 @@ def main(message: str, renamed: Sequence[str]) -> None:
     risks: list[str] = []
 
     def complete(_context: Any, _revision: Any, scripts: list[ops.MigrationScript]) -> None:
-        risks.extend(migrations.list_risks(scripts[0]))
-        backfill_notes.extend(migrations.add_backfill_steps(scripts[0], models))
-        migrations.add_rename_steps(scripts[0], renames)
+        risks.extend(migration_steps.list_risks(scripts[0]))
+        backfill_notes.extend(migration_steps.add_backfill_steps(scripts[0], models))
+        migration_steps.add_rename_steps(scripts[0], renames)
 
     with tempfile.TemporaryDirectory() as folder:
         database_url = f"sqlite:///{folder}/empty.sqlite3"
@@ -50,10 +45,10 @@ def main(message: str, renamed: Sequence[str]) -> None:
         earlier_triggers = _list_migration_triggers(ScriptDirectory.from_config(config))
         command.upgrade(config, "head")
         try:
-            renames = [migrations.Rename.read(spec) for spec in renamed]
+            renames = [migration_steps.Rename.read(spec) for spec in renamed]
             _apply_renames(renames, database_url)
             command.revision(config, message, autogenerate=True, rev_id=number, process_revision_directives=complete)
-        except migrations.Undecidable as error:
+        except migration_steps.Undecidable as error:
             sys.exit("\n".join([str(error), *risks]))
     HEAD.write_text(f"{number}\n")
     path = next(VERSIONS.glob(f"{number}_*.py"))
@@ -65,14 +60,14 @@ def main(message: str, renamed: Sequence[str]) -> None:
         print("Think of databases with rows:", *risks, sep="\n  ")
 
 
-def _apply_renames(renames: Sequence[migrations.Rename], database_url: str) -> None:
+def _apply_renames(renames: Sequence[migration_steps.Rename], database_url: str) -> None:
     engine = make_engine(database_url)
     try:
         with engine.begin() as connection:
             for rename in renames:
                 connection.exec_driver_sql(rename.statement())
     except OperationalError as error:
-        raise migrations.Undecidable(f"Nothing can be renamed so: {error.orig}") from error
+        raise migration_steps.Undecidable(f"Nothing can be renamed so: {error.orig}") from error
     finally:
         engine.dispose()
 

@@ -18,7 +18,6 @@ from typing import Any
 
 import docx
 import pypdfium2
-import smoke
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
@@ -31,6 +30,7 @@ from app.documents.sealing.models import PdfExport
 from app.documents.word import parse_prose
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
+from scripts import smoke
 
 TIMEOUT = 1800  # seconds for the worker to make all PDFs
 LONG_LINK = f"https://forbundet.example/{'/'.join(['handlingar'] * 14)}"

@@ -44,8 +44,9 @@ rm -rf "$work"
 .venv/bin/uv build --quiet --wheel --out-dir "$work" .
 .venv/bin/uv venv --quiet --python "$programs/conda/bin/python" "$work/venv"
 .venv/bin/uv pip install --quiet --python "$work/venv/bin/python" "$work"/*.whl
+mkdir "$work/tools" && ln -s "$PWD/scripts" "$work/tools" # so that `app` comes from the wheel
 
 # Without the developer's settings, which may name a real database or mail server.
-exec env -i LANG=C.UTF-8 HOME="$work" JAVA_HOME="$programs/conda/lib/jvm" \
+exec env -i LANG=C.UTF-8 HOME="$work" PYTHONPATH="$work/tools" JAVA_HOME="$programs/conda/lib/jvm" \
     PATH="$programs/bin:$programs/conda/bin:$programs/npm/node_modules/.bin:$PATH" \
     "$work/venv/bin/python" scripts/newest.py "$work"

@@ -14,14 +14,11 @@ from pathlib import Path
 
 from sqlalchemy import create_engine, text
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT))
-os.chdir(ROOT)
-
-from app import __version__  # noqa: E402 -- the root must be on the path first
-from app.devtools import offered  # noqa: E402
-from tests.support import postgres  # noqa: E402
-from tests.support.database import create_postgresql  # noqa: E402
+from app import __version__
+from app.config import ROOT
+from scripts import offered
+from tests.support import postgres
+from tests.support.database import create_postgresql
 
 MEETING = """SELECT held_on FROM meeting WHERE state IN ('attested', 'posted', 'final')
     ORDER BY held_on DESC"""

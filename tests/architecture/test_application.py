@@ -13,9 +13,9 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from app.devtools import docs
 from app.kernel.core.errors import known_codes
 from app.kernel.core.state_machine import StateMachine, Transition
+from scripts import docs
 from tests.architecture import shape
 
 

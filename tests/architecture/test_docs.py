@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from app.devtools import docs, offered
 from app.kernel.core import rules
+from scripts import docs, offered
 from tests.architecture import shape
 
 KNOWN = re.compile(rf"\b({'|'.join(sorted(rules.known_ids(), key=len, reverse=True))})\b")

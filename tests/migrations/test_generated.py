@@ -29,10 +29,10 @@ from sqlalchemy import (
 from sqlalchemy.exc import DatabaseError
 
 from app.config import ROOT
-from app.devtools.migrations import Rename, Undecidable, add_backfill_steps, list_risks
 from app.kernel.database.db import make_engine
 from app.kernel.ops import backup_database
 from app.kernel.ops.schema import alembic_config
+from scripts.migration_steps import Rename, Undecidable, add_backfill_steps, list_risks
 from tests.support import releases
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump
@@ -96,7 +96,7 @@ def changed(tmp_path_factory: pytest.TempPathFactory) -> Path:
     copy = copied(tmp_path_factory.mktemp("copy"))
     for old, new in CHANGES:
         rewrite(copy, old, new)
-    run(copy, "scripts/migration.py", "print the minutes", RENAMED)
+    run(copy, "-m", "scripts.migration", "print the minutes", RENAMED)
     return copy
 
 

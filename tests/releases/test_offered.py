@@ -20,11 +20,11 @@ from werkzeug.routing import RequestRedirect
 
 from app import create_app
 from app.config import ROOT, Settings
-from app.devtools import offered
 from app.documents.files.services import TEMPLATES
 from app.documents.kinds import KINDS
 from app.documents.word import validate_template
 from app.kernel.http.authz import PUBLIC, requires
+from scripts import offered
 from tests.conftest import build_settings
 
 RELEASES = sorted(offered.RELEASES.glob("*.offered.json"))

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from docx import Document
 
-from app.devtools import offered
 from app.documents.files import services
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
 from app.documents.letterhead import checksums
+from scripts import offered
 from tests.support.installations import run
 
 ARCHIVES = sorted(offered.RELEASES.glob("*.templates.zip"))

@@ -6,10 +6,10 @@ from urllib.parse import unquote
 import pytest
 from PIL import Image
 
-from app.devtools.screenshots import HANDBOOK_PICTURES
 from app.site.handbook import queries
 from app.site.handbook.domain import chapters
 from app.site.handbook.domain.page_sections import PAGE_SECTIONS, ROLE_SECTIONS, find_section
+from scripts.screenshots import HANDBOOK_PICTURES
 from tests.integration.site.handbook import labels
 
 pytestmark = pytest.mark.sqlite_only

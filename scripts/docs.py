@@ -13,7 +13,6 @@ from flask import Flask
 
 from app import PACKAGES, create_app
 from app.config import ROOT, Settings
-from app.devtools.permission_matrix import render_permission_matrix
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.funding.casework.exchange import APPLICATION
@@ -21,6 +20,7 @@ from app.kernel.core import rules
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database import exchange
 from app.meetings.minutes.exchange import MEETING
+from scripts.permission_matrix import render_permission_matrix
 
 _STATE = """# {name}
 

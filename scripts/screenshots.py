@@ -1,4 +1,4 @@
-"""Pictures of the demonstration: ``python -m app.devtools.screenshots [readme|handbook]``.
+"""Pictures of the demonstration: ``python -m scripts.screenshots [readme|handbook]``.
 
 Needs the developer's packages and a chromium; the pictures come out the same on the same machine.
 """

@@ -1,6 +1,6 @@
 """A release's public interface, which must keep working (docs/development/releasing.md).
 
-``python -m app.devtools.offered NUMBER`` writes it beside that release's stored data; the tests
+``python -m scripts.offered NUMBER`` writes it beside that release's stored data; the tests
 compare every later version with it.
 """
 

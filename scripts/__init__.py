@@ -1,0 +1,1 @@
+"""Tools that serve the repository and are no part of the wheel."""
