@@ -1,9 +1,8 @@
 /**
  * Loads what the page asks for by data attributes. Every page works without it.
- * @module main
  */
-import { enliven } from "./alive.js";
-import { deleteStaleCaches } from "./tidy.js";
+import { startModules } from "./core/loader.js";
+import { deleteStaleCaches } from "./offline/cache-cleanup.js";
 
 document.documentElement.classList.remove("no-js");
 
@@ -14,12 +13,12 @@ for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [ar
 }
 
 // The class tells tests that all modules have started.
-enliven(document).finally(() => document.documentElement.classList.add("js-ready"));
+startModules(document).finally(() => document.documentElement.classList.add("js-ready"));
 deleteStaleCaches().catch(() => {}); // a browser that blocks storage has nothing to clean up
 
 // Notes written offline are sent as soon as any page is opened online.
 const sendUnsentDrafts = async () => {
   const hasUnsent = Object.values(localStorage).some((draft) => draft.includes('"to":'));
-  if (hasUnsent || document.querySelector("[data-anywhere]")) await (await import("./unsent.js")).send();
+  if (hasUnsent || document.querySelector("[data-anywhere]")) await (await import("./autosave/send-drafts.js")).send();
 };
 sendUnsentDrafts().catch(() => {}); // they stay on the device for the next page

@@ -15,7 +15,7 @@ SHEETS = re.sub(r"/\*.*?\*/", "", read("static/css/*.css"), flags=re.DOTALL)
 
 
 def test_every_class_is_named_by_a_page_or_a_script():
-    source = read("templates/**/*.html", "templates/**/*.svg", "static/js/*.js", "app/**/*.py")
+    source = read("templates/**/*.html", "templates/**/*.svg", "static/js/**/*.js", "app/**/*.py")
     words = set(re.findall(r"[\w-]+", source))
 
     def put_together(name: str) -> bool:  # as in class="tag-{{ kind }}"

@@ -31,7 +31,7 @@ _ALIVE = """patience => new Promise((alive, fail) => {
   ask()
 })"""
 
-# The agenda and the minutes swap in what they fetch (rows.js); another page has no mark either.
+# The agenda and the minutes swap in what they fetch (page-swap.js); another page has no mark either.
 _MARK_PAGE = """() => {
   window.turning = true
   document.addEventListener('klubba:swapped', () => { window.turning = false })

@@ -139,6 +139,6 @@ def test_only_what_our_own_pages_ask_for_is_compressed(front):
             assert len(gzip.decompress(body)) > 2 * len(body)
         return encoding
 
-    for path in ("/logga-in", "/static/css/klubba.css", "/static/js/autosave.js"):
+    for path in ("/logga-in", "/static/css/klubba.css", "/static/js/autosave/autosave.js"):
         sites = ("same-origin", "none", "same-site", "cross-site", "")
         assert [read_encoding(path, site) for site in sites] == ["gzip", "gzip", None, None, None]

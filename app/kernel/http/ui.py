@@ -15,7 +15,7 @@ from app.config import ROOT
 from app.kernel.core import clock, days, money
 from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.http import editor_library
+from app.kernel.http import editor_library, moved_scripts
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
@@ -189,7 +189,7 @@ def _serve_assets(app: Flask) -> None:
     common stylesheets are served as one bundle, since rendering waits for the last of them.
     """
     folder = Path(app.static_folder or "")
-    scripts = [*sorted(folder.glob("js/*.js")), Path(editor_library.__file__)]  # has its SHA-256
+    scripts = [*sorted(folder.glob("js/**/*.js")), Path(editor_library.__file__)]  # has its SHA-256
     scripts_dir = f"js-{_fingerprint(*scripts)}/"
     sheets = [folder / f"css/{sheet}.css" for sheet in _STYLESHEETS]
 
@@ -202,13 +202,16 @@ def _serve_assets(app: Flask) -> None:
         return url_for("static", filename=name, v=_fingerprint(*files))
 
     def static(filename: str) -> Response:
-        if filename == _CSS_BUNDLE:
+        # Accept any hash: a page opened before an upgrade still requests the old directory.
+        path = _SCRIPT_DIR.sub("js/", filename)
+        if path == _CSS_BUNDLE:
             response = Response(_concatenate(*sheets), mimetype="text/css")
-        elif _SCRIPT_DIR.sub("js/", filename) == _EDITOR_LIBRARY:
+        elif path == _EDITOR_LIBRARY:
             response = Response(_read_editor_library(folder), mimetype="text/javascript")
+        elif path.startswith("js/") and (name := path.removeprefix("js/")) in moved_scripts.MOVED:
+            response = Response(moved_scripts.build_forwarding_module(name), mimetype="text/javascript")
         else:
-            # Accept any hash: a page opened before an upgrade still requests the old directory.
-            response = app.send_static_file(_SCRIPT_DIR.sub("js/", filename))
+            response = app.send_static_file(path)
         if "v" in request.args or filename.startswith(scripts_dir):
             response.headers["Cache-Control"] = _CACHE_FOREVER
         return response

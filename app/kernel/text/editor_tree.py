@@ -1,6 +1,6 @@
 """Convert between blocks and the tree that the editor in the browser works on (ADR 56). Pure.
 
-The tree is ProseMirror's JSON for the schema in ``static/js/writing-schema.js``. Positions are
+The tree is ProseMirror's JSON for the schema in ``static/js/editor/schema.js``. Positions are
 counted here, since the browser counts some letters as two.
 """
 

@@ -133,7 +133,7 @@ def format_label(block: Mapping[str, Any]) -> str:
 
 
 def format_words(blocks: Iterable[Block]) -> str:
-    """Return a line for each block and table row. ``static/js/words.js`` does the same."""
+    """Return a line for each block and table row. ``static/js/editor/plain-text.js`` does the same."""
     lines, follows_table = [], False
     for block in blocks:
         if follows_table and "tabell" in block:

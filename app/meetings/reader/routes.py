@@ -64,11 +64,11 @@ def worker(day: date) -> ViewResponse:
 @requires(PUBLIC)
 def way_in() -> ViewResponse:
     """Serve the service worker that leads from any page to stored papers when offline."""
-    return _serve_worker_script("way-in-worker.js", scope=f"{request.script_root}/")
+    return _serve_worker_script("fallback-worker.js", scope=f"{request.script_root}/")
 
 
 def _serve_worker_script(name: str, *, scope: str) -> Response:
-    script = (ROOT / "static" / "js" / name).read_bytes()
+    script = (ROOT / "static" / "js" / "offline" / name).read_bytes()
     response = Response(script, content_type="text/javascript; charset=utf-8")
     response.headers["Service-Worker-Allowed"] = scope
     return response

@@ -212,10 +212,10 @@ def test_versioned_assets_are_kept_and_others_are_not(browser):
     assert joined.data.endswith(browser.get("/static/css/document.css").data)
     assert "immutable" not in browser.get("/static/css/tokens.css").headers["Cache-Control"]
     scripts = re.search(r'src="(/static/js-\w+)/main\.js"', page)[1]
-    imported = browser.get(f"{scripts}/alive.js")
+    imported = browser.get(f"{scripts}/core/loader.js")
     assert "immutable" in imported.headers["Cache-Control"]
     for folder in ("js", "js-0123456789"):  # as pages from before an upgrade ask
-        earlier = browser.get(f"/static/{folder}/alive.js")
+        earlier = browser.get(f"/static/{folder}/core/loader.js")
         assert earlier.data == imported.data
         assert "immutable" not in earlier.headers["Cache-Control"]
 

@@ -1,0 +1,34 @@
+/**
+ * Shows one save status for all the forms of a page: the worst of their statuses.
+ */
+
+/** From the best to the worst. */
+const KINDS = ["saved", "saving", "offline", "failed"];
+
+/** @type {Map<HTMLFormElement, {text: string, kind: string}>} in order of last update */
+const statusByForm = new Map();
+
+/**
+ * @param {HTMLFormElement} form if it has failed and is not on the page, the message names it
+ * @param {string} text
+ * @param {string} kind
+ */
+export function setSaveStatus(form, text, kind) {
+  const name = form.getAttribute("aria-label");
+  const isOffPage = kind === "failed" && name && !form.isConnected;
+  statusByForm.delete(form);
+  for (const other of name && form.isConnected ? statusByForm.keys() : []) {
+    if (!other.isConnected && other.getAttribute("aria-label") === name) statusByForm.delete(other); // it was swapped for this one
+  }
+  statusByForm.set(form, { text: isOffPage ? `${name}: ${text}` : text, kind });
+  form.toggleAttribute("data-unsaved", kind !== "saved");
+  form.dispatchEvent(new CustomEvent("klubba:save-status", { bubbles: true }));
+  let worst = { text: "", kind: KINDS[0] };
+  for (const status of statusByForm.values()) {
+    if (KINDS.indexOf(status.kind) >= KINDS.indexOf(worst.kind)) worst = status;
+  }
+  for (const state of document.querySelectorAll("[data-save-state]")) {
+    if (state.textContent !== worst.text) state.textContent = worst.text;
+    state.dataset.kind = worst.kind;
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * Starts the modules that data attributes ask for, on the loaded page and on content inserted later. Every
+ * page works without it.
+ */
+
+/** @type {ReadonlyArray<readonly [string, string]>} selector, module with start(element) */
+const MODULES = [
+  ["[data-error-summary]", "../forms/error-summary.js"],
+  ["textarea[data-grow]", "../forms/auto-grow.js"],
+  ["running-text", "../editor/running-text.js"],
+  ["textarea[data-fields]", "../forms/insert-placeholder.js"],
+  ["[data-clauses]", "../forms/repeating-rows.js"],
+  ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "../forms/paste-rows.js"],
+  ["[data-agreement]", "../forms/budget-balance.js"],
+  ["[data-amounts]", "../forms/amount-total.js"],
+  ["[data-sums]", "../forms/budget-line-sums.js"],
+  ["[data-counts]", "../forms/paste-counts.js"],
+  ["[data-tally]", "../forms/paste-tally.js"],
+  ["[data-print]", "../pages/print-button.js"],
+  ["[data-carry]", "../pages/copy-values.js"],
+  ["[data-reorder]", "../forms/reorder.js"],
+  ["form[data-autosave]", "../autosave/autosave.js"],
+  ["[data-rows-page]", "../meetings/page-swap.js"],
+  ["[data-rows-page]:has([data-agenda])", "../meetings/agenda.js"],
+  ["[data-room]", "../meetings/meeting-mode.js"],
+  ["[data-wall]", "../meetings/big-screen.js"],
+  ["[data-editor]", "../meetings/paragraph-keys.js"],
+  ["[data-password]", "../forms/show-password.js"],
+  ["[data-day]", "../forms/date-picker.js"],
+  ["[data-passkey]", "../forms/passkey.js"],
+  ["form[data-press]", "../forms/auto-submit.js"],
+  ["[data-untouched]", "../forms/proposal-note.js"],
+  ["[data-forget]", "../autosave/delete-drafts.js"],
+  ["[data-ballot]", "../meetings/ballot-count.js"],
+  ["[data-follow]", "../pages/job-progress.js"],
+  ["[data-reading]", "../meetings/papers-page.js"],
+  ["[data-worker]", "../offline/offline.js"],
+  ["[data-search]", "../pages/search-shortcut.js"],
+  ["[data-bring]", "../pages/import-upload.js"],
+  ["[data-drop]", "../forms/file-drop.js"],
+  ["main:has(form[method=post]:not([data-autosave]) :is(textarea, input[type=text]))", "../forms/unsaved-warning.js"],
+  ["[data-bookmark]", "../meetings/bookmark.js"],
+];
+
+/** @type {Map<string, {start: (element: Element) => void}>} */
+const loadedModules = new Map();
+
+/**
+ * Starts every module that `root` needs, in the order above, so that rows exist before a draft is restored
+ * into them. Loaded modules start synchronously, so that no keystroke in new content is missed. A module
+ * that fails to load is skipped.
+ * @param {ParentNode} root
+ */
+export async function startModules(root) {
+  const needed = MODULES
+    .map(([selector, path]) => ({ path, elements: [...(root.matches?.(selector) ? [root] : []), ...root.querySelectorAll(selector)] }))
+    .filter(({ elements }) => elements.length > 0);
+  const startModule = ({ path, elements }) => elements.map((element) => loadedModules.get(path)?.start(element));
+  const unloaded = needed.filter(({ path }) => !loadedModules.has(path));
+  const started = needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule);
+  await Promise.allSettled(unloaded.map(async ({ path }) => loadedModules.set(path, await import(path))));
+  await Promise.allSettled([...started, ...unloaded.flatMap(startModule)]); // an editor is ready once its library has loaded
+}

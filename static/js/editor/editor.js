@@ -1,0 +1,120 @@
+/**
+ * The editor of one field. On every change it writes the plain text to the form's textarea and the tree to
+ * the hidden field. It reloads from them when other code changes them, such as a restored draft (ADR 56).
+ */
+import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
+import { formatWords, makeParagraph, parseWords } from "./plain-text.js";
+import { KEYS } from "./commands.js";
+import { arrange, layout } from "./layout.js";
+import { editLink } from "./link-dialog.js";
+import { pasting } from "./paste.js";
+import { schema } from "./schema.js";
+import { createToolbar } from "./toolbar.js";
+
+const DEFAULT_LIMIT = 100_000;
+const UNPOSTED_ATTRIBUTES = new Set(["colspan", "rowspan", "colwidth", "fixed"]);
+
+/** @param {string} words @param {string} tree */
+function readDocument(words, tree) {
+  let storedBlocks = [];
+  try {
+    storedBlocks = schema.nodeFromJSON(JSON.parse(tree)).toJSON().content ?? [];
+  } catch { /* fall back to the plain text */ }
+  const blocks = parseWords(words, storedBlocks).map((block) => (block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block));
+  const doc = schema.nodeFromJSON({ type: "doc", content: blocks.length ? blocks : [makeParagraph("")] });
+  return arrange(EditorState.create({ doc }).tr).doc;
+}
+
+/** Keys for the page, which the library would otherwise consume. @param {KeyboardEvent} event */
+const isPageKey = (event) => event.key === "Escape" || (event.key === "Enter" && (event.ctrlKey || event.metaKey))
+  || (event.altKey && !event.shiftKey && ["ArrowUp", "ArrowDown"].includes(event.key));
+
+/**
+ * Lets the editor take over the textarea's id, label and description.
+ * @param {HTMLTextAreaElement} textarea
+ * @returns {Record<string, string>} the editor's attributes
+ */
+function takeOver(textarea) {
+  const [label] = textarea.labels;
+  if (label) label.id ||= `${textarea.id}-label`;
+  const attributes = {
+    id: textarea.id, class: "writing-text", role: "textbox", "aria-multiline": "true", "data-rows-shown": String(textarea.rows), "aria-labelledby": label?.id,
+    ...Object.fromEntries(["aria-describedby", "aria-invalid", "data-focus"].map((name) => [name, textarea.getAttribute(name)])),
+  };
+  textarea.removeAttribute("id");
+  textarea.removeAttribute("data-focus");
+  textarea.hidden = true;
+  return Object.fromEntries(Object.entries(attributes).filter(([, value]) => typeof value === "string"));
+}
+
+/** @param {HTMLElement} host a <running-text> */
+export function createEditor(host) {
+  const textarea = host.querySelector("textarea");
+  const treeField = host.querySelector("input[type=hidden]") ?? textarea.form.elements[`${textarea.name}-tree`];
+  const [label] = textarea.labels;
+  const hadFocus = document.activeElement === textarea;
+  const frame = Object.assign(document.createElement("div"), { className: "writing" });
+  const status = Object.assign(document.createElement("p"), { className: "writing-status", role: "status" });
+  const plugins = [
+    history.history(),
+    keymap({ ...KEYS, "Mod-k": editLink }),
+    keymap(commands.baseKeymap),
+    pasting(Number(host.dataset.limit) || DEFAULT_LIMIT, (message) => { status.textContent = message; }),
+    layout,
+    tables.tableEditing(),
+  ];
+  const readForm = () => textarea.value + treeField.value;
+  const createState = () => {
+    const doc = readDocument(textarea.value, treeField.value);
+    return EditorState.create({ doc, plugins, selection: Selection.atEnd(doc) });
+  };
+  const state = createState();
+  const attributes = takeOver(textarea);
+  let lastFormValue = readForm();
+
+  host.append(frame);
+  const view = new EditorView(frame, {
+    state,
+    attributes,
+    handleDOMEvents: { keydown: (_, event) => isPageKey(event) },
+    dispatchTransaction(tr) {
+      const before = view.state.doc;
+      view.updateState(view.state.apply(tr));
+      toolbar.update();
+      if (view.state.doc === before) return;
+      const tree = view.state.doc.toJSON();
+      textarea.value = formatWords(tree.content);
+      treeField.value = JSON.stringify(tree, (name, value) => (UNPOSTED_ATTRIBUTES.has(name) ? undefined : value));
+      lastFormValue = readForm();
+      textarea.dispatchEvent(new Event("input", { bubbles: true }));
+    },
+  });
+  const toolbar = createToolbar(view);
+  frame.prepend(toolbar.element);
+  frame.append(status);
+
+  const controller = new AbortController();
+  const { signal } = controller;
+  textarea.form?.addEventListener("input", () => {
+    if (readForm() === lastFormValue) return;
+    lastFormValue = readForm();
+    view.updateState(createState());
+    toolbar.update();
+  }, { signal });
+  label?.addEventListener("click", () => view.focus(), { signal });
+  if (hadFocus) view.focus();
+
+  return {
+    insertText(text, { atEnd = false } = {}) {
+      const { tr, doc, selection } = view.state;
+      view.focus();
+      view.dispatch((atEnd ? tr.setSelection(selection.constructor.atEnd(doc)) : tr).insertText(text));
+    },
+    destroy() {
+      controller.abort();
+      view.destroy();
+      frame.remove();
+      Object.assign(textarea, { id: attributes.id, hidden: false });
+    },
+  };
+}

@@ -1,0 +1,76 @@
+/**
+ * Reads the labels of pasted lists. 1., a) and bullets become list items; any other label stays as text,
+ * since the text may refer to it.
+ */
+
+/** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a list item, or text to prefix */
+
+const ROMAN = Object.entries({ m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
+const TYPES = { decimal: "1", "lower-alpha": "a", "lower-latin": "a", "upper-alpha": "A", "upper-latin": "A", "lower-roman": "i", "upper-roman": "I" };
+
+/** @param {number} number */
+function toRoman(number) {
+  const [letters, value] = ROMAN.find(([, minimum]) => minimum <= number) ?? [];
+  return letters ? letters + toRoman(number - value) : "";
+}
+
+/** @param {string} type as in <ol type> @param {number} number */
+function formatNumber(type, number) {
+  if (!/^[ai]$/i.test(type) || number < 1 || number > 3999) return String(number);
+  const text = /a/i.test(type) ? String.fromCharCode(97 + ((number - 1) % 26)).repeat(Math.ceil(number / 26)) : toRoman(number);
+  return /[AI]/.test(type) ? text.toUpperCase() : text;
+}
+
+/** @param {string} label as printed @param {number} level from 0 @returns {ListItem} */
+function readLabel(label, level) {
+  const [, digits, letter] = /^(?:(\d{1,3})\.|([a-z])\))$/.exec(label) ?? [];
+  if (digits) return { attrs: { level, list: "number", number: Number(digits), fixed: true } };
+  if (letter) return { attrs: { level, list: "letter", number: letter.charCodeAt(0) - 96, fixed: true } };
+  // Symbol fonts draw their bullets from letters.
+  return /^(?:[^\p{L}\p{N}]?|[oØüqvnl])$/u.test(label) ? { attrs: { level, list: "bullet" } } : { label };
+}
+
+/**
+ * Reads a Word or Outlook paragraph whose style gives its list level, and removes its label.
+ * @param {Element} paragraph
+ * @param {(element: Element) => string} styleOf
+ * @returns {ListItem | null}
+ */
+export function takeWordLabel(paragraph, styleOf) {
+  const level = /mso-list:\s*l\d+\s+level(\d)/.exec(styleOf(paragraph))?.[1];
+  const labelSpan = level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(styleOf(span)));
+  if (!labelSpan) return null;
+  labelSpan.remove();
+  const label = labelSpan.textContent.replace(/\s+/g, " ").trim();
+  return paragraph.matches("p, div") ? readLabel(label, level - 1) : { label };
+}
+
+/**
+ * Returns a function that reads each <li> in turn, with the label that its list gives it.
+ * @param {string} html whose style sheet has Word's label patterns, as in "%1)"
+ * @param {(element: Element) => string} styleOf
+ * @returns {(item: HTMLLIElement) => ListItem}
+ */
+export function createListReader(html, styleOf) {
+  const patterns = new Map([...html.matchAll(/@list (l\d+):level(\d)\s*\{[^}]*?mso-level-text:\s*"?([^";]*)/g)]
+    .map(([, list, level, pattern]) => [`${list} ${level}`, pattern.replaceAll("\\", "")]));
+  const lastNumbers = new Map(); // by list element
+  const numbers = []; // by level, for labels such as 3.1
+  return (item) => {
+    const list = item.parentElement;
+    let depth = 0;
+    for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol")) depth += 1;
+    const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web does not nest lists
+    if (!list.matches("ol")) return readLabel("", level);
+    const number = item.value || (lastNumbers.get(list) ?? list.start - 1) + 1;
+    lastNumbers.set(list, number);
+    const style = [item, list].map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(styleOf(element))?.[1].trim()).find(Boolean) ?? "";
+    const type = TYPES[style] ?? (list.type || "1");
+    numbers[level] = formatNumber(type, number);
+    const [, wordList, wordLevel] = /mso-list:\s*(l\d+)\s+level(\d)/.exec(styleOf(item)) ?? [];
+    const pattern = item.dataset.leveltext ?? patterns.get(`${wordList} ${wordLevel}`);
+    const literal = /^["'](.+)["']$/.exec(style)?.[1].trim(); // the new Outlook writes each label out
+    const defaultLabel = `${numbers[level]}${type === "a" ? ")" : "."}`;
+    return readLabel(literal ?? pattern?.replace(/%(\d)/g, (_, position) => numbers[position - 1] ?? numbers[level]) ?? defaultLabel, level);
+  };
+}

@@ -1,0 +1,80 @@
+/**
+ * The editor's toolbar: one Tab stop, with the arrow keys between its buttons.
+ */
+import { history, tables } from "./library.js";
+import * as commands from "./commands.js";
+import { editLink } from "./link-dialog.js";
+import { marks } from "./schema.js";
+
+const tableTool = (label, command, isPressed) => ({ label, command, isPressed, isShown: tables.isInTable });
+const listTool = (sign, label, name) => ({ sign, label, command: commands.toggleList(name), isPressed: commands.isInList(name) });
+
+const TOOLS = [
+  { sign: "F", tag: "strong", label: "Fet", command: commands.toggleBold, isPressed: commands.hasMark(marks.bold) },
+  { sign: "K", tag: "em", label: "Kursiv", command: commands.toggleItalic, isPressed: commands.hasMark(marks.italic) },
+  { label: "Rubrik", command: commands.toggleHeading, isPressed: commands.isHeading },
+  listTool("•", "Punktlista", "bullet"),
+  listTool("1.", "Numrerad lista", "number"),
+  listTool("a)", "Bokstavslista", "letter"),
+  { label: "Tabell", command: commands.insertTable },
+  { label: "Länk", command: editLink },
+  { label: "Ångra", command: history.undo },
+];
+/** Shown below the text, so that it does not move when the caret enters a list or a table. */
+const CONTEXT_TOOLS = [
+  { label: "Minska indrag", command: commands.indent(-1), isShown: commands.isPoint },
+  { label: "Öka indrag", command: commands.indent(1), isShown: commands.isPoint },
+  tableTool("Ny rad", tables.addRowAfter),
+  tableTool("Ny kolumn", tables.addColumnAfter),
+  tableTool("Rubrikrad", commands.toggleHead, commands.hasHead),
+  tableTool("Ta bort rad", commands.deleteRow),
+  tableTool("Ta bort kolumn", commands.deleteColumn),
+  tableTool("Ta bort tabell", tables.deleteTable),
+];
+
+function createButton(view, { sign, tag = "span", label, command }) {
+  const button = Object.assign(document.createElement("button"), { type: "button", tabIndex: -1 });
+  button.append(Object.assign(document.createElement(tag), { textContent: sign ?? label }));
+  if (sign) Object.assign(button, { ariaLabel: label, title: label });
+  button.addEventListener("click", () => {
+    view.focus();
+    const dispatchAlone = (tr) => view.dispatch(command === history.undo ? tr : history.closeHistory(tr)); // one step to undo
+    command(view.state, dispatchAlone, view);
+  });
+  return button;
+}
+
+/** @returns {{element: HTMLElement, update: () => void}} update follows the editor's state */
+export function createToolbar(view) {
+  const element = Object.assign(document.createElement("div"), { className: "writing-toolbar", role: "toolbar", ariaLabel: "Formatering" });
+  const tools = new Map([...TOOLS, ...CONTEXT_TOOLS].map((tool) => [createButton(view, tool), tool]));
+  const buttons = [...tools.keys()];
+  for (const [className, group] of [["writing-tools", TOOLS], ["writing-tools writing-context", CONTEXT_TOOLS]]) {
+    const row = Object.assign(document.createElement("div"), { className });
+    row.append(...buttons.filter((button) => group.includes(tools.get(button))));
+    element.append(row);
+  }
+  const setTabStop = (stop) => buttons.forEach((button) => { button.tabIndex = button === stop ? 0 : -1; });
+
+  element.addEventListener("mousedown", (event) => event.preventDefault()); // the selection stays
+  element.addEventListener("keydown", (event) => {
+    const visibleButtons = buttons.filter((button) => !button.hidden);
+    const index = visibleButtons.indexOf(event.target);
+    const next = { ArrowRight: (index + 1) % visibleButtons.length, ArrowLeft: index - 1, Home: 0, End: -1 }[event.key];
+    if (next === undefined || event.altKey) return;
+    event.preventDefault();
+    setTabStop(visibleButtons.at(next));
+    visibleButtons.at(next).focus();
+  });
+
+  function update() {
+    for (const [button, { command, isPressed, isShown }] of tools) {
+      button.hidden = isShown ? !isShown(view.state) : false;
+      button.ariaDisabled = command(view.state) ? null : "true";
+      if (isPressed) button.ariaPressed = String(isPressed(view.state));
+    }
+    if (!buttons.some((button) => button.tabIndex === 0 && !button.hidden)) setTabStop(buttons[0]);
+  }
+  update();
+  return { element, update };
+}

@@ -1,0 +1,127 @@
+/**
+ * Adds, removes and moves the rows of a form (att-satser, goals, costs) without a round trip. Alt+Up and
+ * Alt+Down move the focused row. Names and ids stay numbered from 0, as the server expects. data-word is
+ * the plural noun for the rows in screen reader announcements.
+ */
+import { start as grow } from "./auto-grow.js";
+
+const FIELDS = "textarea, select, input:not([type=hidden])";
+const CHOICE_TYPES = ["radio", "checkbox"];
+
+/**
+ * Gives every row its number in names, ids, labels and buttons.
+ * @param {HTMLElement} list
+ * @param {string} name of the field list, as in "clauses-3-text"
+ */
+function renumber(list, name) {
+  const rows = [...list.children];
+  const checkedInputs = list.querySelectorAll("input:checked"); // two rows briefly share a name, which unchecks one
+  rows.forEach((row, index) => {
+    for (const element of row.querySelectorAll("[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
+      for (const attribute of ["name", "id", "for", "aria-describedby", "aria-labelledby"]) {
+        const value = element.getAttribute(attribute);
+        if (value?.startsWith(`${name}-`)) {
+          const rest = value.slice(name.length + 1).replace(/^\d+/, String(index));
+          element.setAttribute(attribute, `${name}-${rest}`);
+        }
+      }
+    }
+    for (const button of row.querySelectorAll("button[name=do]")) {
+      button.value = button.value.replace(/\d+$/, String(index));
+      button.disabled = (button.dataset.act === "up" && index === 0)
+        || (button.dataset.act === "down" && index === rows.length - 1);
+    }
+    for (const number of row.querySelectorAll("[data-number]")) number.textContent = String(index + 1);
+  });
+  for (const input of checkedInputs) input.checked = true;
+}
+
+/**
+ * An empty copy of a row.
+ * @param {Element} row
+ * @returns {HTMLElement}
+ */
+function cloneEmptyRow(row) {
+  const copy = /** @type {HTMLElement} */ (row.cloneNode(true));
+  copy.classList.remove("field-wrong", "clause-untouched");
+  copy.querySelectorAll(".field-error, .from-proposal").forEach((note) => note.remove());
+  copy.querySelectorAll(".field-wrong").forEach((field) => field.classList.remove("field-wrong"));
+  copy.querySelectorAll("output").forEach((sum) => { sum.value = ""; });
+  for (const input of copy.querySelectorAll("textarea, input, select")) {
+    input.removeAttribute("aria-invalid");
+    if (CHOICE_TYPES.includes(input.type)) input.checked = false;
+    else if (input instanceof HTMLSelectElement) input.selectedIndex = 0;
+    else input.value = "";
+    if (!CHOICE_TYPES.includes(input.type)) input.removeAttribute("value");
+    if (input instanceof HTMLTextAreaElement) input.textContent = "";
+  }
+  return copy;
+}
+
+/** @param {HTMLElement} editor */
+export function start(editor) {
+  const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
+  const name = editor.dataset.clauses;
+  const announcer = editor.querySelector("[data-announce]");
+  const [singular, plural] = editor.dataset.word ? ["rad", editor.dataset.word] : ["att-sats", "att-satser"];
+  const describeCount = () => `${list.children.length} ${list.children.length === 1 ? singular : plural}`;
+
+  const announceChange = (/** @type {string} */ message) => {
+    renumber(list, name);
+    announcer.textContent = message;
+    list.dispatchEvent(new Event("input", { bubbles: true })); // triggers autosave
+  };
+  const actions = {
+    up: (row) => row.previousElementSibling?.before(row),
+    down: (row) => row.nextElementSibling?.after(row),
+    remove: (row) => row.remove(),
+  };
+  const actionLabels = { up: "Flyttad upp", down: "Flyttad ned", remove: "Borttagen" };
+
+  const runAction = (/** @type {string} */ action, /** @type {HTMLElement} */ row, /** @type {HTMLElement} */ focus) => {
+    const neighbour = row.nextElementSibling ?? row.previousElementSibling;
+    actions[action](row);
+    announceChange(`${actionLabels[action]}. ${describeCount()}.`);
+    const next = action === "remove" ? neighbour?.querySelector(FIELDS) : focus;
+    (next instanceof HTMLButtonElement && next.disabled ? row.querySelector(FIELDS) : next)?.focus();
+  };
+
+  editor.addEventListener("click", (event) => {
+    const button = /** @type {HTMLElement} */ (event.target).closest("button[name=do]");
+    if (!button) return;
+    const row = button.closest("[data-row]");
+    if (row && list.children.length + (button.dataset.act === "remove" ? -1 : 0) > 0) {
+      event.preventDefault();
+      runAction(button.dataset.act, row, button);
+    } else if (row && !editor.dataset.word) { // the last att-sats is emptied, as the server would do it
+      event.preventDefault();
+      row.replaceWith(cloneEmptyRow(row));
+      list.querySelectorAll("textarea").forEach(grow);
+      announceChange("Borttagen. Ingen att-sats.");
+      list.querySelector(FIELDS).focus();
+    } else if ("add" in button.dataset && list.lastElementChild) {
+      event.preventDefault(); // with no row to copy, the server creates the first
+      const added = cloneEmptyRow(list.lastElementChild);
+      list.append(added);
+      added.querySelectorAll("textarea").forEach(grow);
+      announceChange(`Ny ${singular}. ${describeCount()}.`);
+      added.querySelector(FIELDS).focus();
+    }
+  });
+
+  editor.addEventListener("keydown", (event) => {
+    const isPlainEnter = event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
+    if (isPlainEnter && !editor.dataset.word && editor.closest(".entry") && event.target.matches("textarea")) {
+      event.preventDefault();
+      const next = event.target.closest("[data-row]").nextElementSibling;
+      if (next) next.querySelector(FIELDS).focus();
+      else if (event.target.value.trim()) editor.querySelector("[data-add]").click();
+      return;
+    }
+    const action = { ArrowUp: "up", ArrowDown: "down" }[event.key];
+    const row = /** @type {HTMLElement} */ (event.target).closest("[data-row]");
+    if (!event.altKey || !action || !row) return;
+    event.preventDefault();
+    runAction(action, row, event.target);
+  });
+}

@@ -1,0 +1,55 @@
+/**
+ * The §§ of meeting mode. Each is a sheet: an element with a form, built from the server's HTML. One sheet
+ * is shown at a time.
+ */
+
+/**
+ * Returns a §'s autosave form. A § that is frozen on its own has only a form for moving on.
+ * @param {HTMLElement} sheet
+ */
+export const formOf = (sheet) => autosaveFormOf(sheet) ?? sheet.querySelector("form");
+
+/** @param {HTMLElement} sheet */
+const autosaveFormOf = (sheet) => sheet.querySelector("form[data-autosave]");
+
+/** @param {HTMLElement} sheet */
+const versionOf = (sheet) => parseInt(formOf(sheet).elements.version.value, 10);
+
+/**
+ * @param {string} html
+ * @returns {HTMLElement}
+ */
+export function parseSheet(html) {
+  const template = document.createElement("template");
+  template.innerHTML = html;
+  return document.importNode(template.content, true).querySelector("[data-room-sheet]");
+}
+
+/**
+ * Replaces a § with the server's version if someone else has changed it. Otherwise updates only the parts
+ * beside the text, so that typing is not disturbed.
+ * @param {HTMLElement} old
+ * @param {HTMLElement} fresh
+ * @returns {HTMLElement} the sheet to use from now on
+ */
+export function refreshSheet(old, fresh) {
+  const hasFrozenChanged = !autosaveFormOf(fresh) !== !autosaveFormOf(old);
+  if ((hasFrozenChanged || versionOf(fresh) > versionOf(old)) && !formOf(old).hasAttribute("data-unsaved")) {
+    old.replaceWith(fresh);
+    return fresh;
+  }
+  for (const part of old.querySelectorAll("[data-room-beside]")) {
+    const freshPart = fresh.querySelector(`[data-room-beside="${part.dataset.roomBeside}"]`);
+    if (freshPart && !part.contains(document.activeElement)) part.replaceWith(freshPart);
+  }
+  return old;
+}
+
+/**
+ * Removes the "from the proposal" marks, once the user has read the decision and moves on.
+ * @param {HTMLElement} sheet
+ */
+export function markAsRead(sheet) {
+  sheet.querySelectorAll(".clause-untouched").forEach((row) => row.classList.remove("clause-untouched"));
+  sheet.querySelectorAll("[data-untouched]").forEach((note) => note.remove());
+}

@@ -1,0 +1,94 @@
+/**
+ * The papers page: changes the text size without a reload, marks the current item in the contents list,
+ * and prints with the reader's own notes.
+ */
+import { saveBookmark } from "./bookmark.js";
+
+const COOKIE = "klubba-text";
+const YEAR_SECONDS = 365 * 24 * 3600;
+
+/**
+ * Shows a text size and marks its button.
+ * @param {HTMLElement} reading
+ * @param {string} size
+ */
+function applyTextSize(reading, size) {
+  const buttons = reading.querySelectorAll("[data-sizes] button");
+  if (![...buttons].some((button) => button.value === size)) return;
+  for (const button of buttons) {
+    reading.classList.toggle(`reading-${button.value}`, button.value === size);
+    button.setAttribute("aria-pressed", String(button.value === size));
+  }
+}
+
+/** @param {HTMLElement} reading */
+function startTextSizes(reading) {
+  // A cached page may be older than the chosen size.
+  const cookie = document.cookie.split("; ").find((part) => part.startsWith(`${COOKIE}=`));
+  if (cookie) applyTextSize(reading, cookie.slice(COOKIE.length + 1));
+  reading.querySelector("[data-sizes]")?.addEventListener("submit", (event) => {
+    const size = /** @type {SubmitEvent} */ (event).submitter?.getAttribute("value") ?? "";
+    event.preventDefault();
+    const secure = location.protocol === "https:" ? "; secure" : "";
+    document.cookie = `${COOKIE}=${size}; path=/; max-age=${YEAR_SECONDS}; samesite=lax${secure}`;
+    applyTextSize(reading, size);
+  });
+}
+
+/**
+ * Marks the item that is being read, in the contents list too, and bookmarks it.
+ * @param {HTMLElement} reading
+ */
+function trackCurrentItem(reading) {
+  const list = document.querySelector("[data-contents]");
+  if (!list) return;
+  const links = new Map([...list.querySelectorAll("a")].map((link) => [link.hash.slice(1), link]));
+  list.addEventListener("click", (event) => {
+    if (event.target instanceof Element && event.target.closest("a") && list.matches(":popover-open")) list.hidePopover();
+  });
+  const markLink = (/** @type {string} */ id) => {
+    for (const [linkId, link] of links) {
+      if (linkId === id) link.setAttribute("aria-current", "location");
+      else link.removeAttribute("aria-current");
+    }
+    const column = list.closest(".editor-list");
+    const current = links.get(id);
+    if (!column || !current || column.scrollHeight <= column.clientHeight) return;
+    column.scrollTop = current.offsetTop - column.clientHeight / 3;
+  };
+  const items = [...reading.querySelectorAll("[data-item]")];
+  if (items.length === 0) return;
+  const top = (/** @type {Element} */ item) => item.getBoundingClientRect().top;
+  let current;
+  const updateCurrentItem = () => {
+    const atEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
+    const above = items.filter((item) => top(item) < (atEnd ? innerHeight : innerHeight / 3));
+    // A link's target stays current while its heading is visible, however short the item is.
+    const item = above.find((candidate) => candidate.matches(":target") && top(candidate) >= 0) ?? above.at(-1) ?? items[0];
+    if (item === current) return;
+    current?.removeAttribute("data-current");
+    current = item;
+    item.setAttribute("data-current", "");
+    markLink(item.id);
+    if (item !== items[0]) saveBookmark(item.id);
+  };
+  addEventListener("scroll", updateCurrentItem, { passive: true });
+  addEventListener("hashchange", updateCurrentItem);
+  updateCurrentItem();
+}
+
+/** @param {HTMLElement} reading */
+function startPrinting(reading) {
+  reading.querySelector("[data-print]")?.addEventListener("click", () => print());
+  for (const copy of reading.querySelectorAll("[data-paper-of]")) {
+    const field = document.getElementById(copy.dataset.paperOf);
+    field?.addEventListener("input", () => { copy.textContent = field.value; });
+  }
+}
+
+/** @param {HTMLElement} reading */
+export function start(reading) {
+  startTextSizes(reading);
+  trackCurrentItem(reading);
+  startPrinting(reading);
+}

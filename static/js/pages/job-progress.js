@@ -1,0 +1,31 @@
+/**
+ * Shows the progress of a long job by polling the page and copying its status. Without JavaScript, a link
+ * reloads the page.
+ */
+const POLL_MS = 2000; // between polls
+
+/**
+ * @param {HTMLElement} container with data-follow, the URL of its page; it contains the
+ *   live region that reports the progress
+ */
+export const start = (container) => {
+  const status = container.querySelector("[aria-live]");
+  const poll = async () => {
+    try {
+      const response = await fetch(container.dataset.follow ?? "", { credentials: "same-origin" });
+      const page = new DOMParser().parseFromString(await response.text(), "text/html");
+      const freshStatus = page.querySelector("[data-follow] [aria-live]");
+      if (response.ok && freshStatus === null) {
+        window.location.reload();
+        return;
+      }
+      if (freshStatus !== null && status !== null && freshStatus.textContent !== status.textContent) {
+        status.replaceChildren(...Array.from(freshStatus.children, (child) => document.importNode(child, true)));
+      }
+    } catch {
+      // A network error may be temporary, so keep polling.
+    }
+    window.setTimeout(poll, POLL_MS);
+  };
+  window.setTimeout(poll, POLL_MS);
+};
