@@ -36,7 +36,7 @@ _MARK_PAGE = """() => {
   window.turning = true
   document.addEventListener('klubba:swapped', () => { window.turning = false })
 }"""
-_HAS_TURNED = "() => !window.turning && !document.querySelector('[data-rows-page][aria-busy]')"
+_HAS_TURNED = "() => !window.turning && !document.querySelector('[data-swap-page][aria-busy]')"
 _UNFOLD = "document.querySelector('.entry-open .entry-more')?.setAttribute('open', '')"
 _ROW_PAGES = re.compile(r"/(dagordning|protokoll/skriv|narvaro/jav)\b")
 

@@ -19,7 +19,7 @@ def expect_agenda_update(visitor: Visitor) -> Iterator[None]:
         return
     visitor.page.locator(".page-actions").evaluate("old => { old.dataset.old = '' }")
     yield
-    expect(visitor.page.locator("[data-old], [data-rows-page][aria-busy]")).to_have_count(0)
+    expect(visitor.page.locator("[data-old], [data-swap-page][aria-busy]")).to_have_count(0)
     visitor.look(visitor.page)
 
 

@@ -110,7 +110,7 @@ def fill_budget(visitor: Visitor, budget: Answers) -> None:
         page.get_by_label(f"År, rad {number}", exact=True).fill(year)
         page.get_by_label(f"Sökt belopp i kronor, rad {number}", exact=True).fill(str(ore // 100))
     if visitor.scripted:
-        expect(page.locator("[data-agreement-text]")).to_contain_text("stämmer överens")
+        expect(page.locator("[data-balance-text]")).to_contain_text("stämmer överens")
 
 
 def _fill_costs(visitor: Visitor, budget: Answers) -> None:

@@ -185,7 +185,7 @@ def import_people(director, counter, board, group=()):
     counter.choose_file(director.field("Filer"), "Personer.docx", build_people_docx(board, group))
     director.press("Förhandsgranska")
     if group:
-        director.page.locator(".understood").get_by_label("Uppdrag").locator("visible=true").first.select_option(
+        director.page.locator(".import-row").get_by_label("Uppdrag").locator("visible=true").first.select_option(
             label="Gruppmedlem"
         )
         with director.turning():
@@ -327,7 +327,7 @@ def write_minutes(director):
     director.fill("Bakgrund", "Förbundschefen berättar om årets konferens.")
     director.press("Klar, gå till")
     director.press(re.compile("^Klar$"))
-    while (buttons := director.page.locator(".entry-asks button[name=do]")).count():
+    while (buttons := director.page.locator(".entry-questions button[name=do]")).count():
         with director.turning():
             buttons.first.click()
     director.expect_text("13 av 13 paragrafer klara")

@@ -53,7 +53,7 @@ def test_incomplete_date_is_rejected_and_kept_in_the_field(helena):
 
 
 def test_the_calendar_of_the_browser_fills_the_field(helena):
-    group = helena.page.locator("[data-day]").first
+    group = helena.page.locator("[data-date-picker]").first
     button = group.get_by_role("button")
     expect(button).to_have_accessible_name("Välj datum i kalendern")
     button.click()

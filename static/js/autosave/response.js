@@ -14,8 +14,8 @@
 export function applySaveResponse(form, saved) {
   for (const [name, value] of Object.entries(saved.hidden ?? {})) form.elements[name].value = value;
   if (form.elements.version && saved.version !== undefined) form.elements.version.value = String(saved.version);
-  for (const element of saved.told ? form.querySelectorAll("[data-told]") : []) {
-    const text = saved.told[element.dataset.told] ?? "";
+  for (const element of saved.told ? form.querySelectorAll("[data-live-text]") : []) {
+    const text = saved.told[element.dataset.liveText] ?? "";
     if (element.textContent !== text) element.textContent = text; // otherwise a screen reader repeats it
   }
   for (const part of saved.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = saved.parts[part.dataset.part];
@@ -38,7 +38,7 @@ export function applySaveResponse(form, saved) {
  */
 export function showFieldErrors(form, errors) {
   for (const oldNote of form.querySelectorAll("[data-not-saved]")) {
-    oldNote.parentElement.classList.remove("field-wrong");
+    oldNote.parentElement.classList.remove("field-invalid");
     oldNote.remove();
   }
   for (const { name, text } of errors) {
@@ -49,7 +49,7 @@ export function showFieldErrors(form, errors) {
     note.textContent = `Inte sparat: ${text}`;
     const anchor = field?.closest(".with-unit, .with-button, .choices") ?? field;
     anchor?.before(note);
-    note.parentElement?.classList.add("field-wrong");
+    note.parentElement?.classList.add("field-invalid");
   }
   return errors.map(({ label, text }) => `${label}: ${text}`).join(" ");
 }

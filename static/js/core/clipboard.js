@@ -8,11 +8,11 @@ const QUOTED_CELL = /(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\n]|$)/g; // how a spread
 /**
  * @param {string} html
  * @param {{keepDeleted?: boolean}} options Word includes deleted text
- * @returns {HTMLElement} its body, with style attributes renamed to data-look, which the CSP does not block
+ * @returns {HTMLElement} its body, with style attributes renamed to data-style, which the CSP does not block
  */
 export function bodyOf(html, { keepDeleted = false } = {}) {
   const unstyledHtml = html.replace(/<style[\s\S]*?<\/style>/gi, "")
-    .replace(/<[^>]+>/g, (tag) => tag.replace(/\sstyle\s*=/gi, " data-look="));
+    .replace(/<[^>]+>/g, (tag) => tag.replace(/\sstyle\s*=/gi, " data-style="));
   const { body } = new DOMParser().parseFromString(unstyledHtml, "text/html");
   body.querySelectorAll(keepDeleted ? IGNORED_TAGS : `${IGNORED_TAGS}, del`).forEach((element) => element.remove());
   return body;

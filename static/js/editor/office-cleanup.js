@@ -28,7 +28,7 @@ export function createStyleReader(html) {
       }
     }
   }
-  return (element) => [...[...element.classList].map((name) => rules.get(name) ?? ""), element.getAttribute("data-look") ?? ""].join(";").toLowerCase();
+  return (element) => [...[...element.classList].map((name) => rules.get(name) ?? ""), element.getAttribute("data-style") ?? ""].join(";").toLowerCase();
 }
 
 /** @param {string[]} parts */

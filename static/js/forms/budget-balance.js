@@ -73,9 +73,9 @@ export function start(balanceNote) {
     setOutputs(findOutputs("financing"), formatKronor(financing));
     const invalidAmount = findAmountInputs(form).map((input) => input.value).find((value) => parseOre(value) === null);
     const text = invalidAmount ? `”${invalidAmount}” är inte med i summorna än.` : describeBalance(total, financing);
-    const textElement = balanceNote.querySelector("[data-agreement-text]");
+    const textElement = balanceNote.querySelector("[data-balance-text]");
     if (textElement.textContent !== text) textElement.textContent = text;
-    balanceNote.dataset.agrees = !invalidAmount && total === financing ? "ja" : "nej";
+    balanceNote.dataset.balanced = !invalidAmount && total === financing ? "ja" : "nej";
   }
 
   form.addEventListener("input", updateSums);

@@ -5,7 +5,7 @@
 
 /** Selectors for kinds of field, each with a pattern for its content. */
 const FIELD_PATTERNS = [
-  ["[data-day] *", /\b(?:19|20)\d\d\b|\d\s?\/\s?\d|^\d{6}$|\d\.? (?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)/i],
+  ["[data-date-picker] *", /\b(?:19|20)\d\d\b|\d\s?\/\s?\d|^\d{6}$|\d\.? (?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)/i],
   ["[inputmode=email]", /@/],
   ["[type=tel]", /^\+?[\d\s()–-]{6,}$/],
   ["[inputmode=numeric]", /^(?:ca |€ ?)?\d[\d\s.,]*\D*$/],

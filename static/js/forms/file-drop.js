@@ -3,29 +3,29 @@
  * before upload. Without JavaScript the user chooses the file and presses the button.
  */
 
-/** @param {HTMLElement} container around the form; data-drop is the limit in bytes, data-too-large the error message */
+/** @param {HTMLElement} container around the form; data-file-drop is the limit in bytes, data-too-large the error message */
 export const start = (container) => {
   const form = container.querySelector("form");
   const input = form.querySelector("input[type=file]");
 
   form.addEventListener("submit", (event) => {
-    const isTooLarge = input.files[0]?.size > Number(container.dataset.drop);
+    const isTooLarge = input.files[0]?.size > Number(container.dataset.fileDrop);
     if (isTooLarge) event.preventDefault();
     const message = isTooLarge ? container.dataset.tooLarge : "Läser filen …";
-    container.querySelector("[data-told]").replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
+    container.querySelector("[data-upload-status]").replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
   });
 
   const hasFiles = (event) => event.dataTransfer.types.includes("Files");
   document.addEventListener("dragover", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    container.toggleAttribute("data-over", true);
+    container.toggleAttribute("data-drag-over", true);
   });
-  document.addEventListener("dragleave", () => container.removeAttribute("data-over"));
+  document.addEventListener("dragleave", () => container.removeAttribute("data-drag-over"));
   document.addEventListener("drop", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    container.removeAttribute("data-over");
+    container.removeAttribute("data-drag-over");
     input.files = event.dataTransfer.files;
     form.requestSubmit();
   });

@@ -1,11 +1,11 @@
 /**
  * Inserts the selected placeholder, such as {{resultat}}, at the caret of a text. The textarea's
- * data-fields is the id of a box with a select and a button.
+ * data-placeholders is the id of a box with a select and a button.
  */
 
 /** @param {HTMLTextAreaElement} textarea */
 export function start(textarea) {
-  const box = document.getElementById(textarea.dataset.fields);
+  const box = document.getElementById(textarea.dataset.placeholders);
   const select = box.querySelector("select");
   const insert = () => {
     const editor = textarea.closest("running-text")?.editor;

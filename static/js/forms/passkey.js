@@ -47,8 +47,8 @@ function serializeCredential(credential) {
 }
 
 /**
- * @param {HTMLElement} group contains a button. data-ask is the URL of the options, data-purpose and
- * data-bound say what they are for, data-field names the hidden field, and data-create means that a
+ * @param {HTMLElement} group contains a button. data-options-url is the URL of the options, data-purpose and
+ * data-bound-to say what they are for, data-field names the hidden field, and data-create means that a
  * passkey is to be created
  */
 export function start(group) {
@@ -64,9 +64,9 @@ export function start(group) {
     const body = new FormData();
     body.set("csrf_token", form.elements.namedItem("csrf_token").value);
     body.set("purpose", group.dataset.purpose ?? "");
-    body.set("bound_to", group.dataset.bound ?? "");
+    body.set("bound_to", group.dataset.boundTo ?? "");
     const headers = { Accept: "application/json" };
-    const optionsResponse = await fetch(group.dataset.ask, { method: "POST", body, headers });
+    const optionsResponse = await fetch(group.dataset.optionsUrl, { method: "POST", body, headers });
     if (!optionsResponse.ok) throw new Error(String(optionsResponse.status));
     const publicKey = decodeOptions(await optionsResponse.json());
     return "create" in group.dataset
@@ -80,7 +80,7 @@ export function start(group) {
       field.value = serializeCredential(await requestCredential());
       form.requestSubmit();
     } catch {
-      status.textContent = group.dataset.failed ?? "";
+      status.textContent = group.dataset.failureText ?? "";
       button.disabled = false;
     }
   });

@@ -1,6 +1,6 @@
 /**
  * Adds, removes and moves the rows of a form (att-satser, goals, costs) without a round trip. Alt+Up and
- * Alt+Down move the focused row. Names and ids stay numbered from 0, as the server expects. data-word is
+ * Alt+Down move the focused row. Names and ids stay numbered from 0, as the server expects. data-plural is
  * the plural noun for the rows in screen reader announcements.
  */
 import { start as grow } from "./auto-grow.js";
@@ -43,9 +43,9 @@ function renumber(list, name) {
  */
 function cloneEmptyRow(row) {
   const copy = /** @type {HTMLElement} */ (row.cloneNode(true));
-  copy.classList.remove("field-wrong", "clause-untouched");
+  copy.classList.remove("field-invalid", "clause-untouched");
   copy.querySelectorAll(".field-error, .from-proposal").forEach((note) => note.remove());
-  copy.querySelectorAll(".field-wrong").forEach((field) => field.classList.remove("field-wrong"));
+  copy.querySelectorAll(".field-invalid").forEach((field) => field.classList.remove("field-invalid"));
   copy.querySelectorAll("output").forEach((sum) => { sum.value = ""; });
   for (const input of copy.querySelectorAll("textarea, input, select")) {
     input.removeAttribute("aria-invalid");
@@ -63,7 +63,7 @@ export function start(editor) {
   const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
   const name = editor.dataset.clauses;
   const announcer = editor.querySelector("[data-announce]");
-  const [singular, plural] = editor.dataset.word ? ["rad", editor.dataset.word] : ["att-sats", "att-satser"];
+  const [singular, plural] = editor.dataset.plural ? ["rad", editor.dataset.plural] : ["att-sats", "att-satser"];
   const describeCount = () => `${list.children.length} ${list.children.length === 1 ? singular : plural}`;
 
   const announceChange = (/** @type {string} */ message) => {
@@ -93,7 +93,7 @@ export function start(editor) {
     if (row && list.children.length + (button.dataset.act === "remove" ? -1 : 0) > 0) {
       event.preventDefault();
       runAction(button.dataset.act, row, button);
-    } else if (row && !editor.dataset.word) { // the last att-sats is emptied, as the server would do it
+    } else if (row && !editor.dataset.plural) { // the last att-sats is emptied, as the server would do it
       event.preventDefault();
       row.replaceWith(cloneEmptyRow(row));
       list.querySelectorAll("textarea").forEach(grow);
@@ -111,7 +111,7 @@ export function start(editor) {
 
   editor.addEventListener("keydown", (event) => {
     const isPlainEnter = event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
-    if (isPlainEnter && !editor.dataset.word && editor.closest(".entry") && event.target.matches("textarea")) {
+    if (isPlainEnter && !editor.dataset.plural && editor.closest(".entry") && event.target.matches("textarea")) {
       event.preventDefault();
       const next = event.target.closest("[data-row]").nextElementSibling;
       if (next) next.querySelector(FIELDS).focus();

@@ -17,7 +17,7 @@ export function start(page) {
   /** @param {Event} event @param {Element} source the form being submitted, or the header of the row being opened */
   function warn(event, source) {
     const unsavedFields = [...editedFields].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
-      && !field.closest("[data-keep]"));
+      && !field.closest("[data-persistent]"));
     if (!unsavedFields.length) return;
     event.preventDefault();
     event.stopPropagation();

@@ -26,8 +26,8 @@ export function start(wall) {
   fitToScreen(wall);
   addEventListener("resize", () => fitToScreen(wall));
   const notice = /** @type {HTMLElement} */ (document.querySelector("[data-wall-notice]"));
-  let etag = wall.dataset.tag ?? "";
-  let updatedAt = wall.dataset.seen ?? "";
+  let etag = wall.dataset.etag ?? "";
+  let updatedAt = wall.dataset.updatedAt ?? "";
 
   let isOffline = false;
 

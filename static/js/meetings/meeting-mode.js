@@ -78,7 +78,7 @@ export function start(room) {
       body.set("csrf_token", room.querySelector("[name=csrf_token]").value);
       body.set("paragraph", id);
       const headers = { Accept: "application/json" };
-      const response = await fetch(room.dataset.go, { method: "POST", body, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const response = await fetch(room.dataset.positionUrl, { method: "POST", body, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
       if (!response.ok) throw new Error(String(response.status));
       const update = await response.json();
       if (unreportedId === id) {
@@ -95,7 +95,7 @@ export function start(room) {
 
   async function fetchAll() {
     try {
-      const response = await fetch(room.dataset.sheets, { headers: { Accept: "application/json" } });
+      const response = await fetch(room.dataset.sheetsUrl, { headers: { Accept: "application/json" } });
       const { sheets: htmlById } = await response.json();
       delete htmlById[currentSheet().dataset.roomSheet];
       applyUpdate({ sheets: htmlById });

@@ -4,12 +4,12 @@
  * swaps in the page that comes back.
  *
  * - It handles links to the same path, links within `[data-swap]`, and every POST form;
- *   `data-leaves` opts out. A field with `data-submits` sends its form when it changes, with its
+ *   `data-no-swap` opts out. A field with `data-submit-on-change` sends its form when it changes, with its
  *   own value as `changed`.
  * - The children of a `[data-region]` are replaced. A child whose id comes back stays in place if it
- *   is a region itself, has `data-keep` (its form is emptied when sent), or is being edited.
- *   Within one that stays, only the parts with an id and `data-renewed` are replaced.
- * - Focus goes to the row that `data-then` on the button or form names, or the link's anchor ("oppen" is
+ *   is a region itself, has `data-persistent` (its form is emptied when sent), or is being edited.
+ *   Within one that stays, only the parts with an id and `data-always-replace` are replaced.
+ * - Focus goes to the row that `data-focus-row` on the button or form names, or the link's anchor ("oppen" is
  *   the open row): to its `[data-focus]` if it has one. Otherwise it stays where it was.
  * - After leaving a text field by keyboard, typing continues in the open row's running text.
  */
@@ -40,7 +40,7 @@ function merge(region, fresh, shouldStay) {
     const old = [...region.children].find(({ id }) => id && id === child.id);
     if (old?.matches("[data-region]")) added.push(...merge(old, child, shouldStay));
     else if (!old || !shouldStay(old)) return added[added.push(document.importNode(child, true)) - 1];
-    else for (const part of child.querySelectorAll("[data-renewed]")) old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
+    else for (const part of child.querySelectorAll("[data-always-replace]")) old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
     return old;
   });
   for (const child of [...region.children]) if (!children.includes(child)) child.remove();
@@ -83,7 +83,7 @@ function findWritingField(page, isNeeded) {
 
 /** @param {Element} source a link or form that is used while the caret may be in its row */
 function catchTypingAt(source) {
-  const row = source.closest("[data-keep]") ? null : source.closest(".entry");
+  const row = source.closest("[data-persistent]") ? null : source.closest(".entry");
   return isTextField(document.activeElement) && row?.contains(document.activeElement) ? catchTyping(row) : null;
 }
 
@@ -105,7 +105,7 @@ export function start(page) {
   async function swap(fresh, source, rowId) {
     const formerIds = idsAround(document.activeElement);
     const openDetailsIds = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
-    const added = merge(page, fresh, (old) => old.matches("[data-keep]") || (!old.contains(source) && isBeingEdited(old)));
+    const added = merge(page, fresh, (old) => old.matches("[data-persistent]") || (!old.contains(source) && isBeingEdited(old)));
     for (const id of openDetailsIds) document.getElementById(id)?.setAttribute("open", "");
     await Promise.all(added.map(startModules));
     for (const element of added) element.dispatchEvent(new CustomEvent("klubba:swapped", { bubbles: true }));
@@ -124,7 +124,7 @@ export function start(page) {
     const hasOwnUrl = !body || response.redirected;
     const html = await afterMouseRelease(response.text());
     const main = new DOMParser().parseFromString(html, "text/html").querySelector("main");
-    const fresh = main?.querySelector(`[data-rows-page="${page.dataset.rowsPage}"]`);
+    const fresh = main?.querySelector(`[data-swap-page="${page.dataset.swapPage}"]`);
     if (!fresh && (hasOwnUrl || !main)) {
       // Messages are shown once, so the page that came with them is shown and not fetched again.
       if (!body || !main?.querySelector(".notice")) return location.assign(response.url);
@@ -153,7 +153,7 @@ export function start(page) {
       typing.release(hasErrors ? null : sameField ?? findWritingField(page, typing.hasText()));
     }, () => {
       setSaveStatus(page, NO_CONTACT, "offline");
-      if (source.closest("[data-keep]")) refill(source, body);
+      if (source.closest("[data-persistent]")) refill(source, body);
       else if (body?.has("changed")) source.reset();
       typing?.release(origin);
     }).finally(() => {
@@ -164,10 +164,10 @@ export function start(page) {
   }
 
   page.addEventListener("click", (event) => {
-    const link = event.target.closest("a[href]:not([data-leaves], [href^='#'])");
+    const link = event.target.closest("a[href]:not([data-no-swap], [href^='#'])");
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
     if (!link || !isPlain || link.origin !== location.origin) return;
-    if (link.pathname !== page.dataset.rowsPage && !link.closest("[data-swap]")) return;
+    if (link.pathname !== page.dataset.swapPage && !link.closest("[data-swap]")) return;
     event.preventDefault();
     enqueue(link, link.href, null, link.hash.slice(1) || OPEN_ROW);
   });
@@ -181,13 +181,13 @@ export function start(page) {
         earlyTyping = null;
       });
     }
-    if (event.defaultPrevented || form.method !== "post" || "leaves" in form.dataset || submitter?.matches("[data-leaves]")) return;
+    if (event.defaultPrevented || form.method !== "post" || "noSwap" in form.dataset || submitter?.matches("[data-no-swap]")) return;
     event.preventDefault();
     const url = submitter?.getAttribute("formaction") || form.getAttribute("action") || location.href;
-    const isKept = form.closest("[data-keep]") !== null;
+    const isKept = form.closest("[data-persistent]") !== null;
     if (!isKept && form.hasAttribute("data-sending")) return; // a double click is one press
     form.toggleAttribute("data-sending", true);
-    enqueue(form, url, new FormData(form, submitter), submitter?.dataset.then ?? form.dataset.then ?? "")
+    enqueue(form, url, new FormData(form, submitter), submitter?.dataset.focusRow ?? form.dataset.focusRow ?? "")
       .finally(() => form.removeAttribute("data-sending"));
     if (isKept) form.reset();
   });
@@ -203,7 +203,7 @@ export function start(page) {
     if (page.isConnected) location.assign(link.href);
   });
   page.addEventListener("change", ({ target }) => {
-    if (!target.matches("[data-submits]")) return;
+    if (!target.matches("[data-submit-on-change]")) return;
     const body = new FormData(target.form);
     body.set("changed", target.value);
     enqueue(target.form, target.form.getAttribute("action"), body, "");

@@ -27,5 +27,5 @@ export function updateTimer(sheet) {
   const minutes = Math.floor(seconds / 60);
   const text = minutes < 1 ? "Pågått mindre än en minut" : `Pågått ${minutes} min`;
   if (timer.textContent !== text) timer.textContent = text;
-  timer.toggleAttribute("data-over", minutes >= Number(timer.dataset.planned || Infinity));
+  timer.toggleAttribute("data-overtime", minutes >= Number(timer.dataset.planned || Infinity));
 }

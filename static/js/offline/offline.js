@@ -54,7 +54,7 @@ export async function start(status) {
   });
   navigator.serviceWorker.startMessages();
   try {
-    const { worker, scope, wayIn: fallbackWorker, home } = status.dataset;
+    const { worker, scope, fallbackWorker, home } = status.dataset;
     requestPersistence().then((isPersistent) => { isRetained ||= isPersistent; updateStatus(); }); // some browsers ask the reader first
     const registration = await navigator.serviceWorker.register(worker ?? "", { scope });
     // If the meeting's last day has changed, wait for the new worker: the old one would cache under the old day.

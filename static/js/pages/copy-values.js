@@ -14,7 +14,7 @@ async function copy(button, status) {
     status.textContent = `${button.dataset.copy} är kopierat.`;
   } catch {
     // The clipboard needs HTTPS and permission. Without them, select the raw value instead.
-    const value = button.closest("li").querySelector(".carry-value");
+    const value = button.closest("li").querySelector(".copy-value");
     value.textContent = button.dataset.copy;
     getSelection().selectAllChildren(value);
     label.textContent = "Ctrl+C";
@@ -38,12 +38,12 @@ async function saveTick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElem
   const hadFocus = row.contains(document.activeElement);
   row.replaceWith(freshRow);
   if (hadFocus) freshRow.querySelector("[aria-pressed]").focus();
-  page.querySelector("[data-carried]").textContent = freshPage.querySelector("[data-carried]").textContent;
+  page.querySelector("[data-copied-count]").textContent = freshPage.querySelector("[data-copied-count]").textContent;
 }
 
 /** @param {HTMLElement} page */
 export function start(page) {
-  const status = Object.assign(document.createElement("p"), { className: "unseen", role: "status" });
+  const status = Object.assign(document.createElement("p"), { className: "visually-hidden", role: "status" });
   page.append(status);
   page.addEventListener("click", (event) => {
     const button = /** @type {Element} */ (event.target).closest("[data-copy]");

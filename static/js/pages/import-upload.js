@@ -17,10 +17,10 @@ const listFiles = async (entry) => {
   }
 };
 
-/** @param {HTMLElement} container with data-bring, around the form */
+/** @param {HTMLElement} container with data-import-upload, around the form */
 export const start = (container) => {
   const form = container.querySelector("form");
-  const status = container.querySelector("[data-told]");
+  const status = container.querySelector("[data-upload-status]");
   let uploadUrl = form.action; // becomes the import draft's URL once one exists
   let busy = false;
   let pendingFiles = null; // dropped files, until their kind is chosen
@@ -87,13 +87,13 @@ export const start = (container) => {
   document.addEventListener("dragover", (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    container.toggleAttribute("data-over", true);
+    container.toggleAttribute("data-drag-over", true);
   });
-  document.addEventListener("dragleave", () => container.removeAttribute("data-over"));
+  document.addEventListener("dragleave", () => container.removeAttribute("data-drag-over"));
   document.addEventListener("drop", async (event) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
-    container.removeAttribute("data-over");
+    container.removeAttribute("data-drag-over");
     const items = [...event.dataTransfer.items].filter((item) => item.kind === "file");
     const fileLists = items.map((item) => {
       const entry = item.webkitGetAsEntry();

@@ -5,16 +5,16 @@
 const POLL_MS = 2000; // between polls
 
 /**
- * @param {HTMLElement} container with data-follow, the URL of its page; it contains the
+ * @param {HTMLElement} container with data-job-progress, the URL of its page; it contains the
  *   live region that reports the progress
  */
 export const start = (container) => {
   const status = container.querySelector("[aria-live]");
   const poll = async () => {
     try {
-      const response = await fetch(container.dataset.follow ?? "", { credentials: "same-origin" });
+      const response = await fetch(container.dataset.jobProgress ?? "", { credentials: "same-origin" });
       const page = new DOMParser().parseFromString(await response.text(), "text/html");
-      const freshStatus = page.querySelector("[data-follow] [aria-live]");
+      const freshStatus = page.querySelector("[data-job-progress] [aria-live]");
       if (response.ok && freshStatus === null) {
         window.location.reload();
         return;

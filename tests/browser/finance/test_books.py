@@ -31,7 +31,7 @@ def test_a_dropped_file_is_placed_and_used(live_server, open_page, enter, axe):
     page.goto(f"{address}/bokforing", wait_until="networkidle")
 
     drop_file(page, b"", extra_size=26 * 1024**2)
-    expect(page.locator("[data-told]")).to_contain_text("större än 25 MB")
+    expect(page.locator("[data-upload-status]")).to_contain_text("större än 25 MB")
     drop_file(page, sie())
     page.get_by_role("button", name="Ja, gå vidare").click()
     page.get_by_label("Rad för 4010").select_option(label="Strukturövergripande insatser")

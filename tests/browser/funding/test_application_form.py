@@ -119,7 +119,7 @@ def test_a_new_row_has_nothing_chosen(writing: Any) -> None:
 
 def test_the_budget_is_counted_while_it_is_written(writing: Any, app: Any, axe: Any) -> None:
     page = writing("Fatima", f"{FULL}/del/budget")
-    agreement = page.locator("[data-agreement-text]")
+    agreement = page.locator("[data-balance-text]")
     expect(agreement).to_have_text("Kostnader och finansiering stämmer överens.")
 
     page.locator("#costs-0-amounts-0").fill("495 616,50")
@@ -221,10 +221,10 @@ def test_a_whole_sheet_leaves_its_headings_parts_and_sums_behind(writing: Any) -
 def test_unparsable_amount_is_never_reported_as_balanced(writing: Any) -> None:
     page = writing("Fatima", f"{FULL}/del/budget")
     page.locator("#costs-0-amounts-0").fill("1,5 mkr")
-    expect(page.locator("[data-agreement-text]")).to_contain_text("Kostnaderna är 15 248 218 kr")
+    expect(page.locator("[data-balance-text]")).to_contain_text("Kostnaderna är 15 248 218 kr")
     page.locator("#costs-0-amounts-0").fill("ca 1,5 miljoner")
-    expect(page.locator("[data-agreement-text]")).to_have_text("”ca 1,5 miljoner” är inte med i summorna än.")
-    expect(page.locator("[data-agreement]")).to_have_attribute("data-agrees", "nej")
+    expect(page.locator("[data-balance-text]")).to_have_text("”ca 1,5 miljoner” är inte med i summorna än.")
+    expect(page.locator("[data-budget-balance]")).to_have_attribute("data-balanced", "nej")
 
 
 def test_two_people_in_one_part_lose_nothing(writing: Any, app: Any, axe: Any) -> None:
@@ -258,7 +258,7 @@ def test_a_budget_is_written_without_script(writing: Any, app: Any) -> None:
     page.locator("#costs-0-amounts-1").fill("2 000")
     page.get_by_role("button", name="Spara och räkna om").click()
     expect(page.locator("[data-sum=costs]")).to_have_text("3\u00a0000\u00a0kr")
-    expect(page.locator("[data-agreement-text]")).to_contain_text("3\u00a0000\u00a0kr mindre")
+    expect(page.locator("[data-balance-text]")).to_contain_text("3\u00a0000\u00a0kr mindre")
     assert get_stored_answers(app, 2, "budget")["periods"] == ["2027", "2028"]
 
 

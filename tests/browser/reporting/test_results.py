@@ -62,5 +62,5 @@ def test_a_value_is_copied_ticked_and_moved(
     with page.expect_response("**/ordning"):
         page.get_by_role("button", name="Flytta ned Tilldelade medel och eget kapital").click()
     page.goto("/aret/2017/export/finsam")
-    expect(page.locator("[data-carry] h2").first).to_have_text("Administrativa kostnader")
+    expect(page.locator("[data-copy-values] h2").first).to_have_text("Administrativa kostnader")
     expect(page.get_by_role("button", pressed=True)).to_contain_text("Startdatum")

@@ -109,7 +109,7 @@ def _announce_position(meeting: Meeting, item_id: int) -> None:
     """Flash the item's new number in the agenda."""
     for row in item_queries.load_agenda(db.session(), meeting.id):
         if row.id == item_id:
-            flash(f"”{row.heading}” är nu ärende {row.label}.", "unseen")
+            flash(f"”{row.heading}” är nu ärende {row.label}.", "visually-hidden")
 
 
 def _apply_drag_to_stored_order(meeting: Meeting, page_order: list[int], moved_id: int) -> list[int]:
@@ -238,7 +238,7 @@ def item_annexes(day: date, item_id: int) -> ViewResponse:
 def _announce_annexes(form: forms.AnnexForm) -> None:
     """Flash that the uploaded annexes have been added."""
     is_single = len(form.file.data) == 1
-    flash("Bilagan är tillagd." if is_single else "Bilagorna är tillagda.", "unseen")
+    flash("Bilagan är tillagd." if is_single else "Bilagorna är tillagda.", "visually-hidden")
 
 
 def _save_uploaded_annexes(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:

@@ -32,7 +32,7 @@ def add_headings(day: date) -> web.ViewResponse:
     if added is None:
         return sheet.render_sheet(meeting, new_form=form)
     if added.items:
-        flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "unseen")
+        flash(f"{pluralize(len(added.items), 'Ett ärende', 'ärenden')} har lagts till.", "visually-hidden")
     if added.skipped:
         names = join_words(f"”{heading}”" for heading in added.skipped[:_MAX_NAMED])
         more = " med flera" if len(added.skipped) > _MAX_NAMED else ""

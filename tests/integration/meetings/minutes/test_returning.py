@@ -14,7 +14,7 @@ PARAGRAPH_URL = f"{DAY}/protokoll/skriv/1"
 
 def list_action_urls(page: Page) -> list[str]:
     """Return the URLs of the links under "Anteckna det som händer"."""
-    (acts,) = page.tree.findall(".//ul[@class='room-acts']")
+    (acts,) = page.tree.findall(".//ul[@class='room-actions']")
     return [link.attrib["href"] for link in acts.iter("a")]
 
 

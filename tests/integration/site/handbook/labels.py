@@ -14,8 +14,8 @@ from app.config import ROOT
 
 VALUE = "…"
 _BREAK = "\0"
-# Running text may quote a label that no longer exists, and only screen readers get "unseen".
-_NOT_A_LABEL = re.compile(r'<(em|strong|i)>.*?</\1>|<span class="unseen">.*?</span>', re.DOTALL)
+# Running text may quote a label that no longer exists, and only screen readers get "visually-hidden".
+_NOT_A_LABEL = re.compile(r'<(em|strong|i)>.*?</\1>|<span class="visually-hidden">.*?</span>', re.DOTALL)
 # Skips comments and docstrings, and captures strings. Parsing every module would take seconds.
 _PYTHON_TOKEN = re.compile(r'''#.*|"""[\s\S]*?"""|'(?:\\.|[^'\n])*'|"((?:\\.|[^"\n])*)"''')
 _NOT_INTERFACE = {"devtools", "kinds", "handbook", "notifications", "notifications.py", "cli.py"}

@@ -66,7 +66,7 @@ def test_an_unknown_partial_or_misplaced_label_is_reported(shared_app, label):
 
 def test_comments_and_quotations_in_a_template_are_not_labels():
     source = """{# Gammal knapp #}<p>Välj <em>Gammal meny</em></p>
-        <a href="{{ url }}">Ändra<span class="unseen"> tid</span></a>
+        <a href="{{ url }}">Ändra<span class="visually-hidden"> tid</span></a>
         {{ button("Påminn " ~ name) }}"""
 
     texts = set(map(labels.normalize, labels.extract_from_template(source)))
