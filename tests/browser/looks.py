@@ -20,7 +20,7 @@ _OPTIONS = {
     "runOnly": {"type": "tag", "values": list(_TAGS)},
     "preload": False,  # only for rules about style sheets that are not among the tags
 }
-_PARTS = Path(__file__).with_name("parts.js").read_text(encoding="utf-8").partition("*/")[2].strip()
+_PARTS = Path(__file__).with_name("parts.js").read_text(encoding="utf-8").partition("*/")[2].strip("\n;")
 # Each is asked in one go: between two questions the browser may have gone on to the next page.
 _SHAPE = """() => {
   const kind = e => [e.tagName, ...e.classList, e.getAttribute('role'), e.getAttribute('type'),

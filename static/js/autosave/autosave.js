@@ -4,9 +4,10 @@
  * {"saved_at": "14.02", "version": 7, "wrong": [fields that were not saved]}; 409 means that someone else
  * saved first.
  */
-import { applySaveResponse, showFieldErrors } from "./response.js";
-import { deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
+
 import { afterMouseRelease } from "../core/pointer-release.js";
+import { deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
+import { applySaveResponse, showFieldErrors } from "./response.js";
 import { setSaveStatus } from "./status.js";
 
 const DEBOUNCE_MS = 1500;
@@ -78,7 +79,8 @@ export function start(form) {
     }
     [delay, isUnreachable] = [DEBOUNCE_MS, false];
     const { wrong = [], sentences = [] } = await response.json().catch(() => ({}));
-    if (response.status === 403) return setSaveStatus(form, "Inte sparat. Du har inte längre tillgång till sidan.", "failed");
+    if (response.status === 403)
+      return setSaveStatus(form, "Inte sparat. Du har inte längre tillgång till sidan.", "failed");
     const reason = showFieldErrors(form, wrong) || sentences.join(" ") || "Spara för att se vad som behöver rättas.";
     return setSaveStatus(form, `Inte sparat ännu. ${reason}`, "failed");
   }
@@ -142,8 +144,13 @@ export function start(form) {
     pendingSubmit = { button: event.submitter };
     save();
   });
-  addEventListener("online", () => { delay = DEBOUNCE_MS; save(); });
-  addEventListener("pagehide", () => { if (dirty) saveDraft(form); });
+  addEventListener("online", () => {
+    delay = DEBOUNCE_MS;
+    save();
+  });
+  addEventListener("pagehide", () => {
+    if (dirty) saveDraft(form);
+  });
   if (form.elements.copy && hasEarlyInput(form)) onInput();
   else recoverDrafts(form);
 }

@@ -3,9 +3,10 @@
  * when the page is reopened. Drafts are stored per person, so the next user of the device sees only their
  * own.
  */
+
+import { describeLook } from "../editor/plain-text.js";
 import { restore, TECHNICAL_FIELDS } from "./restore-draft.js";
 import { setSaveStatus } from "./status.js";
-import { describeLook } from "../editor/plain-text.js";
 
 /** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Draft */
 
@@ -26,8 +27,10 @@ const keyOf = (form) => prefixOf(form.elements.copy?.value ?? `${new URL(form.ac
  * newer typing does not overwrite it.
  * @param {HTMLFormElement} form
  */
-const keysOf = (form) => Object.keys(localStorage)
-  .filter((key) => key === keyOf(form) || key.startsWith(`${keyOf(form)}#`)).sort();
+const keysOf = (form) =>
+  Object.keys(localStorage)
+    .filter((key) => key === keyOf(form) || key.startsWith(`${keyOf(form)}#`))
+    .sort();
 
 /** @param {HTMLFormElement} form */
 export const deleteDraft = (form) => localStorage.removeItem(keyOf(form));
@@ -52,11 +55,16 @@ const INVISIBLE_CHARACTERS = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufe
  * differences in whitespace or invisible characters.
  * @param {[string, string][]} fields
  */
-const normalizeFields = (fields) => JSON.stringify(
-  fields.map(([name, value]) => [name, name.endsWith("-tree") ? describeLook(value) : value])
-    .map(([name, value]) => [name, value.normalize("NFC").replace(INVISIBLE_CHARACTERS, "").replace(/\s+/g, " ").trim()])
-    .filter(([, value]) => value !== ""),
-);
+const normalizeFields = (fields) =>
+  JSON.stringify(
+    fields
+      .map(([name, value]) => [name, name.endsWith("-tree") ? describeLook(value) : value])
+      .map(([name, value]) => [
+        name,
+        value.normalize("NFC").replace(INVISIBLE_CHARACTERS, "").replace(/\s+/g, " ").trim(),
+      ])
+      .filter(([, value]) => value !== ""),
+  );
 
 /**
  * Stores a draft of the form, with the version that it is based on.
@@ -67,17 +75,25 @@ export function saveDraft(form) {
   const [version, seen] = [form.elements.version?.value, form.elements.seen?.value];
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
   try {
-    localStorage.setItem(keyOf(form), JSON.stringify({ saved: new Date().toISOString(), version, seen, to: submitUrl, fields: readTextFields(form) }));
-  } catch { /* private mode or full: the server copy is all there is */ }
+    localStorage.setItem(
+      keyOf(form),
+      JSON.stringify({ saved: new Date().toISOString(), version, seen, to: submitUrl, fields: readTextFields(form) }),
+    );
+  } catch {
+    /* private mode or full: the server copy is all there is */
+  }
 }
 
 /**
  * Returns whether the user typed in the form before this script loaded.
  * @param {HTMLFormElement} form
  */
-export const hasEarlyInput = (form) => [...form.elements].some((field) => (field instanceof HTMLTextAreaElement
-  ? field.value !== field.defaultValue
-  : field.type === "text" && field.value !== field.defaultValue));
+export const hasEarlyInput = (form) =>
+  [...form.elements].some((field) =>
+    field instanceof HTMLTextAreaElement
+      ? field.value !== field.defaultValue
+      : field.type === "text" && field.value !== field.defaultValue,
+  );
 
 /** @param {string} [version] a number, optionally followed by marks for the fields */
 const versionNumberOf = (version) => version?.split(" ")[0];
@@ -91,7 +107,8 @@ export function recoverDrafts(form) {
     /** @type {Draft | null} */
     const draft = JSON.parse(localStorage.getItem(key));
     const isSame = normalizeFields(draft.fields) === normalizeFields(readTextFields(form));
-    const isCurrentVersion = form.elements.copy && versionNumberOf(draft.version) === versionNumberOf(form.elements.version?.value);
+    const isCurrentVersion =
+      form.elements.copy && versionNumberOf(draft.version) === versionNumberOf(form.elements.version?.value);
     if (isSame || !isCurrentVersion || key !== keyOf(form)) localStorage.removeItem(key);
     if (isSame) continue;
     const details = form.closest("details");
@@ -114,17 +131,23 @@ function offerDraft(form, draft) {
   localStorage.setItem(key, JSON.stringify({ ...draft, to: undefined }));
   notice.className = "notice notice-warning";
   notice.setAttribute("role", "status");
-  notice.innerHTML = '<div class="notice-text"><p></p><p class="buttons"><button type="button" class="button button-secondary">'
-    + 'Hämta tillbaka texten</button> <button type="button" class="button button-quiet">Ta bort kopian</button></p></div>';
+  notice.innerHTML =
+    '<div class="notice-text"><p></p><p class="buttons"><button type="button" class="button button-secondary">' +
+    'Hämta tillbaka texten</button> <button type="button" class="button button-quiet">Ta bort kopian</button></p></div>';
   notice.querySelector("p").textContent = `Det finns text från ${savedAt} som inte hann sparas.`;
   const [restoreButton, removeButton] = notice.querySelectorAll("button");
   restoreButton.addEventListener("click", () => {
-    for (const name of ["version", "seen"]) if (form.elements[name] && draft[name]) form.elements[name].value = draft[name];
+    for (const name of ["version", "seen"])
+      if (form.elements[name] && draft[name]) form.elements[name].value = draft[name];
     restore(form, draft.fields);
     localStorage.removeItem(key);
     notice.remove();
   });
-  removeButton.addEventListener("click", () => { localStorage.removeItem(key); setSaveStatus(form, "", "saved"); notice.remove(); });
+  removeButton.addEventListener("click", () => {
+    localStorage.removeItem(key);
+    setSaveStatus(form, "", "saved");
+    notice.remove();
+  });
   form.before(notice);
   if (!form.isConnected) setSaveStatus(form, "det finns text på den här enheten som inte är sparad.", "failed");
 }

@@ -18,7 +18,8 @@ export function applySaveResponse(form, saved) {
     const text = saved.told[element.dataset.liveText] ?? "";
     if (element.textContent !== text) element.textContent = text; // otherwise a screen reader repeats it
   }
-  for (const part of saved.parts ? form.querySelectorAll("[data-part]") : []) part.innerHTML = saved.parts[part.dataset.part];
+  for (const part of saved.parts ? form.querySelectorAll("[data-part]") : [])
+    part.innerHTML = saved.parts[part.dataset.part];
   for (const [id, html] of Object.entries(saved.regions ?? {})) {
     const region = document.getElementById(id);
     if (region && !region.contains(document.activeElement)) region.innerHTML = html;
@@ -42,7 +43,9 @@ export function showFieldErrors(form, errors) {
     oldNote.remove();
   }
   for (const { name, text } of errors) {
-    const field = [form.elements[name]].flatMap((control) => (control instanceof RadioNodeList ? [...control] : control))[0];
+    const field = [form.elements[name]].flatMap((control) =>
+      control instanceof RadioNodeList ? [...control] : control,
+    )[0];
     const note = document.createElement("p");
     note.className = "field-error";
     note.dataset.notSaved = "";

@@ -11,7 +11,8 @@ const QUOTED_CELL = /(^|[\t\n])"((?:[^"\t]|"")*)"(?=[\t\n]|$)/g; // how a spread
  * @returns {HTMLElement} its body, with style attributes renamed to data-style, which the CSP does not block
  */
 export function bodyOf(html, { keepDeleted = false } = {}) {
-  const unstyledHtml = html.replace(/<style[\s\S]*?<\/style>/gi, "")
+  const unstyledHtml = html
+    .replace(/<style[\s\S]*?<\/style>/gi, "")
     .replace(/<[^>]+>/g, (tag) => tag.replace(/\sstyle\s*=/gi, " data-style="));
   const { body } = new DOMParser().parseFromString(unstyledHtml, "text/html");
   body.querySelectorAll(keepDeleted ? IGNORED_TAGS : `${IGNORED_TAGS}, del`).forEach((element) => element.remove());
@@ -28,20 +29,25 @@ export function bodyOf(html, { keepDeleted = false } = {}) {
 export function gridOf(table, readCell, empty) {
   const rows = [...table.rows];
   const grid = rows.map(() => /** @type {T[]} */ ([]));
-  grid.forEach((line, rowIndex) => [...rows[rowIndex].cells].forEach((cell) => {
-    const firstFree = line.findIndex((slot) => slot === undefined); // skips cells that span down from a row above
-    const column = firstFree < 0 ? line.length : firstFree;
-    grid.slice(rowIndex, rowIndex + (cell.rowSpan || 1)).forEach((spannedLine) => { for (let n = 0; n < cell.colSpan; n += 1) spannedLine[column + n] = empty; });
-    line[column] = readCell(cell);
-  }));
+  grid.forEach((line, rowIndex) =>
+    [...rows[rowIndex].cells].forEach((cell) => {
+      const firstFree = line.findIndex((slot) => slot === undefined); // skips cells that span down from a row above
+      const column = firstFree < 0 ? line.length : firstFree;
+      grid.slice(rowIndex, rowIndex + (cell.rowSpan || 1)).forEach((spannedLine) => {
+        for (let n = 0; n < cell.colSpan; n += 1) spannedLine[column + n] = empty;
+      });
+      line[column] = readCell(cell);
+    }),
+  );
   return grid.map((line) => Array.from(line, (cell) => cell ?? empty));
 }
 
 /** @param {string} text as a spreadsheet copies it @returns {string} with each cell on one line */
-export const unquoteCells = (text) => text.replace(QUOTED_CELL, (match, before, cell, offset) => {
-  const isCell = cell.includes("\n") && (before === "\t" || text[offset + match.length] === "\t");
-  return isCell ? before + cell.replace(/\s*\n\s*/g, " ").replaceAll('""', '"') : match;
-});
+export const unquoteCells = (text) =>
+  text.replace(QUOTED_CELL, (match, before, cell, offset) => {
+    const isCell = cell.includes("\n") && (before === "\t" || text[offset + match.length] === "\t");
+    return isCell ? before + cell.replace(/\s*\n\s*/g, " ").replaceAll('""', '"') : match;
+  });
 
 /** @param {string} url @returns {boolean} whether a document may link to it */
 export const isPrintableLink = (url) => /^(?:https?:\/\/|mailto:|tel:)\S/i.test(url);

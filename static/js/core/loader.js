@@ -52,9 +52,10 @@ const loadedModules = new Map();
  * @param {ParentNode} root
  */
 export async function startModules(root) {
-  const needed = MODULES
-    .map(([selector, path]) => ({ path, elements: [...(root.matches?.(selector) ? [root] : []), ...root.querySelectorAll(selector)] }))
-    .filter(({ elements }) => elements.length > 0);
+  const needed = MODULES.map(([selector, path]) => ({
+    path,
+    elements: [...(root.matches?.(selector) ? [root] : []), ...root.querySelectorAll(selector)],
+  })).filter(({ elements }) => elements.length > 0);
   const startModule = ({ path, elements }) => elements.map((element) => loadedModules.get(path)?.start(element));
   const unloaded = needed.filter(({ path }) => !loadedModules.has(path));
   const started = needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule);

@@ -9,12 +9,18 @@ let release = () => {};
 /** @type {Promise<void>} */
 let mouseReleased = Promise.resolve();
 
-addEventListener("mousedown", (event) => {
-  release();
-  if (!(/** @type {Element} */ (event.target).closest("button, a, summary"))) return;
-  mouseReleased = new Promise((resolve) => { release = resolve; });
-  setTimeout(release, MAX_HOLD_MS);
-}, true);
+addEventListener(
+  "mousedown",
+  (event) => {
+    release();
+    if (!(/** @type {Element} */ (event.target).closest("button, a, summary"))) return;
+    mouseReleased = new Promise((resolve) => {
+      release = resolve;
+    });
+    setTimeout(release, MAX_HOLD_MS);
+  },
+  true,
+);
 for (const eventName of ["mouseup", "dragend"]) addEventListener(eventName, () => release());
 
 /**

@@ -13,17 +13,23 @@ export const isHeading = (state) => currentBlock(state).type === nodes.heading;
 export const isPoint = (state) => currentBlock(state).type === nodes.point;
 export const isInList = (list) => (state) => currentBlock(state).attrs.list === list;
 export const hasHead = (state) => Boolean(currentTable(state)?.attrs.head);
-export const hasMark = (mark) => ({ doc, selection: { $from, from, to, empty }, storedMarks }) => (
-  empty ? Boolean(mark.isInSet(storedMarks ?? $from.marks())) : doc.rangeHasMark(from, to, mark));
+export const hasMark =
+  (mark) =>
+  ({ doc, selection: { $from, from, to, empty }, storedMarks }) =>
+    empty ? Boolean(mark.isInSet(storedMarks ?? $from.marks())) : doc.rangeHasMark(from, to, mark);
 
 const toParagraph = commands.setBlockType(nodes.paragraph);
 export const toggleBold = commands.toggleMark(marks.bold);
 export const toggleItalic = commands.toggleMark(marks.italic);
-export const toggleHeading = (state, dispatch) => (isHeading(state) ? toParagraph : commands.setBlockType(nodes.heading))(state, dispatch);
+export const toggleHeading = (state, dispatch) =>
+  (isHeading(state) ? toParagraph : commands.setBlockType(nodes.heading))(state, dispatch);
 
 /** Changes each selected block outside tables; `change` returns a list item's attributes, or nothing. */
 const setPoints = (change) => (state, dispatch) => {
-  const { tr, selection: { from, to } } = state;
+  const {
+    tr,
+    selection: { from, to },
+  } = state;
   state.doc.nodesBetween(from, to, (node, position, _, index) => {
     const attrs = node.isTextblock && change(node, tr.doc.maybeChild(index - 1));
     if (attrs) tr.setNodeMarkup(position, nodes.point, attrs);
@@ -33,13 +39,19 @@ const setPoints = (change) => (state, dispatch) => {
   return tr.docChanged;
 };
 
-export const toggleList = (list) => (state, dispatch) => (
-  isInList(list)(state) ? toParagraph : setPoints((node) => ({ list, level: node.attrs.level ?? 0 })))(state, dispatch);
+export const toggleList = (list) => (state, dispatch) =>
+  (isInList(list)(state) ? toParagraph : setPoints((node) => ({ list, level: node.attrs.level ?? 0 })))(
+    state,
+    dispatch,
+  );
 
-export const indent = (step) => setPoints((node, above) => {
-  const level = node.attrs.level + step;
-  return level >= 0 && level <= Math.min((above?.attrs.level ?? -1) + 1, DEEPEST_LEVEL) && { list: node.attrs.list, level };
-});
+export const indent = (step) =>
+  setPoints((node, above) => {
+    const level = node.attrs.level + step;
+    return (
+      level >= 0 && level <= Math.min((above?.attrs.level ?? -1) + 1, DEEPEST_LEVEL) && { list: node.attrs.list, level }
+    );
+  });
 
 export function insertTable(state, dispatch) {
   if (tables.isInTable(state)) return false;
@@ -47,7 +59,7 @@ export function insertTable(state, dispatch) {
   const row = [makeParagraph(""), makeParagraph("")];
   const { $to } = state.selection;
   const isEmptyLine = $to.depth > 0 && !$to.parent.content.size;
-  const position = isEmptyLine ? $to.before(1) : ($to.depth ? $to.after(1) : $to.pos);
+  const position = isEmptyLine ? $to.before(1) : $to.depth ? $to.after(1) : $to.pos;
   const tr = state.tr.insert(position, schema.nodeFromJSON(makeTable([row, row], true)));
   dispatch(tr.setSelection(Selection.near(tr.doc.resolve(position + 1))).scrollIntoView());
   return true;
@@ -72,13 +84,18 @@ function leaveCell(state, dispatch) {
   return true;
 }
 
-const leavePointIf = (applies) => (state, dispatch) => isPoint(state) && state.selection.empty && applies(state)
-  && (indent(-1)(state, dispatch) || toParagraph(state, dispatch));
+const leavePointIf = (applies) => (state, dispatch) =>
+  isPoint(state) &&
+  state.selection.empty &&
+  applies(state) &&
+  (indent(-1)(state, dispatch) || toParagraph(state, dispatch));
 
 const enter = commands.chainCommands(
   leaveCell,
   leavePointIf((state) => !currentBlock(state).content.size),
-  commands.splitBlockAs((node) => (node.type === nodes.point ? { type: nodes.point, attrs: { ...node.attrs, fixed: false } } : null)),
+  commands.splitBlockAs((node) =>
+    node.type === nodes.point ? { type: nodes.point, attrs: { ...node.attrs, fixed: false } } : null,
+  ),
 );
 
 export const KEYS = {

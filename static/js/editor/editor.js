@@ -2,12 +2,13 @@
  * The editor of one field. On every change it writes the plain text to the form's textarea and the tree to
  * the hidden field. It reloads from them when other code changes them, such as a restored draft (ADR 56).
  */
-import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
-import { formatWords, makeParagraph, parseWords } from "./plain-text.js";
+
 import { KEYS } from "./commands.js";
 import { arrange, layout } from "./layout.js";
+import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
 import { pasting } from "./paste.js";
+import { formatWords, makeParagraph, parseWords } from "./plain-text.js";
 import { schema } from "./schema.js";
 import { createToolbar } from "./toolbar.js";
 
@@ -19,15 +20,21 @@ function readDocument(words, tree) {
   let storedBlocks = [];
   try {
     storedBlocks = schema.nodeFromJSON(JSON.parse(tree)).toJSON().content ?? [];
-  } catch { /* fall back to the plain text */ }
-  const blocks = parseWords(words, storedBlocks).map((block) => (block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block));
+  } catch {
+    /* fall back to the plain text */
+  }
+  const blocks = parseWords(words, storedBlocks).map((block) =>
+    block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block,
+  );
   const doc = schema.nodeFromJSON({ type: "doc", content: blocks.length ? blocks : [makeParagraph("")] });
   return arrange(EditorState.create({ doc }).tr).doc;
 }
 
 /** Keys for the page, which the library would otherwise consume. @param {KeyboardEvent} event */
-const isPageKey = (event) => event.key === "Escape" || (event.key === "Enter" && (event.ctrlKey || event.metaKey))
-  || (event.altKey && !event.shiftKey && ["ArrowUp", "ArrowDown"].includes(event.key));
+const isPageKey = (event) =>
+  event.key === "Escape" ||
+  (event.key === "Enter" && (event.ctrlKey || event.metaKey)) ||
+  (event.altKey && !event.shiftKey && ["ArrowUp", "ArrowDown"].includes(event.key));
 
 /**
  * Lets the editor take over the textarea's id, label and description.
@@ -38,8 +45,15 @@ function takeOver(textarea) {
   const [label] = textarea.labels;
   if (label) label.id ||= `${textarea.id}-label`;
   const attributes = {
-    id: textarea.id, class: "writing-text", role: "textbox", "aria-multiline": "true", "data-rows-shown": String(textarea.rows), "aria-labelledby": label?.id,
-    ...Object.fromEntries(["aria-describedby", "aria-invalid", "data-focus"].map((name) => [name, textarea.getAttribute(name)])),
+    id: textarea.id,
+    class: "writing-text",
+    role: "textbox",
+    "aria-multiline": "true",
+    "data-rows-shown": String(textarea.rows),
+    "aria-labelledby": label?.id,
+    ...Object.fromEntries(
+      ["aria-describedby", "aria-invalid", "data-focus"].map((name) => [name, textarea.getAttribute(name)]),
+    ),
   };
   textarea.removeAttribute("id");
   textarea.removeAttribute("data-focus");
@@ -59,7 +73,9 @@ export function createEditor(host) {
     history.history(),
     keymap({ ...KEYS, "Mod-k": editLink }),
     keymap(commands.baseKeymap),
-    pasting(Number(host.dataset.limit) || DEFAULT_LIMIT, (message) => { status.textContent = message; }),
+    pasting(Number(host.dataset.limit) || DEFAULT_LIMIT, (message) => {
+      status.textContent = message;
+    }),
     layout,
     tables.tableEditing(),
   ];
@@ -95,12 +111,16 @@ export function createEditor(host) {
 
   const controller = new AbortController();
   const { signal } = controller;
-  textarea.form?.addEventListener("input", () => {
-    if (readForm() === lastFormValue) return;
-    lastFormValue = readForm();
-    view.updateState(createState());
-    toolbar.update();
-  }, { signal });
+  textarea.form?.addEventListener(
+    "input",
+    () => {
+      if (readForm() === lastFormValue) return;
+      lastFormValue = readForm();
+      view.updateState(createState());
+      toolbar.update();
+    },
+    { signal },
+  );
   label?.addEventListener("click", () => view.focus(), { signal });
   if (hadFocus) view.focus();
 

@@ -20,9 +20,10 @@ function numberListItems(tr) {
     const level = Math.min(node.attrs.level, above.length, DEEPEST_LEVEL);
     const expectedNumber = above[level]?.list === list ? above[level].number + 1 : 1;
     const fixed = list !== "bullet" && node.attrs.fixed && node.attrs.number !== expectedNumber;
-    const attrs = { level, list, fixed, number: fixed ? node.attrs.number : (list === "bullet" ? null : expectedNumber) };
+    const attrs = { level, list, fixed, number: fixed ? node.attrs.number : list === "bullet" ? null : expectedNumber };
     above = [...above.slice(0, level), attrs];
-    for (const [name, value] of Object.entries(attrs)) if (node.attrs[name] !== value) tr.setNodeAttribute(position, name, value);
+    for (const [name, value] of Object.entries(attrs))
+      if (node.attrs[name] !== value) tr.setNodeAttribute(position, name, value);
   });
 }
 
@@ -47,22 +48,29 @@ export function arrange(tr) {
 /** Aligns a column as app/documents/word/prose.py does. */
 function decorateTable(table, start) {
   const columns = [];
-  table.forEach((row, rowOffset, rowIndex) => row.forEach((cell, cellOffset, index) => {
-    const from = start + rowOffset + cellOffset + 2;
-    const isHead = table.attrs.head && rowIndex === 0;
-    (columns[index] ??= []).push({ from, to: from + cell.nodeSize, isHead, text: cell.textContent.trim() });
-  }));
+  table.forEach((row, rowOffset, rowIndex) =>
+    row.forEach((cell, cellOffset, index) => {
+      const from = start + rowOffset + cellOffset + 2;
+      const isHead = table.attrs.head && rowIndex === 0;
+      (columns[index] ??= []).push({ from, to: from + cell.nodeSize, isHead, text: cell.textContent.trim() });
+    }),
+  );
   return columns.flatMap((cells, index) => {
     const texts = cells.filter(({ isHead, text }) => !isHead && !EMPTY_CELLS.has(text)).map(({ text }) => text);
     const hasAmounts = texts.length > 0 && texts.every(isAmount) && !(index === 0 && texts.every(isYear));
-    return cells.filter(({ isHead }) => isHead || hasAmounts).map(({ from, to, isHead }) => (
-      Decoration.node(from, to, { class: hasAmounts ? "num" : null, role: isHead ? "columnheader" : null })));
+    return cells
+      .filter(({ isHead }) => isHead || hasAmounts)
+      .map(({ from, to, isHead }) =>
+        Decoration.node(from, to, { class: hasAmounts ? "num" : null, role: isHead ? "columnheader" : null }),
+      );
   });
 }
 
 function decorate(doc) {
   const decorations = [];
-  doc.forEach((node, position) => { if (node.type === nodes.table) decorations.push(decorateTable(node, position)); });
+  doc.forEach((node, position) => {
+    if (node.type === nodes.table) decorations.push(decorateTable(node, position));
+  });
   return DecorationSet.create(doc, decorations.flat());
 }
 

@@ -2,11 +2,13 @@
  * Removes from clipboard HTML what Word, Excel or Outlook would not print, and reports what was removed.
  */
 
-const COMMENT_CLASSES = ".MsoCommentReference, .MsoCommentText, .msocomanchor, .msocomoff, .msocomtxt, .comment-indicator, comment";
+const COMMENT_CLASSES =
+  ".MsoCommentReference, .MsoCommentText, .msocomanchor, .msocomoff, .msocomtxt, .comment-indicator, comment";
 const COMMENT_STYLE = /mso-element:\s*comment|mso-special-character:\s*comment/;
 const STRUCK_TAGS = "s, strike, del, .msoDel, .TrackChangeTextDeletion, .TrackChangeTextDeletionMarker";
 const STRUCK_STYLE = /text-decoration(?:-line)?:[^;]*line-through/;
-const HIDDEN_STYLE = /(?:^|;)\s*(?:display:\s*none|mso-hide:\s*all|visibility:\s*(?:hidden|collapse))|mso-number-format:\s*"?(?:\\?;){3}/;
+const HIDDEN_STYLE =
+  /(?:^|;)\s*(?:display:\s*none|mso-hide:\s*all|visibility:\s*(?:hidden|collapse))|mso-number-format:\s*"?(?:\\?;){3}/;
 const PICTURES = "img, svg, canvas, video, object, embed, v\\:imagedata";
 const [MAX_QUOTES, MAX_QUOTE_LENGTH] = [3, 40];
 
@@ -19,7 +21,9 @@ const [MAX_QUOTES, MAX_QUOTE_LENGTH] = [3, 40];
 export function createStyleReader(html) {
   const rules = new Map();
   for (const [, sheet] of html.matchAll(/<style[^>]*>([\s\S]*?)<\/style>/gi)) {
-    const unconditional = sheet.replace(/\/\*[\s\S]*?\*\/|<!--|-->/g, "").replace(/@media[^{]*\{(?:[^{}]*\{[^{}]*\})*[^{}]*\}/g, "");
+    const unconditional = sheet
+      .replace(/\/\*[\s\S]*?\*\/|<!--|-->/g, "")
+      .replace(/@media[^{]*\{(?:[^{}]*\{[^{}]*\})*[^{}]*\}/g, "");
     for (const rule of unconditional.split("}")) {
       const [selectors, style = ""] = rule.split("{");
       for (const selector of selectors.split(",")) {
@@ -28,7 +32,10 @@ export function createStyleReader(html) {
       }
     }
   }
-  return (element) => [...[...element.classList].map((name) => rules.get(name) ?? ""), element.getAttribute("data-style") ?? ""].join(";").toLowerCase();
+  return (element) =>
+    [...[...element.classList].map((name) => rules.get(name) ?? ""), element.getAttribute("data-style") ?? ""]
+      .join(";")
+      .toLowerCase();
 }
 
 /** @param {string[]} parts */
@@ -37,13 +44,17 @@ const joinWords = (parts) => [parts.slice(0, -1).join(", "), parts.at(-1)].filte
 /** @param {string[]} struck */
 function describeStruckText(struck) {
   const texts = struck.map((text) => text.replace(/\s+/g, " ").trim());
-  const quotes = texts.slice(0, MAX_QUOTES).map((text) => `”${text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text}”`);
+  const quotes = texts
+    .slice(0, MAX_QUOTES)
+    .map((text) => `”${text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text}”`);
   return `överstruken text (${joinWords(texts.length > MAX_QUOTES ? [...quotes, `${texts.length - MAX_QUOTES} ställen till`] : quotes)})`;
 }
 
 /** Excel hides a column in its <col>, and not in the cells. */
 function markHiddenColumns(table, styleOf) {
-  const hidden = [...table.querySelectorAll(":scope > colgroup > col")].flatMap((col) => Array(col.span).fill(HIDDEN_STYLE.test(styleOf(col))));
+  const hidden = [...table.querySelectorAll(":scope > colgroup > col")].flatMap((col) =>
+    Array(col.span).fill(HIDDEN_STYLE.test(styleOf(col))),
+  );
   if (!hidden.includes(true)) return;
   const takenUntil = []; // by column, the first row that no merged cell above reaches
   [...table.rows].forEach((row, rowIndex) => {
@@ -59,8 +70,22 @@ function markHiddenColumns(table, styleOf) {
 
 /** In these fonts Word stores a symbol as the letter with the same character code. */
 const SYMBOL_FONTS = {
-  symbol: { "£": "≤", "³": "≥", "¹": "≠", "»": "≈", "´": "×", "¸": "÷", "®": "→", "¬": "←", "-": "−", "·": "•", m: "µ", S: "Σ", D: "Δ" },
-  wingdings: { "à": "→", "è": "→", "ß": "←", "ç": "←", "á": "↑", "â": "↓", "ü": "✓", "û": "✗", J: "☺", L: "☹" },
+  symbol: {
+    "£": "≤",
+    "³": "≥",
+    "¹": "≠",
+    "»": "≈",
+    "´": "×",
+    "¸": "÷",
+    "®": "→",
+    "¬": "←",
+    "-": "−",
+    "·": "•",
+    m: "µ",
+    S: "Σ",
+    D: "Δ",
+  },
+  wingdings: { à: "→", è: "→", ß: "←", ç: "←", á: "↑", â: "↓", ü: "✓", û: "✗", J: "☺", L: "☹" },
 };
 
 /**
@@ -73,7 +98,8 @@ function translateSymbols(element, styleOf) {
   const isLabel = (candidate) => candidate && /mso-list:\s*ignore/i.test(styleOf(candidate));
   if (!font || [element, element.parentElement, ...element.querySelectorAll("*")].some(isLabel)) return false;
   const unchanged = font === "symbol" ? /[\s\d.,:;+=<>%()/±°]/ : /\s/;
-  const symbols = [...element.textContent].map((letter) => String.fromCharCode(letter.charCodeAt(0) % 0xf000))
+  const symbols = [...element.textContent]
+    .map((letter) => String.fromCharCode(letter.charCodeAt(0) % 0xf000))
     .map((letter) => SYMBOL_FONTS[font][letter] ?? (unchanged.test(letter) ? letter : ""));
   element.textContent = symbols.join("");
   return symbols.includes("");
@@ -111,7 +137,8 @@ export function removeUnprinted(body, styleOf) {
       if (!isUnprinted(node)) {
         visit(node);
         if (translateSymbols(node, styleOf)) removedKinds.add("symboler");
-      } else if (node.matches("tr")) { // kept, because the rowspan of merged cells counts it
+      } else if (node.matches("tr")) {
+        // kept, because the rowspan of merged cells counts it
         node.hidden = true;
         for (const cell of node.cells) cell.replaceChildren();
       } else if (node.matches("td, th") || (node.matches("li") && !node.hidden && !HIDDEN_STYLE.test(styleOf(node)))) {

@@ -2,8 +2,8 @@
  * Turns the HTML that Word, Excel, Outlook or a web page puts on the clipboard into the editor's blocks.
  */
 import { bodyOf, gridOf, isPrintableLink } from "../core/clipboard.js";
-import { createListReader, takeWordLabel } from "./office-lists.js";
 import { createStyleReader, removeUnprinted } from "./office-cleanup.js";
+import { createListReader, takeWordLabel } from "./office-lists.js";
 import { formatLabel, guessHead, makeTable, textOf } from "./plain-text.js";
 
 const HEADINGS = "h1, h2, h3, h4, h5, h6, [role=heading], .MsoTitle";
@@ -16,14 +16,18 @@ const SCRIPTS = { super: ["0123456789+-()", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻�
 /** @param {Element} element @param {string} style @param {Format} outer @returns {Format} */
 function readFormat(element, style, outer) {
   const readProperty = (name) => [...style.matchAll(new RegExp(`(?:^|;)\\s*${name}:\\s*([\\w-]+)`, "g"))].at(-1)?.[1];
-  const [weight, slant, align] = [readProperty("font-weight"), readProperty("font-style"), readProperty("vertical-align")];
-  const href = element.matches("a") ? element.getAttribute("href")?.trim() ?? "" : "";
+  const [weight, slant, align] = [
+    readProperty("font-weight"),
+    readProperty("font-style"),
+    readProperty("vertical-align"),
+  ];
+  const href = element.matches("a") ? (element.getAttribute("href")?.trim() ?? "") : "";
   const isRaised = element.matches("sup, .MsoFootnoteReference, .MsoEndnoteReference") || align === "super";
   return {
     bold: weight ? weight.startsWith("bold") || Number(weight) >= 600 : outer.bold || element.matches("b, strong"),
     italic: slant ? slant !== "normal" : outer.italic || element.matches("i, em"),
     href: isPrintableLink(href) ? href : outer.href,
-    script: isRaised ? "super" : (element.matches("sub") || align === "sub" ? "sub" : outer.script),
+    script: isRaised ? "super" : element.matches("sub") || align === "sub" ? "sub" : outer.script,
     keepsLines: outer.keepsLines || element.matches("pre"),
   };
 }
@@ -52,13 +56,21 @@ function trimRuns(runs) {
  * @returns {Node}
  */
 export function joinBlocks(blocks) {
-  const runsOf = (node) => (node.text ? [node] : [
-    { type: "text", text: "\t" }, { type: "text", text: node.type === "point" ? formatLabel(node.attrs) : "" }, ...(node.content ?? []).flatMap(runsOf)]);
+  const runsOf = (node) =>
+    node.text
+      ? [node]
+      : [
+          { type: "text", text: "\t" },
+          { type: "text", text: node.type === "point" ? formatLabel(node.attrs) : "" },
+          ...(node.content ?? []).flatMap(runsOf),
+        ];
   const runs = blocks.flatMap(runsOf);
   const join = (part) => part.map(({ text }) => text).join("");
   const joined = runs.map((run, index) => {
     if (run.text !== "\t") return run;
-    const separatesNumbers = /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) && /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
+    const separatesNumbers =
+      /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) &&
+      /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
     return { ...run, text: separatesNumbers ? "; " : " " };
   });
   return { type: "paragraph", content: trimRuns(joined) };
@@ -75,13 +87,19 @@ export function readOffice(html) {
   function readTable(table, format) {
     const caption = table.caption ? readBlocks(table.caption, format) : [];
     const readCell = (cell) => readBlocks(cell, readFormat(cell, styleOf(cell), format));
-    const grid = gridOf(table, readCell, []).filter((row, index) => !table.rows[index].hidden && row.some((cell) => cell.length));
+    const grid = gridOf(table, readCell, []).filter(
+      (row, index) => !table.rows[index].hidden && row.some((cell) => cell.length),
+    );
     // Mail and web pages use tables for layout too.
-    const isLayout = grid.every((row) => row.length === 1) && (grid.length === 1 || grid.some(([cell]) => cell.length > 1));
+    const isLayout =
+      grid.every((row) => row.length === 1) && (grid.length === 1 || grid.some(([cell]) => cell.length > 1));
     if (isLayout || grid.flat(2).some(({ type }) => type === "table")) return [...caption, ...grid.flat(2)];
     if (!grid.length) return caption;
     const rows = grid.map((row) => row.map(joinBlocks));
-    const isBold = (row) => row.every((cell) => cell.content.every((run) => !run.text.trim() || run.marks?.some(({ type }) => type === "bold")));
+    const isBold = (row) =>
+      row.every((cell) =>
+        cell.content.every((run) => !run.text.trim() || run.marks?.some(({ type }) => type === "bold")),
+      );
     const isMarked = Boolean(table.tHead) || [...table.rows[0].cells].every((cell) => cell.matches("th"));
     const head = isMarked || (rows.length > 1 && isBold(rows[0])) || guessHead(rows.map((row) => row.map(textOf)));
     if (head) rows[0] = rows[0].map((cell) => ({ ...cell, content: cell.content.map(withoutBold) }));
@@ -101,12 +119,19 @@ export function readOffice(html) {
       if (!content.length) return;
       if (item?.label) content.unshift({ type: "text", text: `${item.label} ` });
       if (item?.attrs) blocks.push({ type: "point", attrs: item.attrs, content });
-      else blocks.push(headingDepth ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content });
+      else
+        blocks.push(
+          headingDepth ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content },
+        );
       item = null;
     }
 
     function addText(text, { bold, italic, href, script }) {
-      const marks = [href && { type: "link", attrs: { href } }, bold && { type: "bold" }, italic && { type: "italic" }].filter(Boolean);
+      const marks = [
+        href && { type: "link", attrs: { href } },
+        bold && { type: "bold" },
+        italic && { type: "italic" },
+      ].filter(Boolean);
       const normalized = text.replace(/[ \0-\x1f\x7f\u2028\u2029]+/g, " ").replace(/ ?\u00a0[ \u00a0]+/g, " ");
       runs.push({ type: "text", text: script ? applyScript(normalized, script) : normalized, marks });
     }

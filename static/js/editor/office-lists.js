@@ -5,8 +5,30 @@
 
 /** @typedef {{attrs: object} | {label: string}} ListItem the attributes of a list item, or text to prefix */
 
-const ROMAN = Object.entries({ m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 });
-const TYPES = { decimal: "1", "lower-alpha": "a", "lower-latin": "a", "upper-alpha": "A", "upper-latin": "A", "lower-roman": "i", "upper-roman": "I" };
+const ROMAN = Object.entries({
+  m: 1000,
+  cm: 900,
+  d: 500,
+  cd: 400,
+  c: 100,
+  xc: 90,
+  l: 50,
+  xl: 40,
+  x: 10,
+  ix: 9,
+  v: 5,
+  iv: 4,
+  i: 1,
+});
+const TYPES = {
+  decimal: "1",
+  "lower-alpha": "a",
+  "lower-latin": "a",
+  "upper-alpha": "A",
+  "upper-latin": "A",
+  "lower-roman": "i",
+  "upper-roman": "I",
+};
 
 /** @param {number} number */
 function toRoman(number) {
@@ -17,7 +39,9 @@ function toRoman(number) {
 /** @param {string} type as in <ol type> @param {number} number */
 function formatNumber(type, number) {
   if (!/^[ai]$/i.test(type) || number < 1 || number > 3999) return String(number);
-  const text = /a/i.test(type) ? String.fromCharCode(97 + ((number - 1) % 26)).repeat(Math.ceil(number / 26)) : toRoman(number);
+  const text = /a/i.test(type)
+    ? String.fromCharCode(97 + ((number - 1) % 26)).repeat(Math.ceil(number / 26))
+    : toRoman(number);
   return /[AI]/.test(type) ? text.toUpperCase() : text;
 }
 
@@ -38,7 +62,8 @@ function readLabel(label, level) {
  */
 export function takeWordLabel(paragraph, styleOf) {
   const level = /mso-list:\s*l\d+\s+level(\d)/.exec(styleOf(paragraph))?.[1];
-  const labelSpan = level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(styleOf(span)));
+  const labelSpan =
+    level && [...paragraph.querySelectorAll("span")].find((span) => /mso-list:\s*ignore/.test(styleOf(span)));
   if (!labelSpan) return null;
   labelSpan.remove();
   const label = labelSpan.textContent.replace(/\s+/g, " ").trim();
@@ -52,25 +77,35 @@ export function takeWordLabel(paragraph, styleOf) {
  * @returns {(item: HTMLLIElement) => ListItem}
  */
 export function createListReader(html, styleOf) {
-  const patterns = new Map([...html.matchAll(/@list (l\d+):level(\d)\s*\{[^}]*?mso-level-text:\s*"?([^";]*)/g)]
-    .map(([, list, level, pattern]) => [`${list} ${level}`, pattern.replaceAll("\\", "")]));
+  const patterns = new Map(
+    [...html.matchAll(/@list (l\d+):level(\d)\s*\{[^}]*?mso-level-text:\s*"?([^";]*)/g)].map(
+      ([, list, level, pattern]) => [`${list} ${level}`, pattern.replaceAll("\\", "")],
+    ),
+  );
   const lastNumbers = new Map(); // by list element
   const numbers = []; // by level, for labels such as 3.1
   return (item) => {
     const list = item.parentElement;
     let depth = 0;
-    for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol")) depth += 1;
+    for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol"))
+      depth += 1;
     const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web does not nest lists
     if (!list.matches("ol")) return readLabel("", level);
     const number = item.value || (lastNumbers.get(list) ?? list.start - 1) + 1;
     lastNumbers.set(list, number);
-    const style = [item, list].map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(styleOf(element))?.[1].trim()).find(Boolean) ?? "";
+    const style =
+      [item, list]
+        .map((element) => /list-style(?:-type)?:\s*([^;]+)/.exec(styleOf(element))?.[1].trim())
+        .find(Boolean) ?? "";
     const type = TYPES[style] ?? (list.type || "1");
     numbers[level] = formatNumber(type, number);
     const [, wordList, wordLevel] = /mso-list:\s*(l\d+)\s+level(\d)/.exec(styleOf(item)) ?? [];
     const pattern = item.dataset.leveltext ?? patterns.get(`${wordList} ${wordLevel}`);
     const literal = /^["'](.+)["']$/.exec(style)?.[1].trim(); // the new Outlook writes each label out
     const defaultLabel = `${numbers[level]}${type === "a" ? ")" : "."}`;
-    return readLabel(literal ?? pattern?.replace(/%(\d)/g, (_, position) => numbers[position - 1] ?? numbers[level]) ?? defaultLabel, level);
+    return readLabel(
+      literal ?? pattern?.replace(/%(\d)/g, (_, position) => numbers[position - 1] ?? numbers[level]) ?? defaultLabel,
+      level,
+    );
   };
 }

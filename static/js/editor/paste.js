@@ -14,14 +14,19 @@ const ADVICE = "Dela upp den eller lägg den som bilaga.";
 
 /** @returns {string} an error message if the blocks are too large, or "" */
 function checkSize(blocks, state, limit) {
-  const { doc, selection: { from, to } } = state;
+  const {
+    doc,
+    selection: { from, to },
+  } = state;
   const remainingLength = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
   if (remainingLength + formatWords(blocks).length > limit) {
     return `Inget klistrades in. Texten får vara högst ${limit.toLocaleString("sv-SE")} tecken. ${ADVICE}`;
   }
-  const isTooLarge = ({ type, content: rows }) => type === "table"
-    && (rows[0].content.length > MAX_COLUMNS || rows[0].content.length * rows.length > MAX_CELLS);
-  return blocks.some(isTooLarge) ? `Inget klistrades in. En tabell får ha högst ${MAX_COLUMNS} kolumner och ${MAX_CELLS} celler. ${ADVICE}` : "";
+  const isTooLarge = ({ type, content: rows }) =>
+    type === "table" && (rows[0].content.length > MAX_COLUMNS || rows[0].content.length * rows.length > MAX_CELLS);
+  return blocks.some(isTooLarge)
+    ? `Inget klistrades in. En tabell får ha högst ${MAX_COLUMNS} kolumner och ${MAX_CELLS} celler. ${ADVICE}`
+    : "";
 }
 
 /** A first paragraph and a last line join the text around the caret. */
@@ -38,7 +43,12 @@ function toSlice(blocks, state) {
 function keepEdgeSpaces(blocks, plainText) {
   if (blocks.length !== 1 || blocks[0].type !== "paragraph") return blocks;
   const space = (isNeeded) => (isNeeded ? [{ type: "text", text: " " }] : []);
-  return [{ type: "paragraph", content: [...space(plainText.startsWith(" ")), ...blocks[0].content, ...space(plainText.endsWith(" "))] }];
+  return [
+    {
+      type: "paragraph",
+      content: [...space(plainText.startsWith(" ")), ...blocks[0].content, ...space(plainText.endsWith(" "))],
+    },
+  ];
 }
 
 /**
@@ -55,14 +65,19 @@ export function pasting(limit, showMessage) {
       handleDOMEvents: {
         paste(_, { clipboardData }) {
           [plainText, isRefused] = [clipboardData?.getData("text/plain") ?? "", false];
-          showMessage(clipboardData?.files.length && !plainText ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor." : "");
+          showMessage(
+            clipboardData?.files.length && !plainText
+              ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor."
+              : "",
+          );
         },
         drop() {
           [plainText, isRefused] = ["", false];
         },
       },
       transformPastedHTML(html) {
-        if (html.length > MAX_HTML_LENGTH) incoming = { blocks: [], message: `Inget klistrades in. Texten är för stor. ${ADVICE}` };
+        if (html.length > MAX_HTML_LENGTH)
+          incoming = { blocks: [], message: `Inget klistrades in. Texten är för stor. ${ADVICE}` };
         else if (html.includes(`${OWN_MARK}=""`) && html.includes("data-pm-slice=")) return bodyOf(html).innerHTML;
         else incoming = readOffice(html);
         return "";

@@ -22,7 +22,8 @@ export const makeParagraph = (text) => ({ type: "paragraph", content: text ? [{ 
 /** @param {Node[][]} rows a paragraph for each cell @param {boolean} head @returns {Node} */
 export function makeTable(rows, head) {
   const width = rows.reduce((widest, row) => Math.max(widest, row.length), 0);
-  const cells = (row) => Array.from({ length: width }, (_, index) => ({ type: "cell", content: [row[index] ?? makeParagraph("")] }));
+  const cells = (row) =>
+    Array.from({ length: width }, (_, index) => ({ type: "cell", content: [row[index] ?? makeParagraph("")] }));
   return { type: "table", attrs: { head }, content: rows.map((row) => ({ type: "row", content: cells(row) })) };
 }
 
@@ -41,19 +42,35 @@ export function formatLabel({ list, number }) {
 /** @param {Node} block */
 function formatBlock(block) {
   if (block.type !== "table") return (block.type === "point" ? formatLabel(block.attrs) : "") + textOf(block).trim();
-  return block.content.map((row) => row.content.map((cell) => textOf(cell).replaceAll("\t", " ").trim()).join("\t")).join("\n");
+  return block.content
+    .map((row) => row.content.map((cell) => textOf(cell).replaceAll("\t", " ").trim()).join("\t"))
+    .join("\n");
 }
 
 /** @param {Node[]} blocks */
 const withoutEmpty = (blocks) => blocks.filter((block) => textOf(block).trim());
 
 /** @param {Node[]} blocks @returns {string} a line for each block and row */
-export const formatWords = (blocks) => withoutEmpty(blocks)
-  .map((block, index, allBlocks) => (block.type === "table" && allBlocks[index - 1]?.type === "table" ? "\n" : "") + formatBlock(block)).join("\n");
+export const formatWords = (blocks) =>
+  withoutEmpty(blocks)
+    .map(
+      (block, index, allBlocks) =>
+        (block.type === "table" && allBlocks[index - 1]?.type === "table" ? "\n" : "") + formatBlock(block),
+    )
+    .join("\n");
 
 /** @param {string} words */
-const normalizeWhitespace = (words) => words.split("\n").filter((line) => line.trim())
-  .map((line) => line.split("\t").map((cell) => cell.trim().replace(/\s+/g, " ")).join("\t")).join("\n");
+const normalizeWhitespace = (words) =>
+  words
+    .split("\n")
+    .filter((line) => line.trim())
+    .map((line) =>
+      line
+        .split("\t")
+        .map((cell) => cell.trim().replace(/\s+/g, " "))
+        .join("\t"),
+    )
+    .join("\n");
 
 /**
  * Parses plain text. Tabs make a table; no other character is markup.
@@ -63,7 +80,9 @@ const normalizeWhitespace = (words) => words.split("\n").filter((line) => line.t
  */
 export function parseWords(words, knownBlocks = []) {
   if (normalizeWhitespace(formatWords(knownBlocks)) === normalizeWhitespace(words)) return knownBlocks;
-  const blocksByText = new Map(withoutEmpty(knownBlocks).map((block) => [normalizeWhitespace(formatBlock(block)), block]));
+  const blocksByText = new Map(
+    withoutEmpty(knownBlocks).map((block) => [normalizeWhitespace(formatBlock(block)), block]),
+  );
   const text = unquoteCells(words.replace(/\r\n?|[\v\f\u2028\u2029]/g, "\n")).replace(/[\0-\b\x0e-\x1f\x7f]/g, "");
   /** @type {string[][]} each line by itself, but lines with tabs together */
   const runs = [];
@@ -71,15 +90,23 @@ export function parseWords(words, knownBlocks = []) {
     if (line.includes("\t") && runs.at(-1)?.[0].includes("\t")) runs.at(-1).push(line);
     else runs.push([line]);
   }
-  return withoutEmpty(runs.flatMap((lines) => {
-    const knownBlock = blocksByText.get(normalizeWhitespace(lines.join("\n")));
-    const rows = lines.map((line) => line.split("\t").map((cell) => cell.trim()));
-    const filled = rows.map((row) => row.filter(Boolean));
-    const isList = filled.every((row) => row.length < 2 || (row.length === 2 && LIST_LABEL.test(row[0])));
-    if (knownBlock) return [knownBlock];
-    if (isList || (rows.length === 1 && rows[0].length < 3)) return lines.map((line) => blocksByText.get(normalizeWhitespace(line)) ?? makeParagraph(line.trim()));
-    return [makeTable(rows.map((row) => row.map(makeParagraph)), guessHead(rows))];
-  }));
+  return withoutEmpty(
+    runs.flatMap((lines) => {
+      const knownBlock = blocksByText.get(normalizeWhitespace(lines.join("\n")));
+      const rows = lines.map((line) => line.split("\t").map((cell) => cell.trim()));
+      const filled = rows.map((row) => row.filter(Boolean));
+      const isList = filled.every((row) => row.length < 2 || (row.length === 2 && LIST_LABEL.test(row[0])));
+      if (knownBlock) return [knownBlock];
+      if (isList || (rows.length === 1 && rows[0].length < 3))
+        return lines.map((line) => blocksByText.get(normalizeWhitespace(line)) ?? makeParagraph(line.trim()));
+      return [
+        makeTable(
+          rows.map((row) => row.map(makeParagraph)),
+          guessHead(rows),
+        ),
+      ];
+    }),
+  );
 }
 
 const LOOK_KEYS = ["type", "attrs", "level", "list", "number", "head", "href", "content", "marks", "text"];
@@ -89,7 +116,8 @@ const LOOK_KEYS = ["type", "attrs", "level", "list", "number", "head", "href", "
  * @param {string} tree
  */
 export function describeLook(tree) {
-  const formatted = withoutEmpty(JSON.parse(tree || "{}").content ?? [])
-    .filter((block) => block.type !== "paragraph" || block.content.some((run) => run.marks));
+  const formatted = withoutEmpty(JSON.parse(tree || "{}").content ?? []).filter(
+    (block) => block.type !== "paragraph" || block.content.some((run) => run.marks),
+  );
   return formatted.length ? JSON.stringify(formatted, LOOK_KEYS) : "";
 }

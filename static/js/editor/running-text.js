@@ -6,28 +6,31 @@
 /** @type {Promise<typeof import("./editor.js") | null>} */
 const editorModule = import("./editor.js").catch(() => null);
 
-customElements.define("running-text", class extends HTMLElement {
-  /** @type {{destroy: () => void, insertText: (text: string) => void} | null} */
-  editor = null;
+customElements.define(
+  "running-text",
+  class extends HTMLElement {
+    /** @type {{destroy: () => void, insertText: (text: string) => void} | null} */
+    editor = null;
 
-  connectedCallback() {
-    this.ready = this.#update();
-  }
-
-  disconnectedCallback() {
-    this.#update();
-  }
-
-  /** Runs after the current task, so an element that is only moved keeps its editor. */
-  async #update() {
-    const module = await editorModule;
-    if (this.isConnected) this.editor ??= module?.createEditor(this) ?? null;
-    else {
-      this.editor?.destroy();
-      this.editor = null;
+    connectedCallback() {
+      this.ready = this.#update();
     }
-  }
-});
+
+    disconnectedCallback() {
+      this.#update();
+    }
+
+    /** Runs after the current task, so an element that is only moved keeps its editor. */
+    async #update() {
+      const module = await editorModule;
+      if (this.isConnected) this.editor ??= module?.createEditor(this) ?? null;
+      else {
+        this.editor?.destroy();
+        this.editor = null;
+      }
+    }
+  },
+);
 
 /** @param {HTMLElement} element @returns {Promise<void>} resolves when it is editable */
 export const start = (element) => element.ready;

@@ -17,26 +17,45 @@ const point = {
   defining: true,
   // A number that is `fixed` was pasted or stored, and is not what counting would give.
   attrs: { level: { default: 0 }, list: { default: "bullet" }, number: { default: null }, fixed: { default: false } },
-  parseDOM: [{
-    tag: "ul, ol",
-    contentElement: "li",
-    getAttrs: ({ dataset, type, start }) => ({
-      level: Number(dataset.level) || 0,
-      list: { 1: "number", a: "letter" }[type] ?? "bullet",
-      number: start ?? null,
-      fixed: "fixed" in dataset,
-    }),
-  }],
-  toDOM: ({ attrs: { level, list, number, fixed } }) => (list === "bullet"
-    ? ["ul", { ...ownAttributes, "data-level": level }, ["li", 0]]
-    : ["ol", { ...ownAttributes, "data-level": level, "data-fixed": fixed ? "" : null, start: number, type: list === "letter" ? "a" : "1" }, ["li", 0]]),
+  parseDOM: [
+    {
+      tag: "ul, ol",
+      contentElement: "li",
+      getAttrs: ({ dataset, type, start }) => ({
+        level: Number(dataset.level) || 0,
+        list: { 1: "number", a: "letter" }[type] ?? "bullet",
+        number: start ?? null,
+        fixed: "fixed" in dataset,
+      }),
+    },
+  ],
+  toDOM: ({ attrs: { level, list, number, fixed } }) =>
+    list === "bullet"
+      ? ["ul", { ...ownAttributes, "data-level": level }, ["li", 0]]
+      : [
+          "ol",
+          {
+            ...ownAttributes,
+            "data-level": level,
+            "data-fixed": fixed ? "" : null,
+            start: number,
+            type: list === "letter" ? "a" : "1",
+          },
+          ["li", 0],
+        ],
 };
 
 export const schema = new Schema({
   nodes: {
     doc: { content: "block+" },
     paragraph: { group: "block", content: "text*", parseDOM: [{ tag: "p" }], toDOM: () => ["p", ownAttributes, 0] },
-    heading: { group: "block", content: "text*", defining: true, parseDOM: [{ tag: "h3" }], toDOM: () => ["h3", ownAttributes, 0] },
+    heading: {
+      group: "block",
+      content: "text*",
+      defining: true,
+      parseDOM: [{ tag: "h3" }],
+      toDOM: () => ["h3", ownAttributes, 0],
+    },
     point,
     table: {
       group: "block",
@@ -62,7 +81,12 @@ export const schema = new Schema({
     link: {
       attrs: { href: {} },
       inclusive: false,
-      parseDOM: [{ tag: "a[href]", getAttrs: (link) => isPrintableLink(link.getAttribute("href")) && { href: link.getAttribute("href") } }],
+      parseDOM: [
+        {
+          tag: "a[href]",
+          getAttrs: (link) => isPrintableLink(link.getAttribute("href")) && { href: link.getAttribute("href") },
+        },
+      ],
       toDOM: ({ attrs }) => ["a", attrs, 0],
     },
     bold: { parseDOM: [{ tag: "strong" }], toDOM: () => ["strong", 0] },

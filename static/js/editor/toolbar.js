@@ -1,13 +1,19 @@
 /**
  * The editor's toolbar: one Tab stop, with the arrow keys between its buttons.
  */
-import { history, tables } from "./library.js";
+
 import * as commands from "./commands.js";
+import { history, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
 import { marks } from "./schema.js";
 
 const tableTool = (label, command, isPressed) => ({ label, command, isPressed, isShown: tables.isInTable });
-const listTool = (sign, label, name) => ({ sign, label, command: commands.toggleList(name), isPressed: commands.isInList(name) });
+const listTool = (sign, label, name) => ({
+  sign,
+  label,
+  command: commands.toggleList(name),
+  isPressed: commands.isInList(name),
+});
 
 const TOOLS = [
   { sign: "F", tag: "strong", label: "Fet", command: commands.toggleBold, isPressed: commands.hasMark(marks.bold) },
@@ -46,15 +52,25 @@ function createButton(view, { sign, tag = "span", label, command }) {
 
 /** @returns {{element: HTMLElement, update: () => void}} update follows the editor's state */
 export function createToolbar(view) {
-  const element = Object.assign(document.createElement("div"), { className: "writing-toolbar", role: "toolbar", ariaLabel: "Formatering" });
+  const element = Object.assign(document.createElement("div"), {
+    className: "writing-toolbar",
+    role: "toolbar",
+    ariaLabel: "Formatering",
+  });
   const tools = new Map([...TOOLS, ...CONTEXT_TOOLS].map((tool) => [createButton(view, tool), tool]));
   const buttons = [...tools.keys()];
-  for (const [className, group] of [["writing-tools", TOOLS], ["writing-tools writing-context", CONTEXT_TOOLS]]) {
+  for (const [className, group] of [
+    ["writing-tools", TOOLS],
+    ["writing-tools writing-context", CONTEXT_TOOLS],
+  ]) {
     const row = Object.assign(document.createElement("div"), { className });
     row.append(...buttons.filter((button) => group.includes(tools.get(button))));
     element.append(row);
   }
-  const setTabStop = (stop) => buttons.forEach((button) => { button.tabIndex = button === stop ? 0 : -1; });
+  const setTabStop = (stop) =>
+    buttons.forEach((button) => {
+      button.tabIndex = button === stop ? 0 : -1;
+    });
 
   element.addEventListener("mousedown", (event) => event.preventDefault()); // the selection stays
   element.addEventListener("keydown", (event) => {

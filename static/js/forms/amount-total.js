@@ -7,9 +7,14 @@ import { formatKronor, parseOre } from "./budget-balance.js";
 export function start(container) {
   const output = /** @type {HTMLOutputElement} */ (container.querySelector("output"));
   const updateSum = () => {
-    const sum = [...container.querySelectorAll("input")].reduce((total, input) => total + (parseOre(input.value) ?? NaN), 0);
+    const sum = [...container.querySelectorAll("input")].reduce(
+      (total, input) => total + (parseOre(input.value) ?? NaN),
+      0,
+    );
     const difference = sum - Number(container.dataset.amounts);
-    const note = difference ? `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mer" : "mindre"}` : "oförändrat";
+    const note = difference
+      ? `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mer" : "mindre"}`
+      : "oförändrat";
     const text = container.dataset.amounts ? `${formatKronor(sum)} (${note})` : formatKronor(sum);
     output.value = Number.isNaN(sum) ? "räknas ut när du sparar" : text;
   };

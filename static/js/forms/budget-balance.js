@@ -13,11 +13,17 @@ const BALANCED_MESSAGE = "Kostnader och finansiering stämmer överens.";
  * @returns {number | null}
  */
 export function parseOre(text) {
-  const normalized = text.replace(/[\s\u00a0\u202f]+/g, " ").trim().toLowerCase();
+  const normalized = text
+    .replace(/[\s\u00a0\u202f]+/g, " ")
+    .trim()
+    .toLowerCase();
   if (/^[-–]? ?(kr)?$/.test(normalized)) return 0;
   const match = AMOUNT.exec(normalized);
   if (!match) return null;
-  return (Number(match[1].replace(/\D/g, "")) * 100 + Number((match[2] ?? "0").padEnd(2, "0"))) * (MULTIPLIERS[match[3]] ?? 1);
+  return (
+    (Number(match[1].replace(/\D/g, "")) * 100 + Number((match[2] ?? "0").padEnd(2, "0"))) *
+    (MULTIPLIERS[match[3]] ?? 1)
+  );
 }
 
 /**
@@ -39,8 +45,10 @@ export function formatKronor(amount) {
 function describeBalance(costs, financing) {
   const difference = costs - financing;
   if (difference === 0) return BALANCED_MESSAGE;
-  return `Kostnaderna är ${formatKronor(costs)} och finansieringen ${formatKronor(financing)}. Finansieringen är `
-    + `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mindre" : "mer"} än kostnaderna.`;
+  return (
+    `Kostnaderna är ${formatKronor(costs)} och finansieringen ${formatKronor(financing)}. Finansieringen är ` +
+    `${formatKronor(Math.abs(difference))} ${difference > 0 ? "mindre" : "mer"} än kostnaderna.`
+  );
 }
 
 /** @param {HTMLElement} balanceNote shows whether costs and financing agree */
@@ -51,8 +59,11 @@ export function start(balanceNote) {
     for (const output of sums) if (output.value !== text) output.value = text;
   };
   // A call for applications may omit a table.
-  const findAmountInputs = (/** @type {ParentNode | null} */ root) => [...(root?.querySelectorAll("input.budget-amount") ?? [])];
-  const sumInputs = (/** @type {HTMLInputElement[]} */ inputs) => inputs.reduce((total, input) => total + (parseOre(input.value) ?? 0), 0);
+  const findAmountInputs = (/** @type {ParentNode | null} */ root) => [
+    ...(root?.querySelectorAll("input.budget-amount") ?? []),
+  ];
+  const sumInputs = (/** @type {HTMLInputElement[]} */ inputs) =>
+    inputs.reduce((total, input) => total + (parseOre(input.value) ?? 0), 0);
 
   /** Updates the cost sums by row and by period, and returns the total. */
   function updateCostSums() {
@@ -60,7 +71,10 @@ export function start(balanceNote) {
     rows.forEach(([row, inputs]) => setOutputs(row.querySelectorAll("output"), formatKronor(sumInputs(inputs))));
     const periods = Math.max(0, ...rows.map(([, inputs]) => inputs.length));
     for (let period = 0; period < periods; period += 1) {
-      setOutputs(findOutputs(`column-${period}`), formatKronor(sumInputs(rows.map(([, inputs]) => inputs[period]).filter(Boolean))));
+      setOutputs(
+        findOutputs(`column-${period}`),
+        formatKronor(sumInputs(rows.map(([, inputs]) => inputs[period]).filter(Boolean))),
+      );
     }
     return sumInputs(rows.flatMap(([, inputs]) => inputs));
   }
@@ -71,7 +85,9 @@ export function start(balanceNote) {
     setOutputs(findOutputs("costs"), formatKronor(total));
     setOutputs(findOutputs("applied"), formatKronor(applied));
     setOutputs(findOutputs("financing"), formatKronor(financing));
-    const invalidAmount = findAmountInputs(form).map((input) => input.value).find((value) => parseOre(value) === null);
+    const invalidAmount = findAmountInputs(form)
+      .map((input) => input.value)
+      .find((value) => parseOre(value) === null);
     const text = invalidAmount ? `”${invalidAmount}” är inte med i summorna än.` : describeBalance(total, financing);
     const textElement = balanceNote.querySelector("[data-balance-text]");
     if (textElement.textContent !== text) textElement.textContent = text;

@@ -5,18 +5,31 @@
 
 /** Selectors for kinds of field, each with a pattern for its content. */
 const FIELD_PATTERNS = [
-  ["[data-date-picker] *", /\b(?:19|20)\d\d\b|\d\s?\/\s?\d|^\d{6}$|\d\.? (?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)/i],
+  [
+    "[data-date-picker] *",
+    /\b(?:19|20)\d\d\b|\d\s?\/\s?\d|^\d{6}$|\d\.? (?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)/i,
+  ],
   ["[inputmode=email]", /@/],
   ["[type=tel]", /^\+?[\d\s()–-]{6,}$/],
   ["[inputmode=numeric]", /^(?:ca |€ ?)?\d[\d\s.,]*\D*$/],
 ];
-const RISK_LEVEL = /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
+const RISK_LEVEL =
+  /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
 const STEM_LENGTH = 5; // so that "Lokalhyra" matches "Lokaler"
 
 /** Other names that budgets use for the standard kinds of cost. */
-const COST_SYNONYMS = [[/^lön(?:er|e|\b)/, "personal"], [/^hyr(?:a|or)$/, "lokaler"], [/^konsult/, "externa"], [/^(?:overhead|oh\b)/, "indirekta"]];
+const COST_SYNONYMS = [
+  [/^lön(?:er|e|\b)/, "personal"],
+  [/^hyr(?:a|or)$/, "lokaler"],
+  [/^konsult/, "externa"],
+  [/^(?:overhead|oh\b)/, "indirekta"],
+];
 
-const stem = (/** @type {string} */ word) => (COST_SYNONYMS.find(([pattern]) => pattern.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(0, STEM_LENGTH);
+const stem = (/** @type {string} */ word) =>
+  (COST_SYNONYMS.find(([pattern]) => pattern.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(
+    0,
+    STEM_LENGTH,
+  );
 const choiceTextOf = (/** @type {any} */ choice) => (choice.text ?? choice.labels[0].textContent).trim();
 const choicesOf = (/** @type {Element} */ row) => [...row.querySelectorAll("option:not([value='']), [type=radio]")];
 
@@ -25,7 +38,8 @@ export const findChoice = (/** @type {Element} */ row, /** @type {string} */ cel
   choicesOf(row).find((choice) => stem(choiceTextOf(choice)) === stem(cell));
 
 /** Clears a row's selected options and radio buttons. */
-export const clearChoices = (/** @type {Element} */ row) => choicesOf(row).forEach((choice) => Object.assign(choice, { selected: false, checked: false }));
+export const clearChoices = (/** @type {Element} */ row) =>
+  choicesOf(row).forEach((choice) => Object.assign(choice, { selected: false, checked: false }));
 
 /**
  * Selects the choice that matches one of the words, unless the row already has a selection.
@@ -42,7 +56,12 @@ export function selectChoice(row, words) {
 }
 
 /** Returns whether a cell is a risk rating, such as "Hög (3)", which cannot be the text of a mitigation. */
-const isRiskLevel = (/** @type {string} */ cell) => cell.toLowerCase().split(/[^a-zåäö]+/).filter(Boolean).every((word) => RISK_LEVEL.test(word));
+const isRiskLevel = (/** @type {string} */ cell) =>
+  cell
+    .toLowerCase()
+    .split(/[^a-zåäö]+/)
+    .filter(Boolean)
+    .every((word) => RISK_LEVEL.test(word));
 
 const labelOf = (/** @type {HTMLInputElement} */ field) => (field.labels[0]?.textContent ?? "").trim().toLowerCase();
 
@@ -55,16 +74,23 @@ const labelOf = (/** @type {HTMLInputElement} */ field) => (field.labels[0]?.tex
  */
 function matchHeadings(columns, fields) {
   const targets = Array(columns.length).fill(undefined);
-  const assignMatches = (/** @type {(heading: string, label: string) => boolean} */ matches) => columns.forEach(([heading, ...cells], columnIndex) => {
-    const target = fields.findIndex((field, index) => !targets.includes(index) && matches(heading.toLowerCase(), labelOf(field))
-      && !(field.matches("textarea") && cells.every(isRiskLevel)));
-    if (heading && targets[columnIndex] === undefined && target >= 0) targets[columnIndex] = target;
-  });
+  const assignMatches = (/** @type {(heading: string, label: string) => boolean} */ matches) =>
+    columns.forEach(([heading, ...cells], columnIndex) => {
+      const target = fields.findIndex(
+        (field, index) =>
+          !targets.includes(index) &&
+          matches(heading.toLowerCase(), labelOf(field)) &&
+          !(field.matches("textarea") && cells.every(isRiskLevel)),
+      );
+      if (heading && targets[columnIndex] === undefined && target >= 0) targets[columnIndex] = target;
+    });
   assignMatches((heading, label) => label.startsWith(heading));
   const hasPrefixMatch = targets.some((target) => target !== undefined);
   assignMatches((heading, label) => heading.split(/\s+/).some((word) => word.startsWith(label.split(/\s+/)[0])));
   const matchCount = targets.filter((target) => target !== undefined).length;
-  const hasRiskHeading = columns.some(([heading, ...cells]) => heading && !isRiskLevel(heading) && cells.every(isRiskLevel));
+  const hasRiskHeading = columns.some(
+    ([heading, ...cells]) => heading && !isRiskLevel(heading) && cells.every(isRiskLevel),
+  );
   return hasPrefixMatch || matchCount > 1 || (matchCount && hasRiskHeading) ? targets : [];
 }
 
@@ -81,26 +107,35 @@ export function mapColumnsToFields(rows, fields, isChoice) {
   const heading = headingTargets.length > 0;
   const targets = heading ? headingTargets : Array(width).fill(undefined);
   const cells = columns.map((column) => column.slice(Number(heading)).filter(Boolean));
-  const listUnmappedColumns = () => cells.flatMap((column, columnIndex) => (column.length && targets[columnIndex] === undefined ? [columnIndex] : []));
+  const listUnmappedColumns = () =>
+    cells.flatMap((column, columnIndex) => (column.length && targets[columnIndex] === undefined ? [columnIndex] : []));
   const listFreeFields = () => fields.flatMap((_, fieldIndex) => (targets.includes(fieldIndex) ? [] : [fieldIndex]));
 
   for (const [selector, pattern] of FIELD_PATTERNS) {
     const freeFields = listFreeFields().filter((fieldIndex) => fields[fieldIndex].matches(selector));
-    const matchingColumns = listUnmappedColumns().filter((columnIndex) => cells[columnIndex].every((cell) => pattern.test(cell)));
+    const matchingColumns = listUnmappedColumns().filter((columnIndex) =>
+      cells[columnIndex].every((cell) => pattern.test(cell)),
+    );
     if (!heading || matchingColumns.length === freeFields.length)
-      matchingColumns.slice(0, freeFields.length).forEach((columnIndex, index) => { targets[columnIndex] = freeFields[index]; });
+      matchingColumns.slice(0, freeFields.length).forEach((columnIndex, index) => {
+        targets[columnIndex] = freeFields[index];
+      });
   }
 
-  const textFields = listFreeFields().filter((fieldIndex) => !FIELD_PATTERNS.some(([selector]) => fields[fieldIndex].matches(selector)));
+  const textFields = listFreeFields().filter(
+    (fieldIndex) => !FIELD_PATTERNS.some(([selector]) => fields[fieldIndex].matches(selector)),
+  );
   let textColumns = listUnmappedColumns();
   for (const isOther of [isChoice, isRiskLevel]) {
-    if (textColumns.length > textFields.length) textColumns = textColumns.filter((columnIndex) => !cells[columnIndex].every(isOther));
+    if (textColumns.length > textFields.length)
+      textColumns = textColumns.filter((columnIndex) => !cells[columnIndex].every(isOther));
   }
   const unambiguousColumns = heading
     ? textColumns.filter((columnIndex) => columnIndex === 0 && textFields[0] === 0)
     : textColumns.slice(0, textColumns.length > textFields.length ? 1 : undefined);
   for (const columnIndex of unambiguousColumns) {
-    if (!(fields[textFields[0]]?.matches("textarea") && cells[columnIndex].every(isRiskLevel))) targets[columnIndex] = textFields.shift();
+    if (!(fields[textFields[0]]?.matches("textarea") && cells[columnIndex].every(isRiskLevel)))
+      targets[columnIndex] = textFields.shift();
   }
   return { heading, takes: targets };
 }

@@ -12,7 +12,9 @@ export const start = (container) => {
     const isTooLarge = input.files[0]?.size > Number(container.dataset.fileDrop);
     if (isTooLarge) event.preventDefault();
     const message = isTooLarge ? container.dataset.tooLarge : "Läser filen …";
-    container.querySelector("[data-upload-status]").replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
+    container
+      .querySelector("[data-upload-status]")
+      .replaceChildren(Object.assign(document.createElement("p"), { textContent: message }));
   });
 
   const hasFiles = (event) => event.dataTransfer.types.includes("Files");

@@ -17,7 +17,8 @@ const encodeBase64Url = (buffer) =>
     : undefined;
 
 /** @param {{id: string}[] | undefined} credentials */
-const decodeCredentials = (credentials) => (credentials ?? []).map((credential) => ({ ...credential, id: decodeBase64Url(credential.id) }));
+const decodeCredentials = (credentials) =>
+  (credentials ?? []).map((credential) => ({ ...credential, id: decodeBase64Url(credential.id) }));
 
 /** @param {any} options the server's JSON */
 function decodeOptions(options) {

@@ -4,8 +4,16 @@
  * the page has its own. A message below the list reports what was skipped.
  */
 import { bodyOf, gridOf } from "../core/clipboard.js";
+import {
+  classifyRows,
+  isSumColumn,
+  mapBudgetColumns,
+  NUMBER,
+  namePeriods,
+  pivotByPhase,
+  ZERO_AMOUNT,
+} from "./budget-parser.js";
 import { clearChoices, findChoice, mapColumnsToFields, selectChoice } from "./column-mapping.js";
-import { classifyRows, isSumColumn, mapBudgetColumns, namePeriods, NUMBER, pivotByPhase, ZERO_AMOUNT } from "./budget-parser.js";
 
 const LIST_LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // a list item's label, before its tab
 const FIELDS = "input[name]:not([type=hidden], [type=radio], [type=checkbox]), textarea";
@@ -16,9 +24,14 @@ const MULTILINE_CELL = /(^|[\t\n])"((?:[^"]|"")*\n(?:[^"]|"")*)"(?=[\t\n]|$)/g; 
  * @returns {string[][]} rows of cells; none when it is ordinary text
  */
 function parseTabSeparated(text) {
-  const normalized = text.replaceAll("\r\n", "\n").replace(/\n+$/, "")
+  const normalized = text
+    .replaceAll("\r\n", "\n")
+    .replace(/\n+$/, "")
     .replace(MULTILINE_CELL, (_, before, cell) => before + cell.replace(/\s*\n\s*/g, " ").replaceAll('""', '"'));
-  const rows = normalized.split("\n").map((row) => row.split("\t").map((cell) => cell.trim())).filter((row) => row.some(Boolean));
+  const rows = normalized
+    .split("\n")
+    .map((row) => row.split("\t").map((cell) => cell.trim()))
+    .filter((row) => row.some(Boolean));
   const isColumn = rows.length > 1 && rows.every(([cell]) => NUMBER.test(cell));
   return isColumn || rows.some((row) => row.length > 1) ? rows : [];
 }
@@ -38,8 +51,12 @@ function readClipboardRows(clipboardData) {
   const table = body.querySelector("table");
   body.querySelectorAll("p, li, br").forEach((element) => element.after(" "));
   const isOnlyTable = table?.querySelector("td p") && table.textContent.trim() === body.textContent.trim();
-  const rows = isOnlyTable ? gridOf(table, (cell) => cell.textContent.replace(/\s+/g, " ").trim(), "").filter((row) => row.some(Boolean)) : [];
-  return withoutRowNumbers(rows.some((row) => row.length > 1) ? rows : parseTabSeparated(clipboardData.getData("text/plain")));
+  const rows = isOnlyTable
+    ? gridOf(table, (cell) => cell.textContent.replace(/\s+/g, " ").trim(), "").filter((row) => row.some(Boolean))
+    : [];
+  return withoutRowNumbers(
+    rows.some((row) => row.length > 1) ? rows : parseTabSeparated(clipboardData.getData("text/plain")),
+  );
 }
 
 /**
@@ -48,8 +65,12 @@ function readClipboardRows(clipboardData) {
  */
 function withoutRowNumbers(rows) {
   const numberedRows = rows.filter(([cell]) => /^\d/.test(cell));
-  const isNumbering = numberedRows.length >= rows.length - 1 && numberedRows.length > 0
-    && numberedRows.every(([cell, next], index) => cell.replace(/[.)]$/, "") === String(index + 1) && /^\D/.test(next ?? ""));
+  const isNumbering =
+    numberedRows.length >= rows.length - 1 &&
+    numberedRows.length > 0 &&
+    numberedRows.every(
+      ([cell, next], index) => cell.replace(/[.)]$/, "") === String(index + 1) && /^\D/.test(next ?? ""),
+    );
   return isNumbering ? rows.map((row) => row.slice(1)) : rows;
 }
 
@@ -58,13 +79,30 @@ function withoutRowNumbers(rows) {
 /** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
 function planBudgetPaste(rows, fields, isChoice) {
   const { heading, wanted: dataRows, sums } = classifyRows(rows);
-  return { heading, wanted: dataRows, sums, takes: dataRows.length ? mapBudgetColumns(dataRows.map(({ cells }) => cells), heading, fields, isChoice) : [] };
+  return {
+    heading,
+    wanted: dataRows,
+    sums,
+    takes: dataRows.length
+      ? mapBudgetColumns(
+          dataRows.map(({ cells }) => cells),
+          heading,
+          fields,
+          isChoice,
+        )
+      : [],
+  };
 }
 
 /** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
 function planListPaste(rows, fields, isChoice) {
   const { heading, takes: targets } = mapColumnsToFields(rows, fields, isChoice);
-  return { heading: [], sums: [], takes: targets, wanted: rows.slice(Number(heading)).map((cells) => ({ cells, part: "" })) };
+  return {
+    heading: [],
+    sums: [],
+    takes: targets,
+    wanted: rows.slice(Number(heading)).map((cells) => ({ cells, part: "" })),
+  };
 }
 
 /** @param {HTMLElement} editor a list of rows (repeating-rows.js); a budget is laid out as a table */
@@ -91,11 +129,17 @@ export function start(editor) {
     const missingCount = phased ? namePeriods(field.form, phased.periods) : 0;
     if (missingCount) {
       event.preventDefault();
-      status.textContent = `Tabellen behöver en kolumn för varje period: ${phased.periods.join(", ")}. `
-        + `Lägg till ${missingCount === 1 ? "en period" : `${missingCount} perioder`} och klistra in igen.`;
+      status.textContent =
+        `Tabellen behöver en kolumn för varje period: ${phased.periods.join(", ")}. ` +
+        `Lägg till ${missingCount === 1 ? "en period" : `${missingCount} perioder`} och klistra in igen.`;
       return;
     }
-    const { heading, wanted: dataRows, sums, takes: targets } = isBudget
+    const {
+      heading,
+      wanted: dataRows,
+      sums,
+      takes: targets,
+    } = isBudget
       ? planBudgetPaste(phased?.rows ?? rows, targetFields, isChoice)
       : planListPaste(rows, targetFields, isChoice);
     if (!targets.some((target) => target !== undefined)) return; // ordinary text
@@ -108,12 +152,17 @@ export function start(editor) {
       const previousName = nameField.value;
       const fields = fieldsOf(row).slice(column);
       new Set(targets).forEach((target) => {
-        const text = cells.filter((cell, columnIndex) => cell && target !== undefined && targets[columnIndex] === target).join(", ");
+        const text = cells
+          .filter((cell, columnIndex) => cell && target !== undefined && targets[columnIndex] === target)
+          .join(", ");
         if (text) fields[target].value = text.replace(ZERO_AMOUNT, "");
       });
       if (previousName && nameField.value !== previousName) clearChoices(row); // the choice belonged to the row's previous content
       const chosen = selectChoice(row, [...cells, part].filter(Boolean));
-      return cells.filter((cell, columnIndex) => cell && cell !== chosen && targets[columnIndex] === undefined && !isSumColumn(heading, columnIndex));
+      return cells.filter(
+        (cell, columnIndex) =>
+          cell && cell !== chosen && targets[columnIndex] === undefined && !isSumColumn(heading, columnIndex),
+      );
     });
     field.focus();
     list.dispatchEvent(new Event("input", { bubbles: true }));
@@ -123,8 +172,14 @@ export function start(editor) {
       dataRows.length === 1 ? "En rad är inklistrad." : `${dataRows.length} rader är inklistrade.`,
       dataRows.length < rows.length ? "Rubriker och summor är inte med, eftersom sidan har egna." : "",
       skippedSums.length ? `Summor som inte är med: ${skippedSums.join(", ")}.` : "",
-      phased?.left.length ? `Det här står utanför periodernas kostnader och är inte med: ${[...new Set(phased.left)].join(", ")}.` : "",
-      unplacedCells.length ? `Ingen plats fanns för ${[...new Set(unplacedCells)].join(", ")}. ${isBudget ? "Lägg till det som saknas och klistra in igen." : "Skriv in det där det hör hemma."}` : "",
-    ].filter(Boolean).join(" ");
+      phased?.left.length
+        ? `Det här står utanför periodernas kostnader och är inte med: ${[...new Set(phased.left)].join(", ")}.`
+        : "",
+      unplacedCells.length
+        ? `Ingen plats fanns för ${[...new Set(unplacedCells)].join(", ")}. ${isBudget ? "Lägg till det som saknas och klistra in igen." : "Skriv in det där det hör hemma."}`
+        : "",
+    ]
+      .filter(Boolean)
+      .join(" ");
   });
 }

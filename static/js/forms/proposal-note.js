@@ -6,8 +6,12 @@
 export function start(note) {
   if (!note.parentElement) return; // removed while this module loaded: the user has moved on
   const field = note.parentElement.querySelector("textarea, input");
-  field?.addEventListener("input", () => {
-    note.closest(".clause-untouched")?.classList.remove("clause-untouched");
-    note.remove();
-  }, { once: true });
+  field?.addEventListener(
+    "input",
+    () => {
+      note.closest(".clause-untouched")?.classList.remove("clause-untouched");
+      note.remove();
+    },
+    { once: true },
+  );
 }

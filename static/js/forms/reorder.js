@@ -15,23 +15,30 @@ export function start(form) {
   const nameOf = (/** @type {HTMLElement} */ row) =>
     (row.querySelector(".reorder-main a, .reorder-main span") ?? row.querySelector(".reorder-main")).textContent.trim();
 
-  const updateButtons = () => listRows().forEach((row, index, allRows) => {
-    row.querySelector("[data-act=up]").disabled = index === 0;
-    row.querySelector("[data-act=down]").disabled = index === allRows.length - 1;
-  });
+  const updateButtons = () =>
+    listRows().forEach((row, index, allRows) => {
+      row.querySelector("[data-act=up]").disabled = index === 0;
+      row.querySelector("[data-act=down]").disabled = index === allRows.length - 1;
+    });
 
-  const updateRows = (/** @type {Record<string, {number: string, note: string}>} */ labelsById) => listRows().forEach((row) => {
-    const { number, note } = labelsById[row.dataset.id] ?? {};
-    const noteElement = row.querySelector(".link-list-note");
-    if (number !== undefined) row.querySelector(".reorder-number").textContent = number;
-    if (note !== undefined && noteElement) noteElement.textContent = note;
-  });
+  const updateRows = (/** @type {Record<string, {number: string, note: string}>} */ labelsById) =>
+    listRows().forEach((row) => {
+      const { number, note } = labelsById[row.dataset.id] ?? {};
+      const noteElement = row.querySelector(".link-list-note");
+      if (number !== undefined) row.querySelector(".reorder-number").textContent = number;
+      if (note !== undefined && noteElement) noteElement.textContent = note;
+    });
 
   const saveOrder = async (/** @type {HTMLElement} */ moved) => {
     updateButtons();
     announcer.textContent = `${nameOf(moved)} är nu nummer ${listRows().indexOf(moved) + 1} av ${listRows().length}.`;
     const body = new FormData(form);
-    body.set("order", listRows().map((row) => row.dataset.id).join(","));
+    body.set(
+      "order",
+      listRows()
+        .map((row) => row.dataset.id)
+        .join(","),
+    );
     body.set("moved", moved.dataset.id);
     try {
       const headers = { Accept: "application/json" };
@@ -54,7 +61,8 @@ export function start(form) {
     (button.disabled ? row.querySelector("button[data-act]:not(:disabled)") : button)?.focus();
   });
 
-  const clearDropMarks = () => listRows().forEach((row) => row.classList.remove("drop-before", "drop-after", "dragged"));
+  const clearDropMarks = () =>
+    listRows().forEach((row) => row.classList.remove("drop-before", "drop-after", "dragged"));
   const isBelow = (/** @type {DragEvent} */ event, /** @type {HTMLElement} */ row) => {
     const box = row.getBoundingClientRect();
     return event.clientY > box.top + box.height / 2;

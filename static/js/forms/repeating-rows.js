@@ -28,8 +28,8 @@ function renumber(list, name) {
     }
     for (const button of row.querySelectorAll("button[name=do]")) {
       button.value = button.value.replace(/\d+$/, String(index));
-      button.disabled = (button.dataset.act === "up" && index === 0)
-        || (button.dataset.act === "down" && index === rows.length - 1);
+      button.disabled =
+        (button.dataset.act === "up" && index === 0) || (button.dataset.act === "down" && index === rows.length - 1);
     }
     for (const number of row.querySelectorAll("[data-number]")) number.textContent = String(index + 1);
   });
@@ -46,7 +46,9 @@ function cloneEmptyRow(row) {
   copy.classList.remove("field-invalid", "clause-untouched");
   copy.querySelectorAll(".field-error, .from-proposal").forEach((note) => note.remove());
   copy.querySelectorAll(".field-invalid").forEach((field) => field.classList.remove("field-invalid"));
-  copy.querySelectorAll("output").forEach((sum) => { sum.value = ""; });
+  copy.querySelectorAll("output").forEach((sum) => {
+    sum.value = "";
+  });
   for (const input of copy.querySelectorAll("textarea, input, select")) {
     input.removeAttribute("aria-invalid");
     if (CHOICE_TYPES.includes(input.type)) input.checked = false;
@@ -78,7 +80,11 @@ export function start(editor) {
   };
   const actionLabels = { up: "Flyttad upp", down: "Flyttad ned", remove: "Borttagen" };
 
-  const runAction = (/** @type {string} */ action, /** @type {HTMLElement} */ row, /** @type {HTMLElement} */ focus) => {
+  const runAction = (
+    /** @type {string} */ action,
+    /** @type {HTMLElement} */ row,
+    /** @type {HTMLElement} */ focus,
+  ) => {
     const neighbour = row.nextElementSibling ?? row.previousElementSibling;
     actions[action](row);
     announceChange(`${actionLabels[action]}. ${describeCount()}.`);
@@ -93,7 +99,8 @@ export function start(editor) {
     if (row && list.children.length + (button.dataset.act === "remove" ? -1 : 0) > 0) {
       event.preventDefault();
       runAction(button.dataset.act, row, button);
-    } else if (row && !editor.dataset.plural) { // the last att-sats is emptied, as the server would do it
+    } else if (row && !editor.dataset.plural) {
+      // the last att-sats is emptied, as the server would do it
       event.preventDefault();
       row.replaceWith(cloneEmptyRow(row));
       list.querySelectorAll("textarea").forEach(grow);
@@ -110,7 +117,8 @@ export function start(editor) {
   });
 
   editor.addEventListener("keydown", (event) => {
-    const isPlainEnter = event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
+    const isPlainEnter =
+      event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
     if (isPlainEnter && !editor.dataset.plural && editor.closest(".entry") && event.target.matches("textarea")) {
       event.preventDefault();
       const next = event.target.closest("[data-row]").nextElementSibling;

@@ -3,21 +3,31 @@
  */
 
 const MANUAL_FORMS = "form[method=post]:not([data-autosave])";
-const WARNING = "Du har skrivit något på sidan som inte är sparat. Spara det först, eller tryck igen för att gå vidare utan det.";
+const WARNING =
+  "Du har skrivit något på sidan som inte är sparat. Spara det först, eller tryck igen för att gå vidare utan det.";
 
 /** @param {HTMLElement} page */
 export function start(page) {
   /** @type {Set<HTMLInputElement | HTMLTextAreaElement>} */
   const editedFields = new Set();
-  const notice = Object.assign(document.createElement("p"), { className: "notice notice-warning", role: "alert", textContent: WARNING });
+  const notice = Object.assign(document.createElement("p"), {
+    className: "notice notice-warning",
+    role: "alert",
+    textContent: WARNING,
+  });
 
   page.addEventListener("input", ({ target }) => {
     if (target.matches("textarea, input[type=text]") && target.form?.matches(MANUAL_FORMS)) editedFields.add(target);
   });
   /** @param {Event} event @param {Element} source the form being submitted, or the header of the row being opened */
   function warn(event, source) {
-    const unsavedFields = [...editedFields].filter((field) => field.isConnected && field.form !== source && field.value !== field.defaultValue
-      && !field.closest("[data-persistent]"));
+    const unsavedFields = [...editedFields].filter(
+      (field) =>
+        field.isConnected &&
+        field.form !== source &&
+        field.value !== field.defaultValue &&
+        !field.closest("[data-persistent]"),
+    );
     if (!unsavedFields.length) return;
     event.preventDefault();
     event.stopPropagation();
@@ -27,7 +37,11 @@ export function start(page) {
   }
 
   page.addEventListener("submit", (event) => warn(event, event.target), { capture: true });
-  page.addEventListener("click", (event) => {
-    if (event.target.closest(".entry-toggle")) warn(event, event.target.closest(".entry-head"));
-  }, { capture: true });
+  page.addEventListener(
+    "click",
+    (event) => {
+      if (event.target.closest(".entry-toggle")) warn(event, event.target.closest(".entry-head"));
+    },
+    { capture: true },
+  );
 }

@@ -21,7 +21,10 @@ const rowOf = (event) => event.target.closest?.("[data-item]");
 function post(page, action, values) {
   const form = Object.assign(document.createElement("form"), { method: "post", hidden: true });
   form.setAttribute("action", action);
-  for (const [name, value] of Object.entries({ csrf_token: page.querySelector("[name=csrf_token]").value, ...values })) {
+  for (const [name, value] of Object.entries({
+    csrf_token: page.querySelector("[name=csrf_token]").value,
+    ...values,
+  })) {
     const content = typeof value === "string" ? { type: "hidden", value } : { type: "file", files: value };
     form.append(Object.assign(document.createElement("input"), { name, ...content }));
   }
@@ -43,10 +46,14 @@ const settingsOf = (page) => page.querySelector("[data-agenda]").dataset;
 function checkSize(page, row, files) {
   const limit = Number(settingsOf(page).maxUpload);
   const fits = [...files].reduce((sum, file) => sum + file.size, FORM_OVERHEAD) <= limit;
-  const errorMessage = `${files.length === 1 ? "Filen är för stor" : "Filerna är för stora"}. `
-    + `Lägg till högst ${Math.floor(limit / 2 ** 20)} MB åt gången. Dela upp en stor handling i flera filer.`;
+  const errorMessage =
+    `${files.length === 1 ? "Filen är för stor" : "Filerna är för stora"}. ` +
+    `Lägg till högst ${Math.floor(limit / 2 ** 20)} MB åt gången. Dela upp en stor handling i flera filer.`;
   row.querySelector("[data-upload-state]")?.remove();
-  const state = Object.assign(document.createElement("p"), { className: fits ? "muted" : "field-error", role: fits ? "status" : "alert" });
+  const state = Object.assign(document.createElement("p"), {
+    className: fits ? "muted" : "field-error",
+    role: fits ? "status" : "alert",
+  });
   state.dataset.uploadState = "";
   state.textContent = fits ? "Laddar upp …" : errorMessage;
   row.querySelector(".files").append(state);
@@ -73,7 +80,8 @@ function onKey(page, event) {
   } else if (key === "Enter" && field.matches("[data-heading]")) {
     event.preventDefault();
     const toggle = row.querySelector(".entry-toggle");
-    if (row.matches(".entry-open")) row.querySelector("running-text :is([contenteditable=true], textarea:not([hidden]))").focus();
+    if (row.matches(".entry-open"))
+      row.querySelector("running-text :is([contenteditable=true], textarea:not([hidden]))").focus();
     else toggle.click();
   }
 }
@@ -82,7 +90,8 @@ function onKey(page, event) {
 function startDragging(page) {
   /** @type {HTMLElement | null} */
   let dragged = null;
-  const clearDropMarks = () => DROP_ATTRIBUTES.forEach((attribute) => page.querySelector(`[${attribute}]`)?.removeAttribute(attribute));
+  const clearDropMarks = () =>
+    DROP_ATTRIBUTES.forEach((attribute) => page.querySelector(`[${attribute}]`)?.removeAttribute(attribute));
 
   page.addEventListener("pointerdown", ({ target }) => {
     if (target.matches("[data-item] .entry-number")) target.draggable = true;
@@ -94,7 +103,10 @@ function startDragging(page) {
     event.dataTransfer.setData("application/x-klubba-item", dragged.dataset.item);
     event.dataTransfer.setDragImage(dragged, 24, 24);
   });
-  page.addEventListener("dragend", () => { dragged = null; clearDropMarks(); });
+  page.addEventListener("dragend", () => {
+    dragged = null;
+    clearDropMarks();
+  });
   document.addEventListener("dragleave", clearDropMarks);
   // A file that misses the rows must not make the browser leave the page to show it.
   document.addEventListener("dragover", (event) => {
@@ -107,20 +119,26 @@ function startDragging(page) {
     else row.toggleAttribute(isInLowerHalf(event, row) ? "data-drop-after" : "data-drop-before");
   });
   // In the capture phase, or a text editor in the row would take the drop as its own.
-  page.addEventListener("drop", (event) => {
-    const row = rowOf(event);
-    if (!row || !(dragged || hasFiles(event))) return;
-    event.preventDefault();
-    event.stopPropagation();
-    clearDropMarks();
-    const { files } = event.dataTransfer;
-    if (dragged) {
-      const moved = dragged.dataset.item;
-      const order = [...page.querySelectorAll("[data-item]")].map(({ dataset }) => dataset.item).filter((id) => id !== moved);
-      order.splice(order.indexOf(row.dataset.item) + (isInLowerHalf(event, row) ? 1 : 0), 0, moved);
-      if (row !== dragged) post(page, settingsOf(page).orderUrl, { order: order.join(","), moved });
-    } else if (checkSize(page, row, files)) post(page, row.dataset.annexUrl, { file: files });
-  }, true);
+  page.addEventListener(
+    "drop",
+    (event) => {
+      const row = rowOf(event);
+      if (!row || !(dragged || hasFiles(event))) return;
+      event.preventDefault();
+      event.stopPropagation();
+      clearDropMarks();
+      const { files } = event.dataTransfer;
+      if (dragged) {
+        const moved = dragged.dataset.item;
+        const order = [...page.querySelectorAll("[data-item]")]
+          .map(({ dataset }) => dataset.item)
+          .filter((id) => id !== moved);
+        order.splice(order.indexOf(row.dataset.item) + (isInLowerHalf(event, row) ? 1 : 0), 0, moved);
+        if (row !== dragged) post(page, settingsOf(page).orderUrl, { order: order.join(","), moved });
+      } else if (checkSize(page, row, files)) post(page, row.dataset.annexUrl, { file: files });
+    },
+    true,
+  );
 }
 
 /**
@@ -142,7 +160,8 @@ export function start(page) {
   page.addEventListener("change", (event) => {
     const { target: input } = event;
     if (input.type !== "file" || !rowOf(event)) return;
-    if (input.files.length && checkSize(page, rowOf(event), input.files)) post(page, rowOf(event).dataset.annexUrl, { file: input.files });
+    if (input.files.length && checkSize(page, rowOf(event), input.files))
+      post(page, rowOf(event).dataset.annexUrl, { file: input.files });
     input.value = "";
   });
   // A heading that was typed without Enter belongs in the summons too.
@@ -152,7 +171,8 @@ export function start(page) {
   });
   // Each new item pushes the new row down.
   page.addEventListener("klubba:swapped", () => {
-    if (document.activeElement.matches("[data-new-headings]")) document.activeElement.closest(".entry").scrollIntoView({ block: "nearest" });
+    if (document.activeElement.matches("[data-new-headings]"))
+      document.activeElement.closest(".entry").scrollIntoView({ block: "nearest" });
   });
   startDragging(page);
 }

@@ -37,8 +37,13 @@ export function start(wall) {
 
   async function refresh() {
     const headers = { Accept: "application/json", "If-None-Match": etag };
-    const response = await fetch(wall.dataset.wall, { headers, cache: "no-store", signal: AbortSignal.timeout(TIMEOUT_MS) });
-    if (response.redirected || response.status === 401) return showNotice("Inloggningen har gått ut. Logga in igen för att följa mötet.");
+    const response = await fetch(wall.dataset.wall, {
+      headers,
+      cache: "no-store",
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    });
+    if (response.redirected || response.status === 401)
+      return showNotice("Inloggningen har gått ut. Logga in igen för att följa mötet.");
     if (response.status === 304) return showNotice("");
     if (!response.ok) throw new Error(String(response.status));
     const update = await response.json();

@@ -3,9 +3,10 @@
  * page loads. Each one autosaves, and the current § is reported to the server as soon as it can be
  * reached.
  */
-import { startModules } from "../core/loader.js";
+
 import { flush } from "../autosave/autosave.js";
 import { hasDraft } from "../autosave/drafts.js";
+import { startModules } from "../core/loader.js";
 import { formOf, markAsRead, parseSheet, refreshSheet } from "./meeting-mode-sheets.js";
 import { restartTimer, updateTimer } from "./paragraph-timer.js";
 
@@ -78,7 +79,12 @@ export function start(room) {
       body.set("csrf_token", room.querySelector("[name=csrf_token]").value);
       body.set("paragraph", id);
       const headers = { Accept: "application/json" };
-      const response = await fetch(room.dataset.positionUrl, { method: "POST", body, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const response = await fetch(room.dataset.positionUrl, {
+        method: "POST",
+        body,
+        headers,
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      });
       if (!response.ok) throw new Error(String(response.status));
       const update = await response.json();
       if (unreportedId === id) {
@@ -119,7 +125,8 @@ export function start(room) {
   document.addEventListener("keydown", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);
     const direction = KEYS[event.key];
-    if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey)
+      return;
     if (target.closest(FIELDS)) return;
     const button = currentSheet().querySelector(`[data-editor-${direction}]`);
     if (!button) return;

@@ -13,19 +13,21 @@
  *   the open row): to its `[data-focus]` if it has one. Otherwise it stays where it was.
  * - After leaving a text field by keyboard, typing continues in the open row's running text.
  */
-import { startModules } from "../core/loader.js";
+
 import { flush } from "../autosave/autosave.js";
-import { afterMouseRelease } from "../core/pointer-release.js";
 import { setSaveStatus } from "../autosave/status.js";
+import { startModules } from "../core/loader.js";
+import { afterMouseRelease } from "../core/pointer-release.js";
 import { catchTyping, isTextField } from "./type-ahead.js";
 
 const NO_CONTACT = "Ingen kontakt med Klubba, så det sista du gjorde gick inte igenom. Försök igen.";
 const OPEN_ROW = "oppen"; // where a link without an anchor leads
-const FOCUSABLE = "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
+const FOCUSABLE =
+  "a[href], button:not([role=toolbar] *), select, textarea:not([hidden]), [contenteditable], summary, input:not([type=hidden])";
 
 /** @param {Element} element */
-const isBeingEdited = (element) => element.contains(document.activeElement)
-  && document.activeElement.closest("form[data-unsaved]") !== null;
+const isBeingEdited = (element) =>
+  element.contains(document.activeElement) && document.activeElement.closest("form[data-unsaved]") !== null;
 
 /**
  * Replaces a region's children with the server's, without moving the ones that stay.
@@ -40,7 +42,9 @@ function merge(region, fresh, shouldStay) {
     const old = [...region.children].find(({ id }) => id && id === child.id);
     if (old?.matches("[data-region]")) added.push(...merge(old, child, shouldStay));
     else if (!old || !shouldStay(old)) return added[added.push(document.importNode(child, true)) - 1];
-    else for (const part of child.querySelectorAll("[data-always-replace]")) old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
+    else
+      for (const part of child.querySelectorAll("[data-always-replace]"))
+        old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
     return old;
   });
   for (const child of [...region.children]) if (!children.includes(child)) child.remove();
@@ -61,7 +65,9 @@ function moveFocus(page, rowId, formerIds) {
   const row = rowId === OPEN_ROW ? page.querySelector(".entry-open") : document.getElementById(rowId);
   if (!row && page.contains(document.activeElement)) return undefined;
   const container = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
-  const target = container?.matches(FOCUSABLE) ? container : container?.querySelector("[data-focus]") ?? container?.querySelector(FOCUSABLE) ?? container;
+  const target = container?.matches(FOCUSABLE)
+    ? container
+    : (container?.querySelector("[data-focus]") ?? container?.querySelector(FOCUSABLE) ?? container);
   for (let details = target?.closest("details"); details; details = details.parentElement.closest("details")) {
     if (target.parentElement !== details) details.open = true;
   }
@@ -75,7 +81,9 @@ function moveFocus(page, rowId, formerIds) {
  * @param {boolean} isNeeded
  */
 function findWritingField(page, isNeeded) {
-  const field = page.querySelector(".entry-open running-text")?.querySelector("[contenteditable=true], textarea:not([hidden])");
+  const field = page
+    .querySelector(".entry-open running-text")
+    ?.querySelector("[contenteditable=true], textarea:not([hidden])");
   const details = field?.closest("details:not([open])");
   if (details && isNeeded) details.open = true;
   return field?.checkVisibility() ? field : null;
@@ -105,7 +113,11 @@ export function start(page) {
   async function swap(fresh, source, rowId) {
     const formerIds = idsAround(document.activeElement);
     const openDetailsIds = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
-    const added = merge(page, fresh, (old) => old.matches("[data-persistent]") || (!old.contains(source) && isBeingEdited(old)));
+    const added = merge(
+      page,
+      fresh,
+      (old) => old.matches("[data-persistent]") || (!old.contains(source) && isBeingEdited(old)),
+    );
     for (const id of openDetailsIds) document.getElementById(id)?.setAttribute("open", "");
     await Promise.all(added.map(startModules));
     for (const element of added) element.dispatchEvent(new CustomEvent("klubba:swapped", { bubbles: true }));
@@ -145,21 +157,27 @@ export function start(page) {
     earlyTyping = null;
     pendingCount += 1;
     page.setAttribute("aria-busy", "true");
-    queue = queue.then(() => load(source, url, body, rowId)).then(() => {
-      if ("unsaved" in page.dataset) setSaveStatus(page, "", "saved");
-      if (!typing) return;
-      const hasErrors = document.querySelector("[data-error-summary]") && !typing.hasText();
-      const sameField = rowId ? null : document.getElementById(origin.id);
-      typing.release(hasErrors ? null : sameField ?? findWritingField(page, typing.hasText()));
-    }, () => {
-      setSaveStatus(page, NO_CONTACT, "offline");
-      if (source.closest("[data-persistent]")) refill(source, body);
-      else if (body?.has("changed")) source.reset();
-      typing?.release(origin);
-    }).finally(() => {
-      pendingCount -= 1;
-      if (!pendingCount) page.removeAttribute("aria-busy");
-    });
+    queue = queue
+      .then(() => load(source, url, body, rowId))
+      .then(
+        () => {
+          if ("unsaved" in page.dataset) setSaveStatus(page, "", "saved");
+          if (!typing) return;
+          const hasErrors = document.querySelector("[data-error-summary]") && !typing.hasText();
+          const sameField = rowId ? null : document.getElementById(origin.id);
+          typing.release(hasErrors ? null : (sameField ?? findWritingField(page, typing.hasText())));
+        },
+        () => {
+          setSaveStatus(page, NO_CONTACT, "offline");
+          if (source.closest("[data-persistent]")) refill(source, body);
+          else if (body?.has("changed")) source.reset();
+          typing?.release(origin);
+        },
+      )
+      .finally(() => {
+        pendingCount -= 1;
+        if (!pendingCount) page.removeAttribute("aria-busy");
+      });
     return queue;
   }
 
@@ -181,14 +199,24 @@ export function start(page) {
         earlyTyping = null;
       });
     }
-    if (event.defaultPrevented || form.method !== "post" || "noSwap" in form.dataset || submitter?.matches("[data-no-swap]")) return;
+    if (
+      event.defaultPrevented ||
+      form.method !== "post" ||
+      "noSwap" in form.dataset ||
+      submitter?.matches("[data-no-swap]")
+    )
+      return;
     event.preventDefault();
     const url = submitter?.getAttribute("formaction") || form.getAttribute("action") || location.href;
     const isKept = form.closest("[data-persistent]") !== null;
     if (!isKept && form.hasAttribute("data-sending")) return; // a double click is one press
     form.toggleAttribute("data-sending", true);
-    enqueue(form, url, new FormData(form, submitter), submitter?.dataset.focusRow ?? form.dataset.focusRow ?? "")
-      .finally(() => form.removeAttribute("data-sending"));
+    enqueue(
+      form,
+      url,
+      new FormData(form, submitter),
+      submitter?.dataset.focusRow ?? form.dataset.focusRow ?? "",
+    ).finally(() => form.removeAttribute("data-sending"));
     if (isKept) form.reset();
   });
   addEventListener("online", () => "unsaved" in page.dataset && setSaveStatus(page, "", "saved"));

@@ -44,7 +44,8 @@ function trackCurrentItem(reading) {
   if (!list) return;
   const links = new Map([...list.querySelectorAll("a")].map((link) => [link.hash.slice(1), link]));
   list.addEventListener("click", (event) => {
-    if (event.target instanceof Element && event.target.closest("a") && list.matches(":popover-open")) list.hidePopover();
+    if (event.target instanceof Element && event.target.closest("a") && list.matches(":popover-open"))
+      list.hidePopover();
   });
   const markLink = (/** @type {string} */ id) => {
     for (const [linkId, link] of links) {
@@ -64,7 +65,8 @@ function trackCurrentItem(reading) {
     const atEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
     const above = items.filter((item) => top(item) < (atEnd ? innerHeight : innerHeight / 3));
     // A link's target stays current while its heading is visible, however short the item is.
-    const item = above.find((candidate) => candidate.matches(":target") && top(candidate) >= 0) ?? above.at(-1) ?? items[0];
+    const item =
+      above.find((candidate) => candidate.matches(":target") && top(candidate) >= 0) ?? above.at(-1) ?? items[0];
     if (item === current) return;
     current?.removeAttribute("data-current");
     current = item;
@@ -82,7 +84,9 @@ function startPrinting(reading) {
   reading.querySelector("[data-print]")?.addEventListener("click", () => print());
   for (const copy of reading.querySelectorAll("[data-paper-of]")) {
     const field = document.getElementById(copy.dataset.paperOf);
-    field?.addEventListener("input", () => { copy.textContent = field.value; });
+    field?.addEventListener("input", () => {
+      copy.textContent = field.value;
+    });
   }
 }
 

@@ -17,7 +17,8 @@ function clickIfPresent(selector) {
 function onKey(event) {
   if (event.defaultPrevented || event.isComposing) return;
   const isNextKey = (event.ctrlKey || event.metaKey) && event.key === "Enter";
-  if (isNextKey && (clickIfPresent("[data-editor-save-next]") || clickIfPresent("[data-editor-next]"))) event.preventDefault();
+  if (isNextKey && (clickIfPresent("[data-editor-save-next]") || clickIfPresent("[data-editor-next]")))
+    event.preventDefault();
   if (!event.altKey) return;
   if (event.key === "ArrowDown" && clickIfPresent("[data-editor-next]")) event.preventDefault();
   if (event.key === "ArrowUp" && clickIfPresent("[data-editor-previous]")) event.preventDefault();

@@ -22,16 +22,20 @@ function putCaretLast(field) {
 export function catchTyping(row) {
   let text = "";
   const controller = new AbortController();
-  document.addEventListener("keydown", (event) => {
-    const shouldCatch = row.contains(event.target) ? isTextField(event.target) : event.target === document.body;
-    if (!shouldCatch || event.metaKey || (event.ctrlKey && !event.altKey)) return;
-    if (event.key === "Backspace") text = text.slice(0, -1);
-    else if (event.key === "Enter") text += "\n";
-    else if ([...event.key].length === 1) text += event.key;
-    else return;
-    event.preventDefault();
-    event.stopPropagation();
-  }, { capture: true, signal: controller.signal });
+  document.addEventListener(
+    "keydown",
+    (event) => {
+      const shouldCatch = row.contains(event.target) ? isTextField(event.target) : event.target === document.body;
+      if (!shouldCatch || event.metaKey || (event.ctrlKey && !event.altKey)) return;
+      if (event.key === "Backspace") text = text.slice(0, -1);
+      else if (event.key === "Enter") text += "\n";
+      else if ([...event.key].length === 1) text += event.key;
+      else return;
+      event.preventDefault();
+      event.stopPropagation();
+    },
+    { capture: true, signal: controller.signal },
+  );
 
   return {
     hasText: () => text.trim() !== "",

@@ -18,5 +18,5 @@ export async function deleteStaleCaches() {
     if (registration?.scope.endsWith(scope)) await registration.unregister();
   }
   if (!hasDeleted || (await caches.keys()).some((name) => CACHE_NAME.test(name))) return;
-  for (const leftover of await navigator.serviceWorker?.getRegistrations() ?? []) await leftover.unregister();
+  for (const leftover of (await navigator.serviceWorker?.getRegistrations()) ?? []) await leftover.unregister();
 }

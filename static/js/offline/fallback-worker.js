@@ -24,12 +24,16 @@ function renderLink({ papers, day }) {
 }
 
 /** @param {{papers: string, day: string}[]} meetings */
-const renderMeetingList = (meetings) => new Response(`<!doctype html><html lang="sv"><meta charset="utf-8">
+const renderMeetingList = (meetings) =>
+  new Response(
+    `<!doctype html><html lang="sv"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width"><title>Ingen kontakt med Klubba</title>
 <style>body { max-width: 40rem; margin: 2rem auto; padding: 0 1rem; font: 1.125rem/1.6 system-ui }
 a { display: inline-block; padding: .5rem 0 }</style>
 <main><h1>Ingen kontakt med Klubba</h1><p>Det här är sparat på den här enheten och kan läsas utan nät:</p>
-<ul>${meetings.map(renderLink).join("")}</ul></main></html>`, { headers: { "Content-Type": "text/html; charset=utf-8" } });
+<ul>${meetings.map(renderLink).join("")}</ul></main></html>`,
+    { headers: { "Content-Type": "text/html; charset=utf-8" } },
+  );
 
 /** @param {Request} request */
 async function fetchOrFallBack(request) {

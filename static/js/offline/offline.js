@@ -1,24 +1,29 @@
 /**
  * Asks papers-worker.js to cache the page's papers for offline reading, and shows the progress.
  */
-const OFFLINE_MESSAGE = "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
+const OFFLINE_MESSAGE =
+  "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
 
 /** The page's own style sheets, scripts and icon. */
-const listAssetUrls = () => performance.getEntriesByType("resource")
-  .map((entry) => new URL(entry.name))
-  .filter((url) => url.origin === location.origin && url.pathname.startsWith("/static/"))
-  .map((url) => url.pathname + url.search);
+const listAssetUrls = () =>
+  performance
+    .getEntriesByType("resource")
+    .map((entry) => new URL(entry.name))
+    .filter((url) => url.origin === location.origin && url.pathname.startsWith("/static/"))
+    .map((url) => url.pathname + url.search);
 
 /** The papers that the page links to. */
-const listPaperUrls = () => [...document.querySelectorAll("[data-paper]")]
-  .map((element) => element.getAttribute("href") ?? element.getAttribute("src") ?? "");
+const listPaperUrls = () =>
+  [...document.querySelectorAll("[data-paper]")].map(
+    (element) => element.getAttribute("href") ?? element.getAttribute("src") ?? "",
+  );
 
 /**
  * Requests persistent storage, and returns whether it can be relied on. Safari clears a site's storage
  * after seven days without a visit, unless the site is on the home screen.
  */
 async function requestPersistence() {
-  const isPersistent = await navigator.storage?.persist?.().catch(() => false) ?? false;
+  const isPersistent = (await navigator.storage?.persist?.().catch(() => false)) ?? false;
   return isPersistent && (!navigator.vendor.startsWith("Apple") || navigator.standalone === true);
 }
 
@@ -28,10 +33,13 @@ async function requestPersistence() {
  */
 function describeProgress({ done, all, failed }, isRetained) {
   if (done < all) return `Sparar handlingarna på den här enheten: ${done} av ${all}`;
-  if (failed > 0) return `${all - failed} av ${all} handlingar kan läsas utan nät. Resten fick inte plats eller kom inte fram.`;
+  if (failed > 0)
+    return `${all - failed} av ${all} handlingar kan läsas utan nät. Resten fick inte plats eller kom inte fram.`;
   if (isRetained) return "Allt på sidan kan läsas utan nät på den här enheten tills sammanträdet är över.";
-  return "Allt på sidan kan läsas utan nät på den här enheten. Öppna sidan igen dagen före sammanträdet, "
-    + "för webbläsaren kan ta bort det som inte har använts på en vecka.";
+  return (
+    "Allt på sidan kan läsas utan nät på den här enheten. Öppna sidan igen dagen före sammanträdet, " +
+    "för webbläsaren kan ta bort det som inte har använts på en vecka."
+  );
 }
 
 /** @param {HTMLElement} status shows the progress */
@@ -55,16 +63,23 @@ export async function start(status) {
   navigator.serviceWorker.startMessages();
   try {
     const { worker, scope, fallbackWorker, home } = status.dataset;
-    requestPersistence().then((isPersistent) => { isRetained ||= isPersistent; updateStatus(); }); // some browsers ask the reader first
+    requestPersistence().then((isPersistent) => {
+      isRetained ||= isPersistent;
+      updateStatus();
+    }); // some browsers ask the reader first
     const registration = await navigator.serviceWorker.register(worker ?? "", { scope });
     // If the meeting's last day has changed, wait for the new worker: the old one would cache under the old day.
     const newWorker = registration.installing ?? registration.waiting;
     if (newWorker) {
-      await new Promise((resolve) => newWorker.addEventListener("statechange", () => {
-        if (["activated", "redundant"].includes(newWorker.state)) resolve(null);
-      }));
+      await new Promise((resolve) =>
+        newWorker.addEventListener("statechange", () => {
+          if (["activated", "redundant"].includes(newWorker.state)) resolve(null);
+        }),
+      );
     }
     registration.active?.postMessage({ parts: [...new Set(listAssetUrls())], papers: [...new Set(listPaperUrls())] });
     await navigator.serviceWorker.register(fallbackWorker ?? "", { scope: home });
-  } catch { /* offline, the worker is already registered; if refused, the page still works online */ }
+  } catch {
+    /* offline, the worker is already registered; if refused, the page still works online */
+  }
 }

@@ -45,7 +45,8 @@ async function cachePage(response) {
     await (await caches.open(name)).put(SCOPE, response);
     return true;
   }
-  if (response.redirected || response.type === "opaqueredirect" || DENIED_STATUSES.has(response.status)) await deleteCaches();
+  if (response.redirected || response.type === "opaqueredirect" || DENIED_STATUSES.has(response.status))
+    await deleteCaches();
   return false;
 }
 
@@ -54,31 +55,40 @@ async function servePage(request) {
   try {
     const response = await fetch(request, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     await cachePage(response.clone());
-    return response.status < 500 ? response : await findCached(SCOPE) ?? response;
+    return response.status < 500 ? response : ((await findCached(SCOPE)) ?? response);
   } catch {
-    return await findCached(SCOPE) ?? Response.error();
+    return (await findCached(SCOPE)) ?? Response.error();
   }
 }
 
 /** Cache first, since a paper's URL identifies its content. @param {Request} request */
-const servePaper = async (request) => await findCached(request.url) ?? fetch(request);
+const servePaper = async (request) => (await findCached(request.url)) ?? fetch(request);
 
 /** Network first, then the cache. @param {Request} request */
 async function serveAsset(request) {
   try {
     return await fetch(request);
   } catch {
-    return await findCached(request.url) ?? Response.error();
+    return (await findCached(request.url)) ?? Response.error();
   }
 }
 
 /** @type {Promise<boolean | void> | null} */
 let pendingRefresh = null;
-const wait = (/** @type {number} */ ms) => new Promise((resolve) => { setTimeout(resolve, ms); });
-const refetchPage = () => fetch(SCOPE, { credentials: "same-origin" }).then(cachePage).catch(() => {});
+const wait = (/** @type {number} */ ms) =>
+  new Promise((resolve) => {
+    setTimeout(resolve, ms);
+  });
+const refetchPage = () =>
+  fetch(SCOPE, { credentials: "same-origin" })
+    .then(cachePage)
+    .catch(() => {});
 /** Caches the page again, so that it includes what was just saved. */
 const scheduleRefresh = () => {
-  pendingRefresh ??= wait(REFRESH_DELAY_MS).then(() => { pendingRefresh = null; return refetchPage(); });
+  pendingRefresh ??= wait(REFRESH_DELAY_MS).then(() => {
+    pendingRefresh = null;
+    return refetchPage();
+  });
   return pendingRefresh;
 };
 
@@ -118,7 +128,7 @@ async function syncCache({ parts, papers }, reportProgress) {
   const state = { done: 0, all: parts.length + papers.length, failed: 0 };
   for (const url of [...parts, ...papers]) {
     try {
-      const response = await cache.match(url) ? null : await fetch(url, { credentials: "same-origin" });
+      const response = (await cache.match(url)) ? null : await fetch(url, { credentials: "same-origin" });
       if (response && (!response.ok || response.redirected)) throw new Error(url);
       if (response) await cache.put(url, response);
     } catch {

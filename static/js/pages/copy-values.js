@@ -20,14 +20,20 @@ async function copy(button, status) {
     label.textContent = "Ctrl+C";
     status.textContent = "Värdet är markerat. Kopiera det med Ctrl+C.";
   }
-  setTimeout(() => { label.textContent = "Kopiera"; }, FEEDBACK_MS);
+  setTimeout(() => {
+    label.textContent = "Kopiera";
+  }, FEEDBACK_MS);
 }
 
 /** Falls back to an ordinary submit on any unexpected result, so that the page shows the reason. */
 async function saveTick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElement} */ page) {
   const row = form.closest("li");
-  const pressedStateOf = (/** @type {Element | null} */ element) => element?.querySelector("[aria-pressed]")?.getAttribute("aria-pressed");
-  const html = await fetch(form.action, { method: "POST", body: new FormData(form) }).then((response) => response.text(), () => "");
+  const pressedStateOf = (/** @type {Element | null} */ element) =>
+    element?.querySelector("[aria-pressed]")?.getAttribute("aria-pressed");
+  const html = await fetch(form.action, { method: "POST", body: new FormData(form) }).then(
+    (response) => response.text(),
+    () => "",
+  );
   const freshPage = new DOMParser().parseFromString(html, "text/html");
   const freshRow = freshPage.getElementById(row.id);
   if (!row.isConnected) return; // pressed twice

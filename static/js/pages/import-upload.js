@@ -28,14 +28,19 @@ export const start = (container) => {
 
   const showStatus = (text, doneCount, total) => {
     const message = Object.assign(document.createElement("p"), { textContent: text });
-    const bar = Object.assign(document.createElement("progress"), { max: total || 1, value: doneCount || 0, ariaLabel: "Läser" });
+    const bar = Object.assign(document.createElement("progress"), {
+      max: total || 1,
+      value: doneCount || 0,
+      ariaLabel: "Läser",
+    });
     status.replaceChildren(message, ...(total ? [bar] : []));
   };
 
   const send = async (name, value) => {
     const body = new FormData();
     for (const field of ["csrf_token", "kind"]) body.set(field, form.elements[field].value);
-    if (value.size > MAX_FILE_BYTES) body.set("too_large", `${value.size} ${value.name}`); // listed among the unread files
+    if (value.size > MAX_FILE_BYTES)
+      body.set("too_large", `${value.size} ${value.name}`); // listed among the unread files
     else body.set(name, value);
     const response = await fetch(uploadUrl, { method: "POST", body, headers: { Accept: "application/json" } });
     if (!response.ok) throw new Error(String(response.status));
@@ -46,7 +51,9 @@ export const start = (container) => {
 
   /** @param {File[]} selectedFiles */
   const uploadFiles = async (selectedFiles) => {
-    const files = selectedFiles.filter((file) => !SYSTEM_FILE.test(file.name)).sort((a, b) => a.name.localeCompare(b.name, "sv"));
+    const files = selectedFiles
+      .filter((file) => !SYSTEM_FILE.test(file.name))
+      .sort((a, b) => a.name.localeCompare(b.name, "sv"));
     if (busy) return;
     if (files.length === 0) return showStatus("Det finns inga filer i mappen.");
     pendingFiles = form.elements.kind.value ? null : files;
@@ -67,7 +74,9 @@ export const start = (container) => {
         sentKeys.add(key);
       } catch {
         busy = false;
-        return showStatus(`Det gick inte att skicka ${label}. Försök igen, eller ladda om sidan. Det som har lästs finns kvar.`);
+        return showStatus(
+          `Det gick inte att skicka ${label}. Försök igen, eller ladda om sidan. Det som har lästs finns kvar.`,
+        );
       }
     }
     busy = false;

@@ -20,7 +20,8 @@ export function start(form) {
     if (/** @type {ToggleEvent} */ (event).newState === "open") form.querySelector("input")?.focus();
   });
   document.addEventListener("keydown", (event) => {
-    const isTyping = event.target instanceof Element && event.target.closest("input, textarea, select, [contenteditable]");
+    const isTyping =
+      event.target instanceof Element && event.target.closest("input, textarea, select, [contenteditable]");
     if (event.key !== "/" || isTyping || event.ctrlKey || event.altKey || event.metaKey || event.isComposing) return;
     event.preventDefault();
     focusSearch(form);

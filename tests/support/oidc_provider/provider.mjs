@@ -4,7 +4,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import http from "node:http";
 import { text } from "node:stream/consumers";
-import { SignJWT, UnsecuredJWT, decodeJwt } from "jose";
+import { decodeJwt, SignJWT, UnsecuredJWT } from "jose";
 import Provider, { interactionPolicy } from "oidc-provider";
 
 const { clientKey, secret, tenant } = JSON.parse(process.argv.at(-1));
@@ -33,19 +33,30 @@ function buildProvider(origin, path, id, isEid, scopes) {
   const policy = interactionPolicy.base();
   if (!isEid) policy.add(new interactionPolicy.Prompt({ name: "select_account", requestable: true }), 0);
   const provider = new Provider(origin + path, {
-    clients: [{
-      client_id: "klubba",
-      application_type: "native", // may return to any port of this machine
-      redirect_uris: ["127.0.0.1", "localhost"].map((host) => `http://${host}/logga-in/extern/${id}/svar`),
-      ...(hasKey
-        ? { token_endpoint_auth_method: "private_key_jwt", jwks: { keys: [clientKey] }, require_signed_request_object: true }
-        : { token_endpoint_auth_method: "client_secret_post", client_secret: secret }),
-    }],
+    clients: [
+      {
+        client_id: "klubba",
+        application_type: "native", // may return to any port of this machine
+        redirect_uris: ["127.0.0.1", "localhost"].map((host) => `http://${host}/logga-in/extern/${id}/svar`),
+        ...(hasKey
+          ? {
+              token_endpoint_auth_method: "private_key_jwt",
+              jwks: { keys: [clientKey] },
+              require_signed_request_object: true,
+            }
+          : { token_endpoint_auth_method: "client_secret_post", client_secret: secret }),
+      },
+    ],
     jwks: { keys: [jwk("first", "privateKey")] },
     cookies: { keys: [secret] },
     acrValues: [LOA3],
     conformIdTokenClaims: false,
-    claims: { openid: ["sub"], profile: ["name", "given_name", "family_name", "oid", "email"], auth_time: null, ...scopes },
+    claims: {
+      openid: ["sub"],
+      profile: ["name", "given_name", "family_name", "oid", "email"],
+      auth_time: null,
+      ...scopes,
+    },
     pkce: { required: () => true },
     interactions: { policy, url: (_, { uid }) => `${path}/interaction/${uid}` },
     features: {
@@ -69,7 +80,11 @@ function buildProvider(origin, path, id, isEid, scopes) {
     if (ctx.body?.id_token && scene.token) ctx.body.id_token = await rewriteToken(ctx.body.id_token);
     // The browser's clock is not the test's.
     const cookies = ctx.response.get("set-cookie");
-    if (cookies) ctx.set("set-cookie", [cookies].flat().map((cookie) => cookie.replace(/; expires=(?!Thu, 01 Jan 1970)[^;]+/i, "")));
+    if (cookies)
+      ctx.set(
+        "set-cookie",
+        [cookies].flat().map((cookie) => cookie.replace(/; expires=(?!Thu, 01 Jan 1970)[^;]+/i, "")),
+      );
   });
   return [path, provider.callback()];
 }
@@ -87,7 +102,11 @@ async function interact(provider, ctx) {
   grant.addOIDCClaims(["name", "given_name", "family_name"]);
   const result = scene.error
     ? { error: scene.error }
-    : { select_account: {}, login: { accountId: scene.sub, acr: scene.acr ?? LOA3 }, consent: { grantId: await grant.save() } };
+    : {
+        select_account: {},
+        login: { accountId: scene.sub, acr: scene.acr ?? LOA3 },
+        consent: { grantId: await grant.save() },
+      };
   ctx.status = 303;
   ctx.redirect(await provider.interactionResult(ctx.req, ctx.res, result));
 }
@@ -95,9 +114,13 @@ async function interact(provider, ctx) {
 // A correct provider never issues a faulty token, so the real one is modified and signed again.
 function rewriteToken(token) {
   const { alg = "RS256", key = "first", kid = key, ...changes } = scene.token;
-  const claims = Object.fromEntries(Object.entries({ ...decodeJwt(token), ...changes }).filter(([, value]) => value !== null));
+  const claims = Object.fromEntries(
+    Object.entries({ ...decodeJwt(token), ...changes }).filter(([, value]) => value !== null),
+  );
   if (alg === "none") return new UnsecuredJWT(claims).encode();
-  return new SignJWT(claims).setProtectedHeader({ alg, kid }).sign(alg === "HS256" ? Buffer.from(secret) : keys[key].privateKey);
+  return new SignJWT(claims)
+    .setProtectedHeader({ alg, kid })
+    .sign(alg === "HS256" ? Buffer.from(secret) : keys[key].privateKey);
 }
 
 let providers = [];
@@ -109,7 +132,8 @@ const server = http.createServer(async (req, res) => {
   const [path, handle] = providers.find(([prefix]) => req.url.startsWith(`${prefix}/`)) ?? [];
   requests.push(req.url.split("?")[0]);
   if (!handle || scene.down === path) return res.writeHead(handle ? 503 : 404).end();
-  if (scene.slow === path) { // never silent for long, and never done
+  if (scene.slow === path) {
+    // never silent for long, and never done
     const drip = setInterval(() => res.write(" "), 50);
     return setTimeout(() => (clearInterval(drip), res.end()), 3000);
   }
