@@ -119,6 +119,7 @@ class Settings:
     pool_size: int = 5  # database connections that stay open between uses
     s3: S3Settings | None = None
     login_file: Path | None = None  # TOML: the identity providers
+    fleet_overlap: str = ""  # in Swedish, the folders that also hold other associations' data
 
     @classmethod
     def from_env(cls, env: Mapping[str, str]) -> Settings:
@@ -152,6 +153,7 @@ class Settings:
             fleet_name=env.get(environment.FLEET_NAME, ""),
             s3=_read_s3_settings(env, production=production),
             login_file=_read_file_path(env, "KLUBBA_LOGIN"),
+            fleet_overlap=env.get(environment.FLEET_OVERLAP, ""),
         )
 
 

@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 
 FLEET = "KLUBBA_FLEET"  # the folder with the settings of many associations
 FLEET_NAME = "KLUBBA_FLEET_NAME"  # which of them; set by Klubba itself
+FLEET_OVERLAP = "KLUBBA_FLEET_OVERLAP"  # its folders that are not its alone; set by Klubba itself
 # Settings of a process. An association in a fleet cannot have its own.
 PROCESS_VARIABLES = frozenset({FLEET, "KLUBBA_BIND", "KLUBBA_CLOCK", "LOG_LEVEL", "PORT", "WEB_WORKERS"})
 

@@ -134,6 +134,7 @@ def add(
     settings = tenant.require_settings()
     for problem in startup.find_problems(settings):
         click.echo(f"VARNING: {problem.sentence} {problem.advice}", err=True)
+    _warn_of_overlaps(register)
     if source is None and settings.production:
         click.echo(startup.format_set_up_message(settings))
 
@@ -170,6 +171,8 @@ def list_associations(*, prometheus: bool) -> None:
         click.echo(status.format_prometheus(statuses))
         return
     click.echo(status.format_table(statuses))
+    for warning in status.list_overlap_warnings(register):
+        click.echo(warning)
     if unread := register.list_unread_files():
         click.echo(f"Filer som inte läses: {', '.join(unread)}")
     if any(row.problem for row in statuses):
@@ -183,7 +186,8 @@ def leave(name: str, directory: Path) -> None:
     """Close an association and write all that it owns to the new DIRECTORY. Deletes nothing."""
     from app.fleet import membership
 
-    tenant = _open_register().get_tenant(name)
+    register = _open_register()
+    tenant = register.get_tenant(name)
     closed_file = membership.leave(tenant, directory, _run_for)
     click.echo(
         f"Förbundet {name} är stängt. Dess inställningar heter nu {closed_file}.\n"
@@ -195,6 +199,24 @@ def leave(name: str, directory: Path) -> None:
             f"{file} och dess nycklar följer inte med. Den som saknar lösenord kan logga in först "
             "när mottagaren har ställt in samma inloggningstjänster."
         )
+    _warn_of_overlaps(register)
+
+
+def _warn_of_overlaps(register: Register) -> None:
+    from app.fleet import status
+
+    for warning in status.list_overlap_warnings(register):
+        click.echo(warning, err=True)
+
+
+@commands.command("leftovers")
+@click.argument("name")
+def leftovers(name: str) -> None:
+    """List what an association that has left still has here; exit 1 unless it is safe to delete."""
+    from app.fleet import membership
+
+    for place in membership.list_leftovers(_open_register(), name):
+        click.echo(f"{place.label} {place.path} innehåller inget annat förbunds data.")
 
 
 @click.command("worker")

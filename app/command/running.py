@@ -97,6 +97,10 @@ def web() -> None:
 
 
 def _run_gunicorn(load_app: Callable[[], object]) -> None:
+    try:
+        os.chdir(Path.cwd())  # gunicorn does so, with the folder that it was imported in
+    except OSError:  # runuser keeps root's folder, which the program's user may not enter
+        os.chdir("/")
     from gunicorn.app.wsgiapp import WSGIApplication  # noqa: PLC0415 -- no other command needs it
 
     sys.argv = ["gunicorn", "-c", str(ROOT / "gunicorn.conf.py"), "app:create_app()"]

@@ -7,16 +7,13 @@ from pathlib import Path
 from app import environment
 from app.config import SettingsError, make_private_folder
 from app.fleet import env_files
+from app.fleet.overlaps import FILE_VARIABLES
 from app.fleet.register import Tenant
 
 BACKUP, SETTINGS, KEYS = "backup", "association.env", "keys"
-_FILE_VARIABLES = (
-    *("KLUBBA_SEAL_KEY", "KLUBBA_SEAL_TRUST", "KLUBBA_SEAL_PASSWORD_FILE", "KLUBBA_SIGNING"),
-    *("SMTP_PASSWORD_FILE", "SMTP_CA_FILE", "SMTP_OAUTH_CLIENT_SECRET_FILE"),
-)
 _OPERATOR_VARIABLES = environment.PROCESS_VARIABLES | {
     *("DATABASE_URL", "KLUBBA_HOME", "KLUBBA_FILES", "KLUBBA_ENV", "KLUBBA_DEVELOPER"),
-    *("KLUBBA_PROXIES", "KLUBBA_METRICS_TOKEN", "KLUBBA_LOGIN", environment.FLEET_NAME),
+    *("KLUBBA_PROXIES", "KLUBBA_METRICS_TOKEN", "KLUBBA_LOGIN", environment.FLEET_NAME, environment.FLEET_OVERLAP),
 }
 
 
@@ -37,7 +34,7 @@ def write_settings(tenant: Tenant, tenant_variables: Mapping[str, str], folder: 
     settings = tenant.require_settings()
     seal = {name: value for name, value in tenant.env.items() if name.startswith("KLUBBA_SEAL_")}
     values = _select_portable({**seal, **tenant_variables, "SECRET_KEY": settings.secret_key})
-    for name in values.keys() & _FILE_VARIABLES:
+    for name in values.keys() & FILE_VARIABLES:
         make_private_folder(folder / KEYS)
         shutil.copyfile(values[name], folder / KEYS / name)
         values[name] = f"{KEYS}/{name}"
@@ -49,7 +46,7 @@ def read_settings(folder: Path) -> dict[str, str]:
     if not (folder / SETTINGS).is_file():
         raise SettingsError(f"{folder} saknar {SETTINGS}. Ange mappen som fleet leave skapade.")
     values = _select_portable(env_files.read_env_file(folder / SETTINGS))
-    for name in values.keys() & _FILE_VARIABLES:
+    for name in values.keys() & FILE_VARIABLES:
         file = folder.resolve() / KEYS / name
         if file.resolve() != file or not file.is_file():
             raise SettingsError(f"Filen {file} saknas, eller är en länk.")

@@ -9,6 +9,7 @@ from flask import Flask
 from app.config import SettingsError
 from app.documents.files import services as files
 from app.factory import create_app
+from app.fleet import overlaps
 from app.fleet.register import Tenant
 from app.kernel.ops import schema, startup
 
@@ -23,6 +24,8 @@ def load_apps(tenants: Iterable[Tenant], *, pool_size: int, serving: bool) -> di
     apps = {}
     for tenant in tenants:
         context = {"association": tenant.name}
+        for overlap in tenant.overlaps:
+            log.warning("%s %s", overlap.sentence, overlaps.ADVICE, extra=context)
         try:
             apps[tenant.name] = _load_app(tenant, pool_size=pool_size, serving=serving)
         except (SettingsError, SystemExit) as error:

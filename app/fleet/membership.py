@@ -5,7 +5,7 @@ import os
 import secrets
 import shutil
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -13,8 +13,17 @@ from pathlib import Path
 from app.config import SettingsError, data_home
 from app.documents.sealing.services import keys
 from app.factory import create_app
-from app.fleet import databases, env_files, handover
-from app.fleet.register import COMMON, NAME, NAME_RULE, Register, Tenant, flag_shared_resources, refuse_bad_settings
+from app.fleet import databases, env_files, handover, overlaps
+from app.fleet.register import (
+    COMMON,
+    NAME,
+    NAME_RULE,
+    Register,
+    Tenant,
+    flag_shared_resources,
+    identify_database,
+    refuse_bad_settings,
+)
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database.storage import get_storage
@@ -73,8 +82,10 @@ def add(register: Register, newcomer: Newcomer, run: RunCommand) -> Tenant:
 
 def _check_newcomer(register: Register, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
     """Build the new tenant, refusing bad settings and resources shared with another."""
-    *_, tenant = flag_shared_resources([*register.list_tenants(), register.build_tenant(name, tenant_variables)])
+    *others, tenant = flag_shared_resources([*register.list_tenants(), register.build_tenant(name, tenant_variables)])
     refuse_bad_settings(tenant.require_settings())
+    if found := register.build_layout(others).find_overlaps(name, overlaps.list_places(tenant.env)):
+        raise SettingsError(f"{_describe(found)} Ge förbundet en egen mapp.")
     return tenant
 
 
@@ -122,12 +133,45 @@ def leave(tenant: Tenant, folder: Path, run: RunCommand) -> Path:
     Nothing is deleted. If the handover cannot be written, the association opens again.
     """
     tenant.require_settings()
+    if copied := [overlap for overlap in tenant.overlaps if overlap.place.is_backed_up]:
+        raise SettingsError(
+            f"{_describe(copied)} Andra förbunds data kunde följa med, så {tenant.name} är kvar. {overlaps.ADVICE}"
+        )
     tenant_variables = env_files.read_env_file(tenant.file)
     with _creating_folder(folder), _closing(tenant.file) as closed_file:
         if run(tenant, ["backup", str(folder / handover.BACKUP)]):
             raise SettingsError(f"Säkerhetskopian misslyckades, så {tenant.name} är kvar.")
         handover.write_settings(tenant, tenant_variables, folder)
     return closed_file
+
+
+def list_leftovers(register: Register, name: str) -> list[overlaps.Place]:
+    """Return the folders and files that an association has left behind, once it is sure that they are its alone.
+
+    Raises:
+        SettingsError: it has not left, somebody's settings cannot be read, or they hold what belongs to another.
+    """
+    present, former = register.list_tenants(), register.list_former_tenants()
+    if any(tenant.name == name for tenant in present):
+        raise SettingsError(f"Förbundet {name} är kvar i driften. Radera ingenting.")
+    if not (own := [tenant for tenant in former if tenant.name == name]):
+        raise SettingsError(f"Inget förbund med namnet {name} har lämnat driften. Radera ingenting.")
+    for tenant in (*present, *former):
+        env_files.read_env_file(tenant.file)  # or nobody knows where its data is
+    own_databases = {identify_database(tenant.env["DATABASE_URL"]) for tenant in own if "DATABASE_URL" in tenant.env}
+    for tenant in present:
+        if tenant.settings and identify_database(tenant.settings.database_url) in own_databases:
+            raise SettingsError(f"Förbundet {tenant.name} använder samma databas. Radera ingenting.")
+    places = [place for tenant in own for place in overlaps.list_places(tenant.env)]
+    places.append(overlaps.Place("Hemmappen", register.get_default_home(name)))  # which the guide deletes
+    places = [place for place in dict.fromkeys(places) if os.path.lexists(place.path)]
+    if found := register.build_layout([*present, *former]).find_overlaps(name, places):
+        raise SettingsError(f"{_describe(found)} {overlaps.ADVICE}")
+    return places
+
+
+def _describe(found: Iterable[overlaps.Overlap]) -> str:
+    return " ".join(overlap.sentence for overlap in found)
 
 
 @contextmanager

@@ -16,12 +16,14 @@ from sqlalchemy.exc import ArgumentError
 from app import environment
 from app.config import Settings, SettingsError, data_home
 from app.fleet import env_files
+from app.fleet.overlaps import Layout, Overlap, list_places
 from app.kernel.database import db
 from app.kernel.ops import startup
 
 COMMON = "common"
 NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 NAME_RULE = "Ett namn har högst 40 tecken: a–z, siffror och bindestreck."
+_HAS_LEFT = "Förbundet har lämnat driften."
 _THIS_MACHINE = ("", "localhost", "127.0.0.1", "::1")
 
 
@@ -31,13 +33,14 @@ class ClosedError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Tenant:
-    """An association of the fleet. It has either ``settings`` or a ``problem``."""
+    """An association of the fleet. It has either ``settings`` or a ``problem``; ``overlaps`` do not close it."""
 
     name: str
     file: Path
     env: Mapping[str, str] = field(default_factory=dict, repr=False)
     settings: Settings | None = field(default=None, repr=False)
     problem: str = ""
+    overlaps: tuple[Overlap, ...] = ()
 
     @property
     def host(self) -> str:
@@ -94,7 +97,23 @@ class Register:
     def list_tenants(self) -> list[Tenant]:
         """Return all associations by name; any that share a resource get a problem."""
         names = sorted(file.stem for file in self.folder.glob("[!.]*.env") if file.stem != COMMON)
-        return flag_shared_resources([self._read_tenant(name) for name in names])
+        tenants = flag_shared_resources([self._read_tenant(name) for name in names])
+        layout = self.build_layout(tenants)
+        return [_flag_overlaps(tenant, layout) for tenant in tenants]
+
+    def list_former_tenants(self) -> list[Tenant]:
+        """Return the associations that have left or been closed by hand. Their data may still be here."""
+        tenants = []
+        for file in sorted([*self.folder.glob("[!.]*.env.left-*"), *self.folder.glob("[!.]*.env.closed")]):
+            name = file.name.partition(".env.")[0]
+            tenants.append(Tenant(name, file, self._build_env(name, _read_what_is_readable(file)), problem=_HAS_LEFT))
+        return tenants
+
+    def build_layout(self, tenants: Iterable[Tenant]) -> Layout:
+        return Layout(((tenant.name, tenant.env) for tenant in tenants), (data_home(self.common), self.folder))
+
+    def get_default_home(self, name: str) -> Path:
+        return data_home(self.common) / name
 
     def list_unread_files(self) -> list[str]:
         """Return the files that look like settings but are not read, as after ``fleet leave``."""
@@ -114,25 +133,27 @@ class Register:
     def _read_tenant(self, name: str) -> Tenant:
         file = self.get_file(name)
         if not NAME.fullmatch(name):
-            return Tenant(name, file, problem=f"Byt namn på {file}. {NAME_RULE}")
+            # Without its host name, so that a stray copy of a file does not close the association.
+            env = self._build_env(name, _read_what_is_readable(file) | {"KLUBBA_URL": ""})
+            return Tenant(name, file, env, problem=f"Byt namn på {file}. {NAME_RULE}")
         try:
             return self.build_tenant(name, env_files.read_env_file(file))
-        except env_files.BadLineError as error:
-            return Tenant(name, file, error.values, problem=error.message)
         except SettingsError as error:
-            return Tenant(name, file, problem=error.message)
+            env = self._build_env(name, {"KLUBBA_URL": ""} | _read_what_is_readable(file))
+            return Tenant(name, file, env, problem=error.message)
 
-    def build_tenant(self, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
-        """Build a tenant from its own and the common variables; errors become its problem.
-
-        An empty variable of its own unsets the common one.
-        """
+    def _build_env(self, name: str, tenant_variables: Mapping[str, str]) -> dict[str, str]:
+        """Lay an association's variables over the common ones; an empty one unsets."""
         tenant_variables = {
             key: value for key, value in tenant_variables.items() if key not in environment.PROCESS_VARIABLES
         }
         env = env_files.tidy({**self.common, "KLUBBA_HOME": "", **tenant_variables})
-        env.setdefault("KLUBBA_HOME", str(data_home(self.common) / name))
-        tenant = Tenant(name, self.get_file(name), env | {environment.FLEET_NAME: name})
+        env.setdefault("KLUBBA_HOME", str(self.get_default_home(name)))
+        return env | {environment.FLEET_NAME: name}
+
+    def build_tenant(self, name: str, tenant_variables: Mapping[str, str]) -> Tenant:
+        """Build a tenant from its own and the common variables; errors become its problem."""
+        tenant = Tenant(name, self.get_file(name), self._build_env(name, tenant_variables))
         if not tenant.host:
             problem = f"KLUBBA_URL saknas eller är ingen adress. Skriv den i {tenant.file}."
             return replace(tenant, problem=problem)
@@ -147,6 +168,29 @@ class Register:
         except OSError as error:
             return replace(tenant, problem=f"{error.filename} går inte att läsa ({error.strerror}).")
         return replace(tenant, settings=settings)
+
+
+def _read_what_is_readable(file: Path) -> dict[str, str]:
+    try:
+        return env_files.read_env_file(file)
+    except env_files.BadLineError as error:
+        return error.values
+    except SettingsError:
+        return {}
+
+
+def _flag_overlaps(tenant: Tenant, layout: Layout) -> Tenant:
+    """Give the tenant its overlaps, and tell its application of them for the health check."""
+    overlaps = tuple(layout.find_overlaps(tenant.name, list_places(tenant.env)))
+    if not overlaps:
+        return tenant
+    places = ", ".join(f"{overlap.place.label} {overlap.place.path}" for overlap in overlaps)
+    return replace(
+        tenant,
+        overlaps=overlaps,
+        env={**tenant.env, environment.FLEET_OVERLAP: places},
+        settings=replace(tenant.settings, fleet_overlap=places) if tenant.settings else None,
+    )
 
 
 def refuse_bad_settings(settings: Settings) -> None:
@@ -180,7 +224,7 @@ def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
     if not (settings := tenant.settings):
         return
     yield "hemmapp (KLUBBA_HOME)", data_home(tenant.env).resolve()
-    yield "databas (DATABASE_URL)", _identify_database(settings.database_url)
+    yield "databas (DATABASE_URL)", identify_database(settings.database_url)
     yield "hemlighet (SECRET_KEY)", settings.secret_key
     yield "filmapp (KLUBBA_FILES)", settings.storage_dir.resolve()
     yield "sigillmapp (mappen ovanför KLUBBA_FILES)", settings.storage_dir.parent.resolve()
@@ -190,7 +234,7 @@ def _list_resources(tenant: Tenant) -> Iterator[tuple[str, object]]:
         yield "sigillnyckel (KLUBBA_SEAL_KEY)", settings.seal.key_file.resolve()
 
 
-def _identify_database(database_url: str) -> object:
+def identify_database(database_url: str) -> object:
     """Return a key for comparing databases: the SQLite path, or host, port and name."""
     url = make_url(database_url)
     if url.get_backend_name() == "sqlite":

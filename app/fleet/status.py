@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from app.config import SettingsError
 from app.documents.files.queries import sum_stored_bytes
 from app.factory import create_app
-from app.fleet.register import Tenant
+from app.fleet import overlaps
+from app.fleet.register import Register, Tenant
 from app.kernel.core import clock
 from app.kernel.database import db, outages, time_limits
 from app.kernel.health import heartbeat
@@ -96,6 +97,18 @@ def format_table(statuses: Sequence[Status]) -> str:
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
     problems = [f"STOPP {status.name}: {status.problem}" for status in statuses if status.problem]
     return "\n".join([*lines, *problems])
+
+
+def list_overlap_warnings(register: Register) -> list[str]:
+    """Return a line for each place that is not one association's alone, also of those that have left."""
+    tenants = [*register.list_tenants(), *register.list_former_tenants()]
+    layout = register.build_layout(tenants)
+    warnings = [
+        f"VARNING {tenant.name}: {overlap.sentence} {overlaps.ADVICE}"
+        for tenant in tenants
+        for overlap in layout.find_overlaps(tenant.name, overlaps.list_places(tenant.env))
+    ]
+    return list(dict.fromkeys(warnings))
 
 
 def _format_cells(status: Status) -> tuple[str, ...]:

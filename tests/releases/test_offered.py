@@ -38,6 +38,7 @@ VARIABLES = {
     "KLUBBA_ENV": ("production", "production", True),
     "KLUBBA_FILES": ("/srv/klubba/files", "storage_dir", Path("/srv/klubba/files")),
     "KLUBBA_FLEET_NAME": ("alvbygden", "fleet_name", "alvbygden"),
+    "KLUBBA_FLEET_OVERLAP": ("Hemmappen /srv", "fleet_overlap", "Hemmappen /srv"),
     "KLUBBA_HOME": ("/srv/klubba", "storage_dir", Path("/srv/klubba/files")),
     "KLUBBA_LOGIN": (__file__, "login_file", Path(__file__)),
     "KLUBBA_METRICS_TOKEN": (SECRET, "metrics_token", SECRET),

@@ -1,8 +1,10 @@
 """The commands of docs/operations/fleet.md, in order, with its unit files and real PostgreSQL."""
 
+import ctypes
 import http.client
 import os
 import re
+import secrets
 import shlex
 import signal
 import subprocess
@@ -16,10 +18,12 @@ from sqlalchemy.engine import make_url
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
+from app.command import main
 from app.config import ROOT
 from app.fleet import env_files
+from app.fleet.register import Register
 from app.kernel.database.db import make_engine
-from app.kernel.ops import schema
+from app.kernel.ops import schema, startup
 from tests.server.test_command import free_port
 from tests.support import database, people, postgres, processes
 from tests.support.fleets import Fleet
@@ -28,13 +32,14 @@ PAGE = ROOT / "docs" / "operations" / "fleet.md"
 FILES = PAGE.with_suffix("")
 NAMES = ("alvbygden", "kustlandet")
 INSTALLING = ("apt ", "useradd ", "python3 -m venv ", "/opt/klubba/bin/pip ", "install -m 755 ")
+OWNER = 65534 if os.geteuid() == 0 else os.geteuid()  # stands in for the user klubba
 
 pytestmark = [pytest.mark.slow, pytest.mark.postgres, pytest.mark.bubblewrap]
 
 
 def read_blocks():
     blocks = re.findall(r"```sh\n(.*?)```", PAGE.read_text("utf-8"), re.DOTALL)
-    return [block.replace("\\\n", " ").splitlines() for block in blocks]
+    return [[block] if block.startswith("(") else block.replace("\\\n", " ").splitlines() for block in blocks]
 
 
 def execute_admin_sql(statement):
@@ -59,7 +64,8 @@ class Machine:
             "/var/lib/": f"{root}/var/lib/",
             "/mnt/copies": str(copies),
             "/opt/klubba/bin/klubba": "klubba",
-            "-o klubba ": "",
+            "-o klubba ": f"-o {OWNER} ",
+            "-R klubba: ": f"-R {OWNER} ",
             "127.0.0.1:5432": f"127.0.0.1:{make_url(postgres.url('postgres')).port}",
             "PORT=8000": f"PORT={self.port}",
             "SMTP_HOST=post.klubba.example": "",
@@ -82,7 +88,9 @@ class Machine:
         return processes.run(processes.KLUBBA, *words, env=self.env, cwd=self.root)
 
     def _run_line(self, line):
-        match shlex.split(line):
+        if line.startswith("klubba ") and " && " in line:
+            return "".join(map(self._run_line, line.split(" && ")))
+        match shlex.split(line, comments=True):
             case ["klubba", *words]:
                 finished = self.klubba(*words)
                 assert finished.returncode == 0, finished.stdout + finished.stderr
@@ -106,7 +114,7 @@ class Machine:
     def _control(self, verb, unit):
         if not unit.exists():  # an option, a timer or PostgreSQL
             return
-        if verb in {"stop", "restart"}:
+        if verb in {"stop", "restart"} and unit in self.running:
             self.running[unit].terminate()
             assert self.running.pop(unit).wait() == 0
         if verb == "stop":
@@ -167,7 +175,7 @@ def connect(machine, name, **changes):
 
 def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machines, tmp_path):
     first, second = machines
-    prepare, prepare_database, add, start, upgrade, leave, take_over, restore = read_blocks()
+    prepare, prepare_database, add, start, upgrade, leave, take_over, delete, restore, *_ = read_blocks()
 
     first.follow(prepare + prepare_database)
     printed = first.follow(add)
@@ -196,22 +204,131 @@ def test_from_an_empty_machine_to_two_associations_an_upgrade_and_a_move(machine
     assert [first.get(name)[0] for name in NAMES] == [200, 404]
 
     second.follow(prepare + start[:2])
-    assert second.klubba(*shlex.split(second._localise(take_over[0]))[1:]).returncode == 1
+    assert second.klubba(*shlex.split(second._localise(take_over[1]))[1:]).returncode == 1
     assert list((second.root / "var/lib/klubba").iterdir()) == []  # the role was taken
     drop_association("kustlandet")  # the two operators share the test's server
     second.follow(take_over)
+    assert {path.stat().st_uid for path in (tmp_path / "copies/kustlandet-handover").rglob("*")} == {OWNER}
     assert "Kustlandet" in second.get("kustlandet", "/logga-in")[1]
     assert second.read_settings("kustlandet")["SECRET_KEY"] == secret
     seals = [machine.root / "var/lib/klubba/kustlandet/seal/seal.pem" for machine in machines]
     assert seals[0].read_bytes() == seals[1].read_bytes()
+    first.follow(delete)
+    assert [path.name for path in (first.root / "var/lib/klubba").iterdir()] == ["alvbygden"]
 
     with Session(connect(first, "alvbygden")) as session, session.begin():
         people.make_association(session).name = "Ändrat av misstag"
-    own_backup, foreign_backup = (min((tmp_path / "copies" / name).iterdir()) for name in NAMES)
+    own_backup = min((tmp_path / "copies/alvbygden").iterdir())
+    foreign_backup = tmp_path / "copies/kustlandet-handover/backup"
     refused = first.klubba("--for", "alvbygden", "restore", str(foreign_backup))
     assert (refused.returncode, "--moved" in refused.stderr) == (1, True)
     first.follow([line.replace("BACKUP", own_backup.name) for line in restore])
     assert "Alvbygden" in first.get("alvbygden", "/logga-in")[1]
+
+
+def install_single(machine):
+    """Make the installation of install.md, on SQLite, with a stored file, a seal and a password file."""
+    home, file = machine.root / "var/lib/klubba", machine.root / "etc/klubba.env"
+    home.mkdir(parents=True)
+    (home / "keys").mkdir()
+    (home / "keys/smtp").write_text("hemligt")
+    supplied = env_files.read_env_file(PAGE.with_name("install") / "klubba.env")
+    variables = {name: machine._localise(value) for name, value in supplied.items()} | {
+        "DATABASE_URL": f"sqlite:///{home}/klubba.sqlite3",
+        "KLUBBA_FILES": f"{home}/files",
+        "SMTP_PASSWORD_FILE": f"{home}/keys/smtp",
+        "SECRET_KEY": secrets.token_hex(32),
+    }
+    env_files.write_env_file(file, variables)
+    file.chmod(0o640)
+    engine = make_engine(variables["DATABASE_URL"])
+    schema.migrate(engine)
+    with Session(engine) as session, session.begin():
+        people.make_association(session).name = "Samordningsförbundet Fjällbygden"
+    engine.dispose()
+    env = {"PATH": os.environ["PATH"], **variables}
+    assert processes.run(processes.KLUBBA, "sealing", "init", env=env).returncode == 0
+    (home / "files").mkdir(exist_ok=True)
+    (home / "files/handling").write_text("Fjällbygdens")
+    return home
+
+
+def read_tree(folder):
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def for_fjallbygden(block):
+    return [line.replace("kustlandet", "fjallbygden") for line in block]
+
+
+def test_a_single_installation_joins_in_a_folder_of_its_own_and_leaves_with_only_that(machines):
+    machine = machines[0]
+    prepare, _, _, _, _, leave, _, delete, _, register, move, start = read_blocks()
+    root = install_single(machine)
+    before = read_tree(root)
+
+    machine.follow(prepare + register + move)
+    assert read_tree(root / "fjallbygden") == before
+    assert [path.name for path in root.iterdir()] == ["fjallbygden"]
+    assert {path.stat().st_uid for path in (root / "fjallbygden", machine.register / "fjallbygden.env")} == {OWNER}
+    machine.follow(["klubba fleet add alvbygden --url https://alvbygden.example --seal Älvbygden"])
+    assert "VARNING" not in machine.follow(start[:-1])
+    (_, joined) = Register.open(dict(machine.env)).list_tenants()
+    assert startup.has_association(joined.require_settings().database_url)
+    assert joined.settings.smtp_password == "hemligt"
+
+    others = read_tree(root / "alvbygden")
+    for block in (register, move):  # a second time
+        with pytest.raises(subprocess.CalledProcessError):
+            machine.follow(block)
+    machine.follow(for_fjallbygden(leave + delete))
+    assert [path.name for path in root.iterdir()] == ["alvbygden"]
+    assert read_tree(root / "alvbygden") == others
+
+
+def test_one_that_joined_in_the_common_folder_is_reported_and_cannot_take_the_others_with_it(machines):
+    machine = machines[0]
+    prepare, _, _, _, _, leave, _, delete, _, register, move, _ = read_blocks()
+    root = install_single(machine)
+    machine.follow(prepare + register)  # all that the guide of 0.3.0 asked for
+    machine.follow(["klubba fleet add backup --url https://alvbygden.example"])  # named as one of its folders
+    warning = f"VARNING fjallbygden: Hemmappen {root} omfattar data som tillhör backup"
+
+    assert warning in machine.follow(["klubba fleet list"])
+    left = machine.klubba(*shlex.split(machine._localise(for_fjallbygden(leave)[0]))[1:])
+    assert (left.returncode, warning in left.stderr) == (0, True)
+    before, others = read_tree(root), read_tree(root / "backup")
+    with pytest.raises(AssertionError, match="får inte raderas"):
+        machine.follow(for_fjallbygden(delete))
+    assert read_tree(root) == before
+
+    (settings,) = machine.register.glob("fjallbygden.env.left-*")
+    machine.follow([move[0].replace("$name.env\n", f"{settings.name}\n", 1), *for_fjallbygden(delete)])
+    assert [path.name for path in root.iterdir()] == ["backup"]
+    assert read_tree(root / "backup") == others != {}
+
+
+def run_locked_out(*words):
+    """Run the command from a folder that it may not enter, as after root's ``runuser``."""
+    Path.cwd().chmod(0)
+    version_3, no_capabilities = (ctypes.c_uint32 * 2)(0x20080522, 0), (ctypes.c_uint32 * 6)()
+    assert ctypes.CDLL(None).capset(version_3, no_capabilities) == 0  # or root enters anyway
+    main(list(words))
+
+
+def test_the_web_server_starts_from_a_folder_that_only_root_can_read(machines, tmp_path):
+    machine, private = machines[0], tmp_path / "private"
+    fleet, log = Fleet(tmp_path / "fleet"), machine.root / "log"
+    fleet.create("a", KLUBBA_URL=f"http://a.localhost:{machine.port}")
+    private.mkdir()
+    env = machine.env | fleet.env | {"PORT": str(machine.port)}
+
+    machine.running["web"] = processes.Process(run_locked_out, "web", env=env, cwd=private, stdout=log, stderr=log)
+
+    try:
+        assert machine.get("a")[0] == 200
+    finally:
+        private.chmod(0o700)
 
 
 def test_an_upgrade_of_all_goes_on_past_one_that_fails(tmp_path):

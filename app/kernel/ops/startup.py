@@ -276,7 +276,10 @@ def check_health() -> Iterator[CheckResult]:
     problems = find_problems(settings())
     for problem in problems:
         yield CheckResult(PART, HealthState.WARNING, problem.sentence, problem.advice)
-    if not problems:
+    if overlap := settings().fleet_overlap:  # the office reads this, so it names no other association
+        sentence = f"{overlap}: kan innehålla andra förbunds data, och får inte raderas."
+        yield CheckResult(PART, HealthState.WARNING, sentence, f"Driftleverantören ser mer med {COMMAND} fleet list.")
+    elif not problems:
         yield CheckResult(PART, HealthState.OK, "Inget saknas bland inställningarna.")
 
 
