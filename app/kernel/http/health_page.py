@@ -3,7 +3,9 @@
 import logging
 
 from flask import Flask, Response, current_app, request
+from sqlalchemy.exc import SQLAlchemyError
 
+from app.kernel.core.settings import settings
 from app.kernel.database import outages
 from app.kernel.health import checks, heartbeat, locks
 from app.kernel.health.conditions import filter_stopped
@@ -25,10 +27,18 @@ def health() -> Response:
 
     With ``?strikt``, any problem gives 503, and a locked database counts as one.
     """
-    is_strict = "strikt" in request.args
+    try:
+        return _check(is_strict="strikt" in request.args)
+    except SQLAlchemyError as error:
+        outage = outages.diagnose_error(error, settings()) or outages.DATABASE_UNREACHABLE
+        log.error("%s", outages.format_for_log(outage, error))  # noqa: TRY400 -- it says all
+        return _respond(["fel", outage.words], 503)
+
+
+def _check(*, is_strict: bool) -> Response:
     if schema_error := schema.find_problem(current_app.extensions["reading_engine"]):
         log.error("%s", schema_error)
-        return _respond(["databasen passar inte programmet"], 503)
+        return _respond(["fel", "databasen passar inte programmet"], 503)
     if is_strict and locks.is_database_locked():
         return _respond(["fel", outages.DATABASE_LOCKED.reason], 503)
     problems = [condition.sentence for condition in filter_stopped(heartbeat.check_worker())]

@@ -52,3 +52,15 @@ def test_a_held_lock_fails_the_strict_check(app, client, monkeypatch):
         assert get_plain_and_strict_health(client) == [(200, "ok", 0), (503, "fel", 1)]
 
     assert client.get("/halsa?strikt").status_code == 200
+
+
+def test_a_database_that_is_down_gets_the_same_plain_answer(make_app, tmp_path):
+    client = make_app(database_url=f"postgresql+psycopg://klubba@/klubba?host={tmp_path}").test_client()
+
+    for path in ("/halsa", "/halsa?strikt"):
+        answer = client.get(path)
+        assert (answer.status_code, answer.mimetype, answer.text) == (
+            503,
+            "text/plain",
+            "fel\nDatabasen svarar inte.\n",
+        )

@@ -117,7 +117,8 @@ def test_health_page_reports_a_schema_mismatch(make_app):
 
     execute_sql(app.extensions["settings"].database_url, *build_stamp_statements("900"))
 
-    assert client.get("/halsa").status_code == 503
+    answer = client.get("/halsa")
+    assert (answer.status_code, answer.text) == (503, "fel\ndatabasen passar inte programmet\n")
     ((state, sentence),) = read_schema_health(app)
     assert state is HealthState.STOPPED
     assert "har schema 900" in sentence
