@@ -120,7 +120,8 @@ SENTENCES = {
     "election.no_office": "Skriv vad personen utses till, till exempel vice ordförande.",
     "election.backwards": "Slutdatumet ligger före startdatumet. Rätta datumen.",
     "election.no_first": "Ange också från vilken dag.",
-    "freeze.changed": "Någon har ändrat protokollet sedan du öppnade sidan. Läs igenom det igen och lås det sedan.",
+    "freeze.changed": "Protokollet är inte detsamma som när du öppnade sidan: någon har ändrat det, eller så har "
+    "Klubba uppdaterats. Läs igenom det igen och lås det sedan.",
     "freeze.unsaved": "{names} har skrivit text som inte är sparad. Fråga först, eller kryssa för "
     "att den inte ska med.",
     "freeze.left_out": "Er Word-mall utelämnar text som står på sidan. Rätta mallen, eller kryssa "
@@ -145,7 +146,8 @@ SENTENCES = {
     "extract.no_paragraphs": "Välj minst en paragraf.",
     "extract.unknown": "Protokollet har ingen § {number}.",
     "immediate.incomplete": "{label} går inte att låsa för justering ännu: {reasons}",
-    "immediate.changed": "Någon har ändrat paragrafen sedan du öppnade sidan. Läs igenom den igen och lås den sedan.",
+    "immediate.changed": "Paragrafen är inte densamma som när du öppnade sidan: någon har ändrat den, eller så har "
+    "Klubba uppdaterats. Läs igenom den igen och lås den sedan.",
     "immediate.frozen": "{label} är låst för omedelbar justering och kan inte ändras. Lås upp den "
     "först om något är fel.",
     "immediate.attested": "{label} är omedelbart justerad av alla och kan inte ändras eller låsas "

@@ -87,7 +87,7 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(db_se
     again = office.post(f"{DAY}/las", data=refused.form())
 
     assert refused.status_code == 422
-    assert "Någon har ändrat protokollet sedan du öppnade sidan." in refused.words
+    assert "någon har ändrat det, eller så har Klubba uppdaterats." in refused.words
     assert again.status_code == 303
 
 
