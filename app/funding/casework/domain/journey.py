@@ -105,7 +105,8 @@ class NextStepFacts:
     person's own organisation has not answered; ``board_ahead``: the meeting that treats it is still
     to come; ``decision_stated``: the decision waits for its § only; ``letter_sent``: the applicant
     has been told; ``agreement``: the state of the living agreement, if there is one;
-    ``awaits_group``: opinions are outstanding and their last day has not come.
+    ``awaits_group``: opinions are outstanding and their last day has not come;
+    ``paragraph_without_ruling``: the label of a signed § whose decision nobody has entered.
     """
 
     state: domain.ApplicationState
@@ -119,6 +120,7 @@ class NextStepFacts:
     proposal_made: bool = False
     board_ahead: bool = False
     decision_stated: bool = False
+    paragraph_without_ruling: str = ""
     outcome: domain.ApplicationOutcome | None = None
     letter_sent: bool = False
     agreement: AgreementState | None = None
@@ -237,11 +239,22 @@ def _list_office_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
     if facts.state in {_S.IN_PREPARATION, _S.READY_FOR_BOARD}:
         return (_PLACE if facts.proposal_made else _PROPOSE, _ASK)
     if facts.state is _S.ON_AGENDA:
-        decision_step = _STATED if facts.decision_stated else _STATE
-        return (_BEFORE_THE_MEETING if facts.board_ahead else decision_step,)
+        return (_choose_step_on_agenda(facts),)
     if facts.state is _S.DECIDED:
         return _list_steps_after_decision(facts)
     return _OFFICE.get(facts.state, ())
+
+
+def _choose_step_on_agenda(facts: NextStepFacts) -> NextStep:
+    if facts.paragraph_without_ruling:  # what was stated before the signing never takes effect
+        return NextStep(
+            f"Ange beslutet i {facts.paragraph_without_ruling}",
+            "applications.decision",
+            "Paragrafen är justerad. Beslutet gäller för ansökan först när det har angetts enligt paragrafen.",
+        )
+    if facts.board_ahead:
+        return _BEFORE_THE_MEETING
+    return _STATED if facts.decision_stated else _STATE
 
 
 def _list_steps_before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:

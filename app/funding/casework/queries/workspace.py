@@ -35,6 +35,7 @@ class HandlingProgress:
     proposal_made: bool = False
     board_on: date | None = None
     decision_stated: bool = False
+    paragraph_without_ruling: str = ""
     letter_sent: bool = False
     agreement: AgreementState | None = None
     agreed_on: date | None = None
@@ -72,6 +73,7 @@ def load_handling_progress(session: Session, application: Application) -> Handli
     settled = any(ruling.record_id is not None for ruling in latest_round)
     stages = () if settled else [ruling.stage for ruling in latest_round]
     on_agenda = application.state is domain.ApplicationState.ON_AGENDA
+    unruled = ruling_queries.find_paragraph_awaiting_ruling(session, application) if on_agenda else None
     agreement, agreed_on = get_agreement_status(session, application.id)
     days = map_event_days(session, application)
     if application.submitted_at is not None:
@@ -83,6 +85,7 @@ def load_handling_progress(session: Session, application: Application) -> Handli
         proposal_made=Stage.PROPOSAL in stages,
         board_on=ruling_queries.find_board_day(session, application.id) if on_agenda else None,
         decision_stated=Stage.DECISION in stages,
+        paragraph_without_ruling=unruled.paragraph_label if unruled else "",
         letter_sent=settled and ruling_queries.find_sent_letter(session, application.id) is not None,
         agreement=agreement,
         agreed_on=agreed_on,

@@ -113,6 +113,7 @@ def _build_next_step_links(
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,
         decision_stated=progress.decision_stated,
+        paragraph_without_ruling=progress.paragraph_without_ruling,
         outcome=application.outcome,
         letter_sent=progress.letter_sent,
         agreement=progress.agreement,

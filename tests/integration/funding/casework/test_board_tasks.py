@@ -7,7 +7,8 @@ import pytest
 from app.funding.agreements import services
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.casework.routes.tasks import list_handling_tasks, list_post_decision_tasks
-from app.funding.rulings.services import letters
+from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.services import letters, proposals
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from tests.factories import board, cycle, decisions, earlier_release
@@ -41,6 +42,21 @@ def test_office_gets_one_task_per_step_before_board(app, db_session, world):
     create_application(db_session, answers={}, on_paper=True)
     create_application(db_session, state=ApplicationState.REGISTERED)
     assert set(texts()) == {"Registrera resten av ansökan utan namn", "Lämna ansökan Vägen vidare till beredning"}
+
+
+def test_a_decision_stated_before_a_signed_paragraph_is_asked_for_again(app, db_session, world, office):
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    grant = proposals.validate_proposed_ruling(db_session, application, Ruling(DecisionKind.GRANT))
+    proposals.write_ruling(db_session, None, application, Stage.DECISION, grant, 0)  # as release 2 did
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja 500 000 kr"])
+
+    (task,) = _list_task_texts(app, db_session, cycle.office(world))
+    page = office.get(f"/ansokningar/{application.id}")
+
+    links = {link.text_content().strip(): link.get("href") for link in page.tree.iter("a")}
+    assert links[task.partition(" om ansökan")[0]] == f"/ansokningar/{application.id}/beslut"
+    assert "Beslutet är angivet" not in page.words
 
 
 def test_office_gets_tasks_for_each_step_after_board(app, db_session, world):

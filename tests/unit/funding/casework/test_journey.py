@@ -176,6 +176,12 @@ def test_before_the_meeting_there_is_nothing_to_state():
     assert list_next_step_labels(state=S.ON_AGENDA, decision_stated=True) == ["Visa det angivna beslutet"]
 
 
+@pytest.mark.parametrize("stated", [True, False])
+def test_a_signed_paragraph_without_a_ruling_asks_for_one(stated):
+    labels = list_next_step_labels(state=S.ON_AGENDA, decision_stated=stated, paragraph_without_ruling="§ 5")
+    assert labels == ["Ange beslutet i § 5"]
+
+
 @pytest.mark.parametrize("waits", [True, False])
 @pytest.mark.parametrize("state", list(S))
 def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
