@@ -19,6 +19,7 @@ from app.decisions.per_capsulam.services import QuestionFacts
 from app.documents.sealing import queries as sealing
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain
+from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services import waiting
@@ -130,6 +131,19 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(db_session, world,
     ):
         with pytest.raises(DatabaseError), db_session.begin_nested():
             db_session.execute(text(statement))
+
+
+def test_rule_pc_each_answer_is_logged_under_its_voter(db_session, world, sent_question, submit_answer):
+    first, second = world.board_users[:2]
+
+    submit_answer(first, sent_question)
+    submit_answer(second, sent_question, form=FormAnswer.NO)
+
+    entries = db_session.scalars(select(AuditEntry).filter_by(action="per_capsulam.answered").order_by(AuditEntry.id))
+    assert [(entry.user_id, entry.subject_id, entry.sentence) for entry in entries] == [
+        (first.id, sent_question.id, "svarade: ja till formen"),
+        (second.id, sent_question.id, "svarade: nej till formen"),
+    ]
 
 
 def test_a_proposal_that_falls_is_a_decision_too(db_session, world, sent_question, submit_answer):

@@ -359,7 +359,7 @@ def test_somebody_elses_draft_does_not_exist(new_client, sign_in, complete_draft
     sign_in(other, role)
 
     for address in (section_url(complete_draft, "need"), f"/ansokningar/{complete_draft.id}/bilagor"):
-        assert other.get(address).status_code in {403, 404}
+        assert other.get(address).status_code == 404
 
 
 def test_an_unknown_part_does_not_exist(client, draft):

@@ -86,26 +86,25 @@ def browser(app_with_failing_views):
     ("name", "status", "heading"),
     [
         ("400", 400, "Formuläret har gått ut"),
-        ("403", 403, "Du har inte tillgång"),
+        ("403", 403, "Du har inte tillgång till den här sidan"),
         ("404", 404, "Sidan finns inte"),
         ("missing", 404, "Sidan finns inte"),
-        ("409", 409, ""),
-        ("stale", 409, ""),
+        ("409", 409, "Uppgifterna har ändrats av någon annan"),
+        ("stale", 409, "Uppgifterna har ändrats av någon annan"),
         ("413", 413, "Filen är för stor"),
         ("415", 415, "Formuläret har gått ut"),
-        ("429", 429, ""),
-        ("rule", 422, ""),
-        ("crash", 500, ""),
-        ("500", 500, ""),
-        ("database", 503, ""),
-        ("503", 503, ""),
+        ("429", 429, "Vänta en stund"),
+        ("rule", 422, "Åtgärden kan inte utföras"),
+        ("crash", 500, "Ett tekniskt fel har inträffat"),
+        ("500", 500, "Ett tekniskt fel har inträffat"),
+        ("database", 503, "Tjänsten är tillfälligt stängd"),
+        ("503", 503, "Tjänsten är tillfälligt stängd"),
     ],
 )
 def test_every_trouble_has_a_swedish_page_that_says_what_to_do(browser, name, status, heading):
     answer = browser.get(f"/fel/{name}")
 
-    assert answer.status_code == status
-    assert answer.heading.startswith(heading)
+    assert (answer.status_code, answer.heading) == (status, heading)
     assert len(answer.words) > 60
     assert "Traceback" not in answer.text
     assert answer.headers["Content-Security-Policy"].startswith("default-src 'none'")
