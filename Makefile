@@ -57,9 +57,13 @@ kills: dev  ## Kill processes at random under load, and look for lost data
 newest: dev  ## Create and check the documents on the newest Python and LibreOffice; before each release
 	@sh scripts/newest.sh
 
-mutants: dev  ## Run mutation tests on the domain code: make mutants m="register agenda"
+mutants: dev  ## Run mutation tests on the domain code, m="register agenda", or on services, s="PATH ..."
+ifdef s
+	$(BIN)/python -m scripts.service_mutants $(s)
+else
 	$(BIN)/mutmut run $(foreach name,$(m),"app.$(if $(wildcard app/$(name)/),$(name).*,*.$(name)).domain*")
 	@$(BIN)/mutmut results | grep -v "not checked" || echo "The unit tests notice every change."
+endif
 
 docs: dev  ## Regenerate the generated pages of docs/reference/
 	$(BIN)/python -m scripts.docs

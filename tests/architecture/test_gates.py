@@ -215,6 +215,14 @@ def test_make_mutants_selects_the_domain_of_a_package_or_area(name):
     assert fnmatch.filter(mutants, pattern) == mutants[:1]
 
 
+def test_make_mutants_hands_services_to_their_own_runner():
+    command = ["make", "-n", "mutants", "s=app/funding/payments/services --again"]
+    process = subprocess.run(command, cwd=shape.ROOT, capture_output=True, text=True, check=True)
+
+    assert "scripts.service_mutants app/funding/payments/services --again" in process.stdout
+    assert "mutmut" not in process.stdout
+
+
 def test_coverage_gate_covers_all_domain_policy_and_service_files():
     chosen = set(filter(script("coverage_gate").WHOLE.match, source_files("app")))
 
