@@ -2,22 +2,25 @@
 
 Looking for each kind of work every few seconds would keep a core busy. So each association's
 thread only asks whether its database has changed, and looks for work when it has. Work that becomes
-due with time is looked for less and less often after the last change.
+due with time is looked for less and less often after the last change. E-mail and what a person is
+waiting for are also looked for when the association's bell rings.
 """
 
 import math
 import threading
 import time
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections import deque
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from functools import partial
 
 from flask import Flask
 
 from app.fleet import loading
 from app.fleet.register import ClosedError, Tenant
-from app.kernel.database import time_limits
+from app.kernel.database import bell, time_limits
 from app.kernel.health import conditions, heartbeat
 from app.kernel.http import warm_up
 from app.kernel.jobs import worker
@@ -37,6 +40,37 @@ _PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however
 _SLOTS = 2
 # Tasks run one after another, on one connection, unless one takes longer than this.
 _HAND_OVER_SECONDS = 1.0
+_LISTEN_INTERVAL = 0.25  # seconds
+
+
+class _Slots:
+    """A semaphore that serves its waiters in order, so that a backlog goes last after each job."""
+
+    def __init__(self, count: int) -> None:
+        self._count = count
+        self._changed = threading.Condition()
+        self._line: deque[object] = deque()
+
+    @contextmanager
+    def take(self) -> Iterator[None]:
+        ticket = object()
+        with self._changed:
+            self._line.append(ticket)
+            self._changed.wait_for(lambda: self._line.index(ticket) < self._count)
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._line.remove(ticket)
+                self._changed.notify_all()
+
+
+class _Lane(Enum):
+    """How a task is run: once, or as one of the worker's two kinds of long job."""
+
+    ONCE = auto()
+    AWAITED = auto()
+    BACKLOG = auto()
 
 
 @dataclass(slots=True)
@@ -44,15 +78,20 @@ class _Task:
     """One kind of work for one association. Times are in seconds."""
 
     kind: object
-    work: Callable[[], object]
+    work: worker.Job
+    lane: _Lane = _Lane.ONCE
     interval: float | None = None  # runs by the clock alone, whatever changes
     shortest_gap: float = 0
     started_at: float = -math.inf
+    is_called: bool = False  # the bell has rung since it was last started
     thread: threading.Thread | None = field(default=None, repr=False)
+
+    def is_running(self) -> bool:
+        return self.thread is not None and self.thread.is_alive()
 
     def is_due(self, now: float, changed_at: float) -> bool:
         """Whether the task is idle and its interval or back-off since last start is over."""
-        if self.thread and self.thread.is_alive():
+        if self.is_running():
             return False
         if self.interval is not None:
             gap = self.interval
@@ -78,11 +117,13 @@ class _Loop:
         self.mail = _Task("mail", send_mail)
         self._checks = _Task("checks", self._run_checks, interval=0)
         self._failed_checks, self._check_gap = 0, phase * _CHECK_INTERVAL
+        self._listener, self._starting = bell.Listener(settings), threading.Lock()
+        self._awaited = [self.mail, *(_Task(job, job, _Lane.AWAITED) for job in worker.awaited_jobs)]
         self.tasks = [
             _Task("heartbeat", beat, interval=_HEARTBEAT_INTERVAL),
-            self.mail,
+            *self._awaited,
             _Task("periodic", _run_periodic_tasks, shortest_gap=_PERIODIC_PAUSES * fleet.pause),
-            *(_Task(job, job) for job in worker.long_jobs),
+            *(_Task(job, job, _Lane.BACKLOG) for job in worker.long_jobs),
             self._checks,
         ]
 
@@ -97,9 +138,19 @@ class _Loop:
             is_quiet = time.monotonic() - self._changed_at > _SHORTEST_REST
             stop.wait(self._fleet.pause * (2 if is_quiet else 1))
 
-    def _poll_for_changes(self) -> None:
+    def answer_bell(self) -> None:
+        """Start the awaited tasks if the bell has rung; one that is running is started once it ends."""
+        has_rung = self._listener.has_rung()
+        for task in self._awaited:
+            task.is_called |= has_rung
+            if task.is_called and self._start(task):
+                task.is_called = False
+
+    def _poll_for_changes(self) -> bool:
+        """Note any change. Returns True, which ``_call`` passes on only if the database answered."""
         if (mark := read_change_mark()) != self._mark:
             self._mark, self._changed_at = mark, time.monotonic()
+        return True
 
     def _run_checks(self) -> None:
         """Run and save the health checks, and schedule the next run.
@@ -114,22 +165,35 @@ class _Loop:
 
     def _start_due_tasks(self) -> None:
         for task in self.tasks:
-            if task.is_due(time.monotonic(), self._changed_at) and not self._fleet.stop.is_set():
-                task.started_at = time.monotonic()
-                task.thread = threading.Thread(target=self._run_task, args=(task,), daemon=True)
-                task.thread.start()
-                task.thread.join(_HAND_OVER_SECONDS)
+            if task.is_due(time.monotonic(), self._changed_at) and (thread := self._start(task)):
+                thread.join(_HAND_OVER_SECONDS)
+
+    def _start(self, task: _Task) -> threading.Thread | None:
+        """Start the task in a thread; None if it is already running or the worker is stopping."""
+        with self._starting:
+            if task.is_running() or self._fleet.stop.is_set():
+                return None
+            task.started_at = time.monotonic()
+            task.thread = threading.Thread(target=self._run_task, args=(task,), daemon=True)
+            task.thread.start()
+            return task.thread
 
     def _run_task(self, task: _Task) -> None:
-        with self._fleet.get_slots(task.kind):
-            if not self._fleet.stop.is_set():
-                self._call(task.work)
+        step, fleet = partial(self._run_in_slot, task), self._fleet
+        if task.lane is _Lane.ONCE:
+            step()
+        else:
+            worker.work_until_idle(step, fleet.stop, fleet.precedence, is_awaited=task.lane is _Lane.AWAITED)
 
-    def _call(self, work: Callable[[], object]) -> bool:
-        """Run work in the association's context; return False if it failed or has left."""
+    def _run_in_slot(self, task: _Task) -> bool:
+        with self._fleet.get_slots(task.kind).take():
+            return not self._fleet.stop.is_set() and self._call(task.work)
+
+    def _call(self, work: worker.Job) -> bool:
+        """Run work in the association's context and return its result; False if it failed or has left."""
         with suppress(ClosedError), self._tenant.hold_open(), self._app.app_context():
             time_limits.use(time_limits.WORKER)
-            return worker.run_logging_errors(work)
+            return worker.run_job(work)
         return False
 
 
@@ -143,7 +207,8 @@ def _run_periodic_tasks() -> None:
 class FleetWorker:
     def __init__(self, tenants: Sequence[Tenant], stop: threading.Event, pause: float) -> None:
         self.stop, self.pause = stop, pause
-        self._slots: dict[object, threading.Semaphore] = {}
+        self.precedence = worker.Precedence()
+        self._slots: dict[object, _Slots] = {}
         with warm_up.freeze_loaded_objects():
             self.apps = loading.load_apps(tenants, pool_size=1, serving=False)
             lemmas.load_dictionary()  # or it is read while a database is locked
@@ -153,9 +218,9 @@ class FleetWorker:
             if tenant.name in self.apps
         ]
 
-    def get_slots(self, kind: object) -> threading.Semaphore:
+    def get_slots(self, kind: object) -> _Slots:
         """Return the semaphore that limits how many associations do this work at once."""
-        return self._slots.setdefault(kind, threading.Semaphore(_SLOTS))
+        return self._slots.setdefault(kind, _Slots(_SLOTS))
 
     def run(self) -> None:
         """Work until ``stop`` is set; running work then gets a few seconds, as in one worker."""
@@ -163,13 +228,19 @@ class FleetWorker:
             # An association's first round compiles its statements, so they begin one by one.
             delay = index * self.pause / 5
             threading.Thread(target=loop.run, args=(delay,), daemon=True).start()
+        threading.Thread(target=self._listen, daemon=True).start()
         self.stop.wait()
         self._wait_for([task for loop in self._loops for task in loop.tasks])
         for loop in self._loops:
             loop.mailer.stop()
         self._wait_for([loop.mail for loop in self._loops])
 
+    def _listen(self) -> None:
+        while not self.stop.wait(_LISTEN_INTERVAL):
+            for loop in self._loops:
+                loop.answer_bell()
+
     @staticmethod
     def _wait_for(tasks: Sequence[_Task]) -> None:
-        threads = [task.thread for task in tasks if task.thread and task.thread.is_alive()]
+        threads = [task.thread for task in tasks if task.thread and task.is_running()]
         worker.join_all(threads, worker.SHUTDOWN_GRACE)

@@ -396,7 +396,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     question.carried, question.file_version = won, stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"
     _transition(session, actor, question, PcEvent.DECIDE, sentence)
-    sealing.request_pdf(session, source=stored, sealed=True)
+    sealing.request_pdf(session, source=stored, sealed=True, is_awaited=actor is not None)
     summary = f"beslutat per capsulam den {today.isoformat()}"
     paper_ids = [paper.file_version_id for paper in question.papers]
     outside.register_and_queue(session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids)

@@ -310,7 +310,7 @@ def _create_version(
     )
     session.add(published)
     session.flush()
-    sealing.request_pdf(session, source=word, sealed=True)
+    sealing.request_pdf(session, source=word, sealed=True, is_awaited=True)
     sentence = f"publicerade protokollet, version {number}"
     _record_audit(
         session, actor, meeting, "published", sentence, published_version_id=published.id, sha256=published.sha256

@@ -2,6 +2,7 @@
 
 from datetime import date, timedelta
 
+from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.decisions.notice_board.models import BoardWatch
@@ -24,6 +25,7 @@ from app.devtools.demo.applications import VAGEN_VIDARE_GROUP_MET_ON
 from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
+from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.database import db
 
@@ -56,6 +58,7 @@ def load(session: Session) -> None:
     surveys.publish_indicators(session, office)
     public_records.play_public_records(session, office, today)
     player.mark_emails_sent()
+    session.execute(update(PdfExport).values(is_awaited=False))  # nobody waits for those of the invented years
 
 
 def _play_minutes(player: Player) -> None:

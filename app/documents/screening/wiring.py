@@ -13,9 +13,9 @@ def init_app(_app: Flask) -> None:
     worker.long_jobs.subscribe(scan_files)
 
 
-def scan_files() -> None:
+def scan_files() -> bool:
     """Worker step: scan the newest upload that has not been scanned."""
     # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
     from app.documents.screening.services.scanning import scan_next_file  # noqa: PLC0415
 
-    scan_next_file()
+    return scan_next_file()

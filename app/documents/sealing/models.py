@@ -28,6 +28,7 @@ class PdfExport(Base):
     sealed: Mapped[bool]
     state: Mapped[JobState] = mapped_column(default=JobState.QUEUED)
     asked_at: Mapped[datetime]
+    is_awaited: Mapped[bool] = mapped_column(default=False)  # by a person, so it goes before the backlog
     tries: Mapped[int] = mapped_column(default=0)  # also shows a worker that it lost its lease
     claimed_until: Mapped[datetime]
     finished_at: Mapped[datetime | None]

@@ -70,11 +70,14 @@ def pdf(export_id: int) -> ViewResponse:
 @pages.post(_PDF_URL)
 @requires(RETRY_EXPORT)
 def again(export_id: int) -> ViewResponse:
-    """Requeue a failed export. In any other state, just redirect to its progress page."""
+    """Requeue a failed export, or put a queued one before the backlog; then show its progress."""
     export = _get_export_or_404(export_id)
     authorize(RETRY_EXPORT, export)
     with suppress(DomainError), db.transaction() as session:  # another user may have been first
-        services.retry_export(session, actor=require_actor(), export=export)
+        if export.state is state_machine.JobState.FAILED:
+            services.retry_export(session, actor=require_actor(), export=export)
+        else:
+            services.mark_awaited(session, export)
     return redirect_to("sealing.pdf", export_id=export_id)
 
 

@@ -13,15 +13,21 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    worker.long_jobs.subscribe(make_pdfs)
+    worker.awaited_jobs.subscribe(make_awaited_pdf)
+    worker.long_jobs.subscribe(make_backlog_pdf)
     hooks.tasks.subscribe(routes.sealing_tasks)
     audit_chain.verifications.subscribe(services.verify_pdfs)
     conditions.health_checks.subscribe(services.check_health)
 
 
-def make_pdfs() -> None:
-    """Worker step: generate the oldest queued PDF, if any."""
+def make_awaited_pdf() -> bool:
     # Imported lazily: only the worker needs the PDF libraries, and they use a lot of memory.
     from app.documents.sealing.services.export_job import run_next_export  # noqa: PLC0415
 
-    run_next_export()
+    return run_next_export(is_awaited=True)
+
+
+def make_backlog_pdf() -> bool:
+    from app.documents.sealing.services.export_job import run_next_export  # noqa: PLC0415 -- as above
+
+    return run_next_export(is_awaited=False)

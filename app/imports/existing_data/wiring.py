@@ -14,7 +14,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    worker.long_jobs.subscribe(saving.save_next_queued_import)
+    worker.awaited_jobs.subscribe(saving.save_next_queued_import)
     outages.long_writers.subscribe(progress.describe_running)
     worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, 3600))
     menu.add_item(

@@ -55,12 +55,12 @@ class LeaseQueue(Generic[R]):
         self._open, self._due_at, self._number = open, due_at, number
         self.lease_duration = lease
 
-    def acquire(self, session: Session) -> tuple[Lease, R] | None:
+    def acquire(self, session: Session, *conditions: ColumnElement[bool]) -> tuple[Lease, R] | None:
         """Lease the row that has waited longest. Takes effect on commit; only one worker wins."""
         now = clock.now()
         row = session.scalar(
             select(self._model)
-            .where(self._open, self._due_at <= now)
+            .where(self._open, self._due_at <= now, *conditions)
             .order_by(self._due_at, self._model.id)
             .limit(1)
             .with_for_update(skip_locked=True)
@@ -110,21 +110,21 @@ class JobQueue(LeaseQueue[R]):
             number=self._job_model.tries,
         )
 
-    def run_next(self, work: Callable[[Lease], None]) -> bool:
-        """Run the job that has waited longest. Returns False if none was due.
+    def run_next(self, work: Callable[[Lease], None], *conditions: ColumnElement[bool]) -> bool:
+        """Of the jobs that meet the conditions, run the one that has waited longest. Returns False if none was due.
 
         ``work`` must store its own result, using :meth:`locked`.
         """
-        lease = self.claim_next()
+        lease = self.claim_next(*conditions)
         if lease is None:
             return False
         self.run_ignoring_lost_lease(lease, lambda: self._run_job(lease, work))
         return True
 
-    def claim_next(self) -> Lease | None:
+    def claim_next(self, *conditions: ColumnElement[bool]) -> Lease | None:
         """Lease the next job. One that has killed its worker on every attempt is failed instead."""
         with db.new_transaction() as session:
-            while acquired := self.acquire(session):
+            while acquired := self.acquire(session, *conditions):
                 lease, row = acquired
                 job: Any = row
                 if job.state is JobState.QUEUED or not state_machine.is_last_attempt(lease.number - 1):

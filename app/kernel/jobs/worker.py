@@ -1,13 +1,15 @@
 """The background worker: sends e-mail and runs the work that packages subscribe.
 
 E-mail, the periodic tasks and each kind of long job have their own thread, so none blocks another.
+A thread rests only when it has nothing to do.
 """
 
 import logging
 import signal
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import cache, partial
 
 from flask import Flask, current_app
@@ -17,7 +19,7 @@ from app.config import Settings
 from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings as current_settings
-from app.kernel.database import db, outages, time_limits
+from app.kernel.database import bell, db, outages, time_limits
 from app.kernel.mail import outbox
 from app.kernel.mail.delivery import deliver_next
 from app.kernel.mail.message import Mailer
@@ -27,17 +29,75 @@ log = logging.getLogger(__name__)
 
 OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
 SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
+LONGEST_HOLD = 5.0  # seconds that a job of the backlog gives way: enough for a PDF, and it never starves
+_LISTEN_INTERVAL = 0.05  # seconds
+
+Job = Callable[[], bool | None]
 
 periodic_tasks: Hook[[Session], None] = Hook()
 """Called every round. The worker runs each subscriber in a separate transaction."""
 
-long_jobs: Hook[[], None] = Hook()
+long_jobs: Hook[[], bool | None] = Hook()
 """Called every round outside any transaction, for slow work that commits as it goes.
 
 Each subscriber has its own thread and runs at most one job per call. It must claim the job in a
 transaction of its own, so that two workers never run the same job. The job must be claimable again
 if the worker is killed: on shutdown it gets a few seconds and is then cut off.
+
+A subscriber that returns True is called again at once. It may do so only if the job that it ran is
+no longer due: done, given up or put off.
 """
+
+awaited_jobs: Hook[[], bool] = Hook()
+"""Like ``long_jobs``, for what a person is waiting for. Whoever queues one rings the ``bell``.
+
+While one of these runs, the jobs of ``long_jobs`` give way.
+"""
+
+
+class Precedence:
+    """Keeps the backlog off the cores while an awaited job runs. A process has one."""
+
+    def __init__(self) -> None:
+        self._changed = threading.Condition()
+        self._awaited_count = 0
+
+    @contextmanager
+    def hold_backlog(self) -> Iterator[None]:
+        with self._changed:
+            self._awaited_count += 1
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._awaited_count -= 1
+                self._changed.notify_all()
+
+    def give_way(self) -> None:
+        """Wait until no awaited job runs, but at most :data:`LONGEST_HOLD` seconds."""
+        with self._changed:
+            self._changed.wait_for(lambda: not self._awaited_count, LONGEST_HOLD)
+
+
+def work_until_idle(job: Job, stop: threading.Event, precedence: Precedence, *, is_awaited: bool) -> None:
+    """Call ``job`` for as long as it returns True, awaited work before the backlog."""
+    if is_awaited:
+        with precedence.hold_backlog():
+            while not stop.is_set() and job():
+                pass
+        return
+    precedence.give_way()
+    while not stop.is_set() and job():
+        precedence.give_way()
+
+
+def run_job(job: Job) -> bool:
+    """Return whether to call the job again at once. After an exception, which is logged, it is not."""
+    try:
+        return bool(job())
+    except Exception as error:  # noqa: BLE001 -- the worker outlives any job
+        _log_failure(error)
+        return False
 
 
 @cache  # return the same wrapper each time, so that subscribing stays idempotent
@@ -62,8 +122,8 @@ def run_if_changed(work: Callable[[], None], mark: object) -> None:
 
 
 def run_round(settings: Settings, mailer: Mailer) -> None:
-    """Run everything that is due once, sequentially in this thread."""
-    for work in (partial(deliver_due_mail, settings, mailer), _run_periodic_tasks, *long_jobs):
+    """Run every kind of work once, sequentially in this thread."""
+    for work in (partial(deliver_due_mail, settings, mailer), _run_periodic_tasks, *awaited_jobs, *long_jobs):
         run_logging_errors(work)
 
 
@@ -89,13 +149,17 @@ def run_logging_errors(work: Callable[[], object]) -> bool:
     """Run ``work``, logging any exception instead of raising; return True on success."""
     try:
         work()
-    except Exception as error:
-        if reason := outages.explain_error(error, current_settings()):
-            _log_outage(reason)
-        else:
-            log.exception("En del av bakgrundsarbetet misslyckades och görs om.")
+    except Exception as error:  # noqa: BLE001 -- the worker outlives any task
+        _log_failure(error)
         return False
     return True
+
+
+def _log_failure(error: Exception) -> None:
+    if reason := outages.explain_error(error, current_settings()):
+        _log_outage(reason)
+    else:
+        log.error("En del av bakgrundsarbetet misslyckades och görs om.", exc_info=error)
 
 
 def _log_outage(reason: str) -> None:
@@ -126,25 +190,57 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
     been killed, and the next worker picks it up. An e-mail that is still waiting for the server's
     reply is marked as uncertain.
     """
-    mailer = create_mailer(settings)
+    mailer, precedence, listener = create_mailer(settings), Precedence(), bell.Listener(settings)
 
-    def loop(work: Callable[[], None]) -> None:
-        while not stop.is_set():
-            with app.app_context():
-                time_limits.use(time_limits.WORKER)
-                run_logging_errors(work)
-            stop.wait(pause)
+    def call(job: Job) -> bool:
+        with app.app_context():
+            time_limits.use(time_limits.WORKER)
+            return run_job(job)
 
-    tasks = [partial(deliver_due_mail, settings, mailer, stop), _run_periodic_tasks, *long_jobs]
-    threads = [threading.Thread(target=loop, args=(work,), daemon=True) for work in tasks]
-    with app.app_context():
-        run_logging_errors(partial(run_in_transaction, outbox.resume_postponed))
-    for thread in threads:
-        thread.start()
+    def start_job(job: Job, *, is_awaited: bool) -> _Loop:
+        work = partial(work_until_idle, partial(call, job), stop, precedence, is_awaited=is_awaited)
+        return _Loop(work, stop, pause)
+
+    call(partial(run_in_transaction, outbox.resume_postponed))
+    mail = _Loop(partial(call, partial(deliver_due_mail, settings, mailer, stop)), stop, pause)
+    awaited = [mail, *(start_job(job, is_awaited=True) for job in awaited_jobs)]
+    loops = [
+        *awaited,
+        _Loop(partial(call, _run_periodic_tasks), stop, pause),
+        *(start_job(job, is_awaited=False) for job in long_jobs),
+    ]
+    threading.Thread(target=_wake_at_bell, args=(listener, awaited, stop), daemon=True).start()
     stop.wait()
-    join_all(threads, SHUTDOWN_GRACE)
+    for loop in loops:
+        loop.wake()
+    join_all((loop.thread for loop in loops), SHUTDOWN_GRACE)
     mailer.stop()
-    join_all(threads[:1], SHUTDOWN_GRACE)
+    join_all([mail.thread], SHUTDOWN_GRACE)
+
+
+class _Loop:
+    """A running thread that works, and then rests for ``pause`` seconds or until it is woken."""
+
+    def __init__(self, work: Callable[[], object], stop: threading.Event, pause: float) -> None:
+        self._woken = threading.Event()
+        self.thread = threading.Thread(target=self._run, args=(work, stop, pause), daemon=True)
+        self.thread.start()
+
+    def wake(self) -> None:
+        self._woken.set()
+
+    def _run(self, work: Callable[[], object], stop: threading.Event, pause: float) -> None:
+        while not stop.is_set():
+            work()
+            self._woken.wait(pause)
+            self._woken.clear()
+
+
+def _wake_at_bell(listener: bell.Listener, loops: Sequence[_Loop], stop: threading.Event) -> None:
+    while not stop.wait(_LISTEN_INTERVAL):
+        if listener.has_rung():
+            for loop in loops:
+                loop.wake()
 
 
 def join_all(threads: Iterable[threading.Thread], seconds: float) -> None:

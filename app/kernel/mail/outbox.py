@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.kernel.core import clock
-from app.kernel.database import storage
+from app.kernel.database import bell, storage
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 from app.kernel.mail import statuses
@@ -87,6 +87,7 @@ def queue_mail(
     )
     session.add(message)
     session.info[_LAST_QUEUED] = message
+    bell.ring_after_commit(session)
     return message
 
 

@@ -200,7 +200,7 @@ def sign_correction(
     if request.ruling is not None:
         cause = f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
         ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, cause)
-    sealing.request_pdf(session, source=file_version, sealed=True)
+    sealing.request_pdf(session, source=file_version, sealed=True, is_awaited=True)
     return saved_correction
 
 

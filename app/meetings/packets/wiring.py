@@ -11,21 +11,21 @@ from app.meetings.packets import domain, routes, services
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    worker.long_jobs.subscribe(make_packets)
+    worker.awaited_jobs.subscribe(make_packets)
     worker.long_jobs.subscribe(copy_annexes)
     by_link.packet_wanted.subscribe(services.on_packet_wanted)
 
 
-def make_packets() -> None:
+def make_packets() -> bool:
     """Make the packet that has waited longest, if any waits."""
     # Only the worker draws and reads PDFs; the libraries take 40 MB that pages do without.
     from app.meetings.packets.services.making import build_next_packet  # noqa: PLC0415
 
-    build_next_packet()
+    return build_next_packet()
 
 
-def copy_annexes() -> None:
+def copy_annexes() -> bool:
     """Make the next office file of a summons into PDF, if any lacks it."""
     from app.meetings.packets.services.making import convert_next_annex  # noqa: PLC0415 -- as above
 
-    convert_next_annex()
+    return convert_next_annex()

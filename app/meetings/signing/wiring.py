@@ -31,8 +31,4 @@ def init_app(app: Flask) -> None:
     unlocked.subscribe(services.cancel_open_requests)
     may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify_signed_files)
-    worker.long_jobs.subscribe(_process_signing_requests)
-
-
-def _process_signing_requests() -> None:
-    outside.process_next_request()
+    worker.awaited_jobs.subscribe(outside.process_next_request)

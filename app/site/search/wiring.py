@@ -23,19 +23,19 @@ def init_app(app: Flask) -> None:
     conditions.health_checks.subscribe(files.check_scans)
 
 
-def read_files() -> None:
-    """Worker step: index the text of some files."""
+def read_files() -> bool:
+    """Worker step: index the text of one file."""
     # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
     from app.site.search.services import reading  # noqa: PLC0415
 
-    reading.repeat_for_a_round(reading.read_next_file)
+    return reading.read_next_file()
 
 
-def read_scans() -> None:
-    """Worker step: index some scanned pages. It has its own thread, so that text never waits."""
+def read_scans() -> bool:
+    """Worker step: index one scanned page. It has its own thread, so that text never waits."""
     from app.site.search.services import reading  # noqa: PLC0415
 
-    reading.repeat_for_a_round(reading.read_next_scan)
+    return reading.read_next_scan()
 
 
 _REPORT_EVERY = 20

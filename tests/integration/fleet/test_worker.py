@@ -6,12 +6,14 @@ import time
 from contextlib import closing, contextmanager
 
 import pytest
+from flask import current_app
 from sqlalchemy import event, text
 
 from app import create_app
 from app.fleet.worker import FleetWorker, _Task
-from app.kernel.database import db
+from app.kernel.database import bell, db
 from app.kernel.health import conditions, heartbeat
+from app.kernel.jobs import worker as jobs
 from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail import outbox
 from app.kernel.ops import schema
@@ -19,9 +21,9 @@ from tests.support import database, people
 
 
 @contextmanager
-def running_worker(fleet, monkeypatch):
+def running_worker(fleet, monkeypatch, pause=0.02):
     stop = threading.Event()
-    worker = FleetWorker(fleet.list_tenants(), stop, pause=0.02)
+    worker = FleetWorker(fleet.list_tenants(), stop, pause=pause)
     monkeypatch.setattr(conditions.health_checks, "_subscribers", [])  # some ask the network
     thread = threading.Thread(target=worker.run)
     thread.start()
@@ -30,6 +32,13 @@ def running_worker(fleet, monkeypatch):
     finally:
         stop.set()
         thread.join()
+
+
+class OnlyJobs(list):
+    """Stands in for a hook, and ignores the jobs that the packages subscribe."""
+
+    def subscribe(self, _job):
+        pass
 
 
 def wait_until(condition):
@@ -69,6 +78,41 @@ def test_a_locked_database_holds_up_nobody_and_an_idle_one_is_left_alone(fleet, 
 
         wait_until(is_resting)
     app.extensions["engine"].dispose()
+
+
+def test_backlogs_are_worked_off_without_rest_and_in_turns(fleet, monkeypatch):
+    names, done = ["a", "b"], []
+    for name in names:
+        fleet.create(name)
+    monkeypatch.setattr("app.fleet.worker._SLOTS", 1)
+
+    def job():
+        wait_until(lambda: done or (started and len(started[0].get_slots(job)._line) == len(names)))
+        time.sleep(0.02)  # the one before has time to get back in line
+        done.append(current_app.extensions["settings"].storage_dir)
+        return done.count(done[-1]) < 3
+
+    started = []
+    monkeypatch.setattr(jobs, "long_jobs", OnlyJobs([job]))
+    with running_worker(fleet, monkeypatch) as worker:
+        started.append(worker)
+        wait_until(lambda: len(done) >= 6)
+
+    assert done[0] != done[1]
+    assert done[:6] == done[:2] * 3
+
+
+def test_the_bell_wakes_one_association_between_two_polls(fleet, monkeypatch):
+    for name in ("a", "b"):
+        fleet.create(name)
+    called = []
+    monkeypatch.setattr(jobs, "awaited_jobs", OnlyJobs([lambda: called.append(current_app._get_current_object())]))
+    monkeypatch.setattr(jobs, "long_jobs", OnlyJobs())
+
+    with running_worker(fleet, monkeypatch, pause=3600) as worker:  # the first poll of b comes after 12 minutes
+        with worker.apps["b"].app_context(), db.new_transaction() as session:
+            bell.ring_after_commit(session)
+        wait_until(lambda: worker.apps["b"] in called)
 
 
 @pytest.mark.both_databases

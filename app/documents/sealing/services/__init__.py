@@ -23,8 +23,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
-from app.kernel.core.state_machine import JobState, reset_attempts
-from app.kernel.database import audit_log
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES, JobState, reset_attempts
+from app.kernel.database import audit_log, bell
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, conditions
@@ -45,17 +45,28 @@ certificate_name: Hook[[Session], str] = Hook()
 """Returns the association's name, for a self-issued certificate."""
 
 
-def request_pdf(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
-    """Queue a PDF/A export of a file version. Idempotent: an existing export is returned."""
+def request_pdf(session: Session, *, source: FileVersion, sealed: bool, is_awaited: bool = False) -> PdfExport:
+    """Queue a PDF/A export of a file version. Idempotent: an existing export is returned.
+
+    Set ``is_awaited`` when a person waits for it. It then goes before the backlog, even if it was part of it.
+    """
     session.flush()
-    existing = queries.find_export(session, source.id, sealed=sealed)
-    if existing is not None:
-        return existing
-    now = clock.now()
-    export = PdfExport(source_id=source.id, sealed=sealed, asked_at=now, claimed_until=now)
-    session.add(export)
-    session.flush()
+    export = queries.find_export(session, source.id, sealed=sealed)
+    if export is None:
+        now = clock.now()
+        export = PdfExport(source_id=source.id, sealed=sealed, asked_at=now, claimed_until=now)
+        session.add(export)
+        session.flush()
+    if is_awaited:
+        mark_awaited(session, export)
     return export
+
+
+def mark_awaited(session: Session, export: PdfExport) -> None:
+    """Put an unfinished export before the backlog, and wake the worker."""
+    if export.state in ACTIVE_JOB_STATES:
+        export.is_awaited = True
+        bell.ring_after_commit(session)
 
 
 def retry_export(session: Session, *, actor: Actor | None, export: PdfExport) -> None:
@@ -72,6 +83,7 @@ def retry_export(session: Session, *, actor: Actor | None, export: PdfExport) ->
     export.tries = reset_attempts(export.tries)
     export.finished_at = None
     export.claimed_until = clock.now()
+    mark_awaited(session, export)
     message = f"bad om PDF av {export.source.filename} på nytt"
     audit_log.Recorder("sealing")(session, actor, export, "asked_again", message)
 

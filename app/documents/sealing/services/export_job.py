@@ -36,9 +36,11 @@ class _ExportQueue(JobQueue[PdfExport]):
 export_queue = _ExportQueue(PdfExport)
 
 
-def run_next_export() -> bool:
-    """Generate the oldest queued PDF; False if none was due."""
-    return export_queue.run_next(_run_export)
+def run_next_export(*, is_awaited: bool | None = None) -> bool:
+    """Generate the oldest queued PDF: an awaited one, one of the backlog, or any. False if none was due."""
+    if is_awaited is None:
+        return export_queue.run_next(_run_export)
+    return export_queue.run_next(_run_export, PdfExport.is_awaited.is_(is_awaited))
 
 
 def _run_export(lease: Lease) -> None:

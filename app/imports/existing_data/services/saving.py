@@ -20,7 +20,7 @@ from app.imports.existing_data.services.kind import Kind, SaveContext
 from app.imports.existing_data.services.progress import Progress, count_done
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error, format_reasons
-from app.kernel.database import audit_log, db, outages
+from app.kernel.database import audit_log, bell, db, outages
 from app.kernel.text.swedish import join_words, pluralize
 
 log = logging.getLogger(__name__)
@@ -91,6 +91,7 @@ def save_or_enqueue(session: Session, *, actor: Actor, move_id: int) -> None:
     move.user_id = actor.user_id
     if _is_large(move):
         move.state = drafts.MoveState.SAVING
+        bell.ring_after_commit(session)
     else:
         save_import(session, actor=actor, move=move)
 
@@ -170,12 +171,12 @@ def store_save_errors(session: Session, *, move_id: int, error: DomainError) -> 
         part.rows = [{**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)]
 
 
-def save_next_queued_import() -> None:
-    """Save the oldest queued import. If the worker is killed, none of it is saved."""
+def save_next_queued_import() -> bool:
+    """Save the oldest queued import; False if there is none. If the worker is killed, none of it is saved."""
     with db.new_session(read_only=True) as session:
         queued_ids = [queued_import.id for queued_import in queries.list_imports(session, drafts.MoveState.SAVING)]
     if not queued_ids:
-        return
+        return False
     move_id = queued_ids[-1]
     try:
         _save_queued_import(move_id)
@@ -187,6 +188,7 @@ def save_next_queued_import() -> None:
         domain_error = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
         with db.new_transaction() as session:
             store_save_errors(session, move_id=move_id, error=domain_error)
+    return True
 
 
 def _save_queued_import(move_id: int) -> None:

@@ -13,7 +13,7 @@ from app.documents.files import services as files
 from app.kernel.core import clock, state_machine
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, db
+from app.kernel.database import audit_log, bell, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.packets import queries
@@ -89,6 +89,7 @@ def request_packet(session: Session, *, actor: Actor | None, meeting: Meeting) -
         claimed_until=now,
     )
     session.add(packet)
+    bell.ring_after_commit(session)
     sentence = "beställde hela handlingspaketet som PDF"
     audit_log.record(session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence)
     return packet

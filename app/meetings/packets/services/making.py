@@ -26,7 +26,7 @@ from app.kernel.core.app_state import get_state
 from app.kernel.core.days import date_slug
 from app.kernel.core.settings import absolute_url
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import db, erasure
+from app.kernel.database import bell, db, erasure
 from app.kernel.database.storage import get_storage, temp_directory
 from app.kernel.jobs.job_queue import JobQueue, Lease
 from app.meetings.agenda import queries as agenda_queries
@@ -205,6 +205,7 @@ def _attach_to_waiting_emails(session: Session, packet: Packet, file: FileVersio
         return
     if packet.fingerprint == build_contents(session, meeting).fingerprint():
         by_link.attach(session, meeting, file)
+        bell.ring_after_commit(session)
     else:
         request_packet(session, actor=None, meeting=meeting)
 
@@ -212,8 +213,8 @@ def _attach_to_waiting_emails(session: Session, packet: Packet, file: FileVersio
 _RETRY_SECONDS = 600.0  # seconds, when the machine is at fault and not the file
 
 
-def convert_next_annex() -> None:
-    """Convert to PDF the next office annex that readers are waiting for."""
+def convert_next_annex() -> bool:
+    """Convert to PDF the next office annex of a sent summons; False if there is none, or the server is at fault."""
     now = time.monotonic()
     # By SHA-256. The file itself can be downloaded all the while.
     paused_until = get_state("paused_annex_copies", dict[str, float])
@@ -221,7 +222,7 @@ def convert_next_annex() -> None:
     with db.new_session(read_only=True) as session:
         file_version = queries.find_unconverted_annex(session, OFFICE, paused_sha256s, clock.today())
         if file_version is None:
-            return
+            return False
         sha256, suffix = file_version.sha256, f".{get_extension(file_version.filename)}"
         content = files.read_content(file_version)
     try:
@@ -230,3 +231,5 @@ def convert_next_annex() -> None:
         is_server_fault = isinstance(error, ConverterUnavailableError | ConversionKilledError)
         paused_until[sha256] = now + _RETRY_SECONDS if is_server_fault else math.inf
         log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.format_error(error))
+        return not is_server_fault
+    return True

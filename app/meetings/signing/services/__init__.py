@@ -292,7 +292,7 @@ def make_attested_document(session: Session, actor: Actor | None, attested: Atte
     """
     existing_document = queries.find_attested_document(session, attested.version_id)
     document = existing_document or _render_attested_document(session, actor, attested.version_id)
-    sealing.request_pdf(session, source=document, sealed=True)
+    sealing.request_pdf(session, source=document, sealed=True, is_awaited=True)
 
 
 def _render_attested_document(session: Session, actor: Actor | None, version_id: int) -> FileVersion:
@@ -315,4 +315,4 @@ def _render_attested_document(session: Session, actor: Actor | None, version_id:
 def request_print_pdf(session: Session, *, version_id: int) -> None:
     """Request a PDF of the frozen file, to print and sign on paper; safe to repeat."""
     version = minutes.get_version(session, version_id)
-    sealing.request_pdf(session, source=version.file_version, sealed=False)
+    sealing.request_pdf(session, source=version.file_version, sealed=False, is_awaited=True)

@@ -207,7 +207,7 @@ def _wait_for_pdf(lease: Lease) -> None:
     """Request the PDF to send and reschedule; fail the request if the export failed."""
     with requests.locked(lease) as (session, request):
         version = minutes.get_version(session, request.minutes_version_id)
-        export = sealing.request_pdf(session, source=version.file_version, sealed=False)
+        export = sealing.request_pdf(session, source=version.file_version, sealed=False, is_awaited=True)
         if export.state is JobState.FAILED:
             finish_request(session, request, SigningState.FAILED, export.failed_because)
         else:

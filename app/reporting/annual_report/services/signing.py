@@ -185,7 +185,7 @@ def make_final(session: Session, actor: Actor | None, document: YearDocument) ->
         is_public=True,
         file_version_ids=[document.final.id],
     )
-    sealing.request_pdf(session, source=document.final, sealed=True)
+    sealing.request_pdf(session, source=document.final, sealed=True, is_awaited=True)
 
 
 def verify_signatures(session: Session) -> list[Verification]:

@@ -126,10 +126,10 @@ def backfill(*, limit: int | None = None) -> int:
     return indexed_count
 
 
-def run_backfill_round() -> None:
-    """Reindex stale entries and backfill some more; repeated by ``worker.long_jobs``."""
+def run_backfill_round() -> bool:
+    """Reindex stale entries and backfill some more; return whether there may be more to backfill."""
     refresh_stale()
-    backfill(limit=_IN_A_ROUND)
+    return backfill(limit=_IN_A_ROUND) >= _IN_A_ROUND
 
 
 def _backfill_batch(session: Session, kind: Kind) -> int:

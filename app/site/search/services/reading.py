@@ -3,8 +3,7 @@
 No transaction is open while a file is parsed. A file that ends the worker three times is given up.
 """
 
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 from typing import NamedTuple
@@ -25,7 +24,6 @@ from app.site.search.services.files import add_text, prepare_text
 
 _LEASE = timedelta(minutes=10)
 _MAX_ATTEMPTS = 3
-_ROUND = 10.0  # seconds, after which no further file is begun
 _GIVEN_UP = "Filen gick inte att läsa."
 # Documents made from rows that the index has already.
 _STRUCTURED_KINDS = {
@@ -46,13 +44,6 @@ class _Claim(NamedTuple):
 
 class _SupersededError(Exception):
     """The file was erased, or another worker read it, while it was being read."""
-
-
-def repeat_for_a_round(step: Callable[[], bool]) -> None:
-    """Call ``step`` until it returns False or ten seconds have passed."""
-    deadline = time.monotonic() + _ROUND
-    while step() and time.monotonic() < deadline:
-        pass
 
 
 def read_next_file() -> bool:

@@ -36,5 +36,6 @@ def letter(db_session, office, director):
     audit_chain.seal_new_rows(db_session)
     record = db_session.scalars(select(Record).filter_by(case_id=case.id)).one()
     db_session.commit()
-    search.read_files()
+    while search.read_files():
+        pass
     return record

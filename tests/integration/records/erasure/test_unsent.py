@@ -66,7 +66,8 @@ def test_worker_erases_old_removed_uploads_but_keeps_restorable_annexes(
     upload = {"filename": "Kvarglömt.txt", "content": b"Kvarlamnad text"}
     annex = annexes.add_annex(db_session, item_id=item.id, **meeting_args, **upload).file_version
     db_session.commit()
-    search.read_files()
+    while search.read_files():
+        pass
     assert "search_passage.text" in traces.find_traces("Kvarlamnad")
     agenda.remove_item(db_session, item_id=item.id, **meeting_args)
 

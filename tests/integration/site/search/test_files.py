@@ -32,8 +32,8 @@ MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
 
 def run_worker(session):
     session.commit()
-    wiring.read_files()
-    wiring.read_scans()
+    while wiring.read_files() or wiring.read_scans():
+        pass
 
 
 def search(browser, text="växthus"):
