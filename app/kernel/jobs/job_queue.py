@@ -55,6 +55,12 @@ class LeaseQueue(Generic[R]):
         self._open, self._due_at, self._number = open, due_at, number
         self.lease_duration = lease
 
+    def has_due(self, *conditions: ColumnElement[bool]) -> bool:
+        """Look for a due row without taking SQLite's write lock, which a page may be waiting for."""
+        due = select(self._model.id).where(self._open, self._due_at <= clock.now(), *conditions).limit(1)
+        with db.new_session(read_only=True) as session:
+            return session.scalar(due) is not None
+
     def acquire(self, session: Session, *conditions: ColumnElement[bool]) -> tuple[Lease, R] | None:
         """Lease the row that has waited longest. Takes effect on commit; only one worker wins."""
         now = clock.now()
@@ -115,7 +121,7 @@ class JobQueue(LeaseQueue[R]):
 
         ``work`` must store its own result, using :meth:`locked`.
         """
-        lease = self.claim_next(*conditions)
+        lease = self.claim_next(*conditions) if self.has_due(*conditions) else None
         if lease is None:
             return False
         self.run_ignoring_lost_lease(lease, lambda: self._run_job(lease, work))

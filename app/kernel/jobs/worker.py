@@ -73,10 +73,12 @@ class Precedence:
                 self._awaited_count -= 1
                 self._changed.notify_all()
 
-    def give_way(self) -> None:
-        """Wait until no awaited job runs, but at most :data:`LONGEST_HOLD` seconds."""
+    def give_way(self, *, waited: float = 0.0) -> float:
+        """Wait until no awaited job runs, but at most :data:`LONGEST_HOLD` seconds in all; return that sum."""
+        start = time.monotonic()
         with self._changed:
-            self._changed.wait_for(lambda: not self._awaited_count, LONGEST_HOLD)
+            self._changed.wait_for(lambda: not self._awaited_count, LONGEST_HOLD - waited)
+        return waited + time.monotonic() - start
 
 
 def work_until_idle(job: Job, stop: threading.Event, precedence: Precedence, *, is_awaited: bool) -> None:
@@ -132,8 +134,11 @@ def deliver_due_mail(settings: Settings, mailer: Mailer, stop: threading.Event |
         pass
 
 
-def _run_periodic_tasks() -> None:
+def _run_periodic_tasks(precedence: Precedence | None = None) -> None:
+    waited = 0.0
     for subscriber in periodic_tasks:
+        if precedence:  # on SQLite each task holds the write lock
+            waited = precedence.give_way(waited=waited)
         run_logging_errors(partial(run_in_transaction, subscriber))
 
 
@@ -206,7 +211,7 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
     awaited = [mail, *(start_job(job, is_awaited=True) for job in awaited_jobs)]
     loops = [
         *awaited,
-        _Loop(partial(call, _run_periodic_tasks), stop, pause),
+        _Loop(partial(call, partial(_run_periodic_tasks, precedence)), stop, pause),
         *(start_job(job, is_awaited=False) for job in long_jobs),
     ]
     threading.Thread(target=_wake_at_bell, args=(listener, awaited, stop), daemon=True).start()

@@ -31,4 +31,4 @@ def init_app(app: Flask) -> None:
     unlocked.subscribe(services.cancel_open_requests)
     may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify_signed_files)
-    worker.awaited_jobs.subscribe(outside.process_next_request)
+    worker.long_jobs.subscribe(outside.process_next_request)

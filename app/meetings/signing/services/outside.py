@@ -134,6 +134,8 @@ requests = LeaseQueue(
 
 def process_next_request() -> bool:
     """Run the next step of one signing request that is due; False when there was none."""
+    if not requests.has_due():
+        return False
     with db.new_transaction() as session:
         acquired = requests.acquire(session)
     if acquired is None:
