@@ -10,7 +10,19 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from app.config import ROOT
-from app.devtools.bench import BenchRow, crawl, documents, file_search, importing, packets, pages, pdf, saving, start
+from app.devtools.bench import (
+    BenchRow,
+    crawl,
+    documents,
+    file_search,
+    importing,
+    packets,
+    pages,
+    pdf,
+    saving,
+    start,
+    waiting,
+)
 
 LOG = ROOT / "docs/development/benchmarks.md"
 MEASURED = "## Pages and documents"
@@ -29,6 +41,7 @@ def main() -> None:
             *documents.measure(),
             packets.measure(Path(folder) / "packet"),
             *pdf.measure(),
+            waiting.measure(Path(folder) / "waiting"),
         ]
         every_page = crawl.measure_all_pages(Path(folder))
     write_report(rows, every_page)

@@ -51,9 +51,9 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     version_ms, help_ms = (_time_command(env, option) for option in ("--version", "--help"))
     yield BenchRow("klubba --help", version_ms, help_ms, HELP_BUDGET, "floor: --version")
     load_ms = _time_command(env, "routes", rounds=3)
-    with _start_server(env):
+    with start_server(env):
         pass  # the first start after a change compiles the templates
-    with _start_server(env) as (pid, port):
+    with start_server(env) as (pid, port):
         start_ms = sum(map(_read_total_ms, _list_processes(pid)))
         note = "floor: loading the application once"
         yield BenchRow("klubba run, until it answers", load_ms, start_ms, RUN_BUDGET, note)
@@ -76,7 +76,7 @@ def _read_children_seconds() -> float:
 
 
 @contextmanager
-def _start_server(env: dict[str, str]) -> Iterator[tuple[int, int]]:
+def start_server(env: dict[str, str]) -> Iterator[tuple[int, int]]:
     """Yield the process id and the port of ``klubba run`` as soon as it says that it answers."""
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]

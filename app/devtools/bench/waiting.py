@@ -1,0 +1,113 @@
+"""How long the office waits, on the clock, for a PDF in a new demonstration with its backlog."""
+
+import os
+import re
+import tempfile
+import time
+from contextlib import closing
+from http import HTTPStatus
+from http.client import HTTPConnection
+from pathlib import Path
+from urllib.parse import urlencode
+
+from flask import Flask
+from sqlalchemy import func, select
+
+from app.config import ROOT
+from app.devtools import bench, seed_people
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow
+from app.devtools.bench.start import start_server
+from app.documents.files import services as files
+from app.documents.pdf import to_archival_pdf
+from app.documents.sealing.models import PdfExport
+from app.kernel.core.state_machine import ACTIVE_JOB_STATES
+from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.models import Meeting
+
+_CONVERSIONS = 5
+_POLL_SECONDS = 0.05
+_TIMEOUT_SECONDS = 300
+_TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
+
+
+class _Director:
+    """The director's browser, logged in."""
+
+    def __init__(self, port: int) -> None:
+        self._port = port
+        self._cookies: dict[str, str] = {}
+        credentials = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}
+        self.request("/logga-in", {"csrf_token": self.read_token("/logga-in"), **credentials})
+
+    def read_token(self, path: str) -> str:
+        return str(_TOKEN.findall(self.request(path))[0])
+
+    def request(self, path: str, form: dict[str, str] | None = None) -> str:
+        cookies = "; ".join(map("=".join, self._cookies.items()))
+        headers = {"Content-Type": "application/x-www-form-urlencoded", "Cookie": cookies}
+        with closing(HTTPConnection("127.0.0.1", self._port, timeout=60)) as connection:
+            connection.request("POST" if form else "GET", path, urlencode(form) if form else None, headers)
+            response = connection.getresponse()
+            page = response.read().decode()
+        if response.status != (HTTPStatus.SEE_OTHER if form else HTTPStatus.OK):
+            raise RuntimeError(f"{path} answered {response.status}")
+        for cookie in response.headers.get_all("Set-Cookie", []):
+            name, _, value = cookie.partition(";")[0].partition("=")
+            self._cookies[name] = value
+        return page
+
+
+def measure(folder: Path) -> BenchRow:
+    """Start ``klubba run``, log in at once, and time the PDF to print from the click until it is stored."""
+    app = bench.create_throwaway_app(folder)
+    env = {
+        "PATH": os.environ["PATH"],
+        "PYTHONPATH": str(ROOT),
+        "KLUBBA_HOME": str(folder),
+        "SECRET_KEY": app.config["SECRET_KEY"],
+    }
+    with start_server(env) as (_, port):
+        page = _find_signing_page(app)
+        director = _Director(port)
+        form = {"csrf_token": director.read_token(page)}
+        start = time.perf_counter()
+        director.request(f"{page}/pdf", form)
+        word, title = _wait_for_awaited_pdf(app)
+        waited_ms = (time.perf_counter() - start) * 1000
+        backlog = _count_backlog(app)
+    if not backlog:
+        raise RuntimeError("the demonstration had no backlog")
+    floor_ms = bench.median_ms(lambda: to_archival_pdf(word, title=title), _CONVERSIONS, time.perf_counter)
+    note = f"on the clock; floor: converting the same file; {backlog} PDFs were still queued"
+    return BenchRow("a PDF asked for in a new demonstration", floor_ms, waited_ms, DOCUMENT_BUDGET, note)
+
+
+def _find_signing_page(app: Flask) -> str:
+    with app.app_context(), db.new_session(read_only=True) as session:
+        meeting = session.scalars(select(Meeting).filter_by(state=MeetingState.FROZEN)).one()
+        return f"/sammantraden/{meeting.day.slug}/justering"
+
+
+def _wait_for_awaited_pdf(app: Flask) -> tuple[bytes, str]:
+    """Wait until the one awaited PDF is stored; return its Word file and title."""
+    deadline = time.monotonic() + _TIMEOUT_SECONDS
+    while time.monotonic() < deadline:
+        with app.app_context(), db.new_session(read_only=True) as session:
+            export = session.scalars(select(PdfExport).filter_by(is_awaited=True)).one()
+            if export.file_version_id is not None:
+                return files.read_content(export.source), export.source.document.title
+        time.sleep(_POLL_SECONDS)
+    raise RuntimeError("the PDF was not made")
+
+
+def _count_backlog(app: Flask) -> int:
+    with app.app_context(), db.new_session(read_only=True) as session:
+        return session.scalars(select(func.count()).where(PdfExport.state.in_(ACTIVE_JOB_STATES))).one()
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as temporary:
+        row = measure(Path(temporary))
+    print(row.line())
+    raise SystemExit(row.ratio > row.budget)
