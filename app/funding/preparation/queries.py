@@ -16,7 +16,14 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
-from app.funding.applications.models import Application, AppliedYear, GroupMeeting, Opinion, Preparation
+from app.funding.applications.models import (
+    Application,
+    ApplicationFile,
+    AppliedYear,
+    GroupMeeting,
+    Opinion,
+    Preparation,
+)
 from app.funding.applications.queries import TOPIC
 from app.funding.preparation.models import OpinionLink
 from app.funding.rulings.domain import Stage
@@ -414,3 +421,8 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
         for row in rows
         if row.case_id is not None
     ]
+
+
+def select_attached_file_ids() -> Select[int]:
+    """Select the applications' attachments, which the link for an opinion may open."""
+    return select(ApplicationFile.file_version_id)

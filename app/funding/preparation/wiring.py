@@ -3,9 +3,10 @@
 from flask import Flask
 
 from app.association.register import services as register
+from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain
-from app.funding.preparation.queries import list_marked_reports
+from app.funding.preparation.queries import list_marked_reports, select_attached_file_ids
 from app.funding.preparation.routes import agenda, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
@@ -24,3 +25,4 @@ def init_app(app: Flask) -> None:
     register.recusal_hints.subscribe(round_services.list_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     marked_documents.subscribe(list_marked_reports)
+    outgoing_files.subscribe(select_attached_file_ids)

@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Self
 
 from flask_wtf.file import MultipleFileField
-from wtforms import BooleanField, Field, RadioField, SelectField, SelectMultipleField
+from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput, URLInput
 
@@ -319,6 +319,7 @@ class SendForm(forms.ConfirmForm):
         ),
     )
     release_reason = forms.ApprovalReasonField()
+    unseen_files = HiddenField()  # the SHA-256 of each annex that the page showed as unscreened
 
 
 class OutsideSummonsForm(forms.Form):

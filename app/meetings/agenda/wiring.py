@@ -6,12 +6,14 @@ from app.association.organisation.services import seat_used
 from app.association.register import services as register
 from app.association.reminders.services import urgently_awaited
 from app.documents.files.services import register_renderer
+from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.by_link import select_annex_file_ids
 from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
 from app.meetings.agenda.routes import (  # add pages
     agenda,
@@ -41,6 +43,7 @@ def init_app(app: Flask) -> None:
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
+    outgoing_files.subscribe(select_annex_file_ids)
     seat_used.subscribe(sending.was_summoned_during_seat)
     hooks.tasks.subscribe(tasks.list_summons_tasks)
     hooks.tasks.subscribe(agenda.list_author_tasks)

@@ -141,7 +141,7 @@ def answer(record_request_id: int) -> ViewResponse:
     return form.render(
         "records/record_requests/answer.html",
         record_request=request,
-        findings=[finding for record in records for finding in answering.list_findings(record)],
+        findings=[finding for record in records for finding in answering.list_findings(db.session(), record)],
         notes={str(record.id): _describe_record(record) for record in records},
         files_lost=bool(uploads),
     )

@@ -5,7 +5,8 @@ from collections.abc import Iterable
 from sqlalchemy.orm import Session
 
 from app.documents.screening import queries
-from app.documents.screening.models import FindingApproval
+from app.documents.screening.domain import FileFinding, Unscreened
+from app.documents.screening.models import FileScan, FindingApproval
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -24,16 +25,18 @@ def approve_findings(
     """Approve and audit each unapproved finding; do nothing if ``reason`` is blank.
 
     Approvals are stored, so the user is not asked again. Set ``is_false_positive`` when the reason
-    says that the finding is not what it looks like.
+    says that the finding is not what it looks like. An unscreened file is never approved.
 
     Raises:
         DomainError: ``release.holds_number`` on ``release_reason``.
     """
     if not reason.strip():
         return
-    unapproved = queries.list_unapproved_findings(session, findings)
+    approvable = [finding for finding in findings if not isinstance(finding, Unscreened)]
+    unapproved = queries.list_unapproved_findings(session, approvable)
     if unapproved and personal_number_spans(reason):
         raise DomainError("release.holds_number", field="release_reason")
+    _save_missing_scans(session, {finding.sha256 for finding in unapproved if isinstance(finding, FileFinding)})
     for finding in unapproved:
         label = KIND_LABELS[finding.what]
         message = (
@@ -51,3 +54,14 @@ def approve_findings(
         )
         session.add(approval)
         audit_log.Recorder("release")(session, actor, approval, "let_out", f"{message}: {approval.reason}")
+
+
+def _save_missing_scans(session: Session, sha256s: set[str]) -> None:
+    """Save what a page has scanned itself, since an erasure finds a file's approvals through its scan."""
+    for file in queries.map_stored_files(session, sha256s).values() if sha256s else ():
+        if file.finds is None:
+            save_scan(session, file.sha256, queries.scan_stored_file(file.sha256, file.media_type))
+
+
+def save_scan(session: Session, sha256: str, rows: queries.ScanRows) -> None:
+    session.add(FileScan(sha256=sha256, looked_at=clock.now(), finds=[list(row) for row in rows]))

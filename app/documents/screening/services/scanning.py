@@ -1,172 +1,33 @@
-"""Background scan of uploaded files for personal data and hidden content."""
+"""The worker scans files ahead of the pages, and saves the results."""
 
-import re
-import zipfile
-from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from datetime import timedelta
-from io import BytesIO
-from typing import Any
 
-import pikepdf
-import pypdf
-from lxml import etree
 from sqlalchemy.exc import IntegrityError
 
-from app.documents.files import domain
-from app.documents.files import services as files
-from app.documents.files.domain import CSV, PDF
-from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.screening import queries
-from app.documents.screening.models import FileScan
+from app.documents.screening.services import save_scan
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.storage import get_storage
-from app.kernel.text.safe_xml import parse_untrusted_xml
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_text
-from app.kernel.text.word_reader import has_hidden_text
-from app.kernel.text.word_styles import Styles
 
-FileFinding = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
-
-_MAX_PAGES = 500
-_MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
-_NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
-_TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
-_COMMENT_TAGS = {"comment", "threadedComment", "cm", "annotation"}
-_TRACKED_CHANGE_TAGS = {"ins", "del", "moveFrom", "moveTo", "changed-region"}
-_TEXT_PARTS = re.compile(
-    r"word/[\w-]+\.xml|xl/(sharedStrings|workbook|comments.*|threadedComments/.*|worksheets/.*)\.xml"
-    r"|ppt/(slides|notesSlides|comments)/.*\.xml|content\.xml"
-)
-
-
-def scan_file(content: bytes, media_type: str) -> list[FileFinding]:
-    """Return a file's distinct sensitive findings; none for a type without a scanner.
-
-    A file that cannot be parsed gives an UNREAD finding.
-    """
-    reader = _SCANNERS.get(media_type)
-    try:
-        return list(dict.fromkeys(reader(content))) if reader else []
-    except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
-        return [(SensitiveKind.UNREAD, "", "")]
-
-
-def scan_stored_file(sha256: str, media_type: str, name: str) -> list[SensitiveFinding]:
-    """Scan a stored file at once instead of in the worker, without saving the result."""
-    rows = scan_file(get_storage().get(sha256), media_type)
-    return [queries.to_file_finding(sha256, name, *row) for row in rows]
-
-
-def _scan_text(text: str, place: str = "") -> Iterator[FileFinding]:
-    for finding in scan_text(text, place="", where=""):
-        yield finding.what, place, finding.text
-
-
-def _scan_pdf(content: bytes) -> Iterator[FileFinding]:
-    """Yield a PDF's hidden layers, comments and personnummer, and any unread pages."""
-    with pikepdf.open(BytesIO(content)) as pdf:
-        for name in list_hidden_layers(pdf):
-            yield SensitiveKind.HIDDEN, "", f"lagret {name}"
-        for number, page in enumerate(pdf.pages, start=1):
-            if any(map(_is_note, page.get("/Annots", ()))):
-                yield SensitiveKind.COMMENT, f"sidan {number}", ""
-    pages = pypdf.PdfReader(BytesIO(flatten_pdf(content))).pages
-    for number, text in enumerate((page.extract_text() for page in pages[:_MAX_PAGES]), start=1):
-        yield from _scan_text(text, f"sidan {number}")
-    if len(pages) > _MAX_PAGES:
-        yield SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
-
-
-def _is_note(annotation: Any) -> bool:
-    return str(annotation.get("/Subtype")) in _NOTE_SUBTYPES and str(annotation.get("/Contents", "")) != ""
-
-
-def _scan_office(content: bytes) -> Iterator[FileFinding]:
-    with zipfile.ZipFile(BytesIO(content)) as archive:
-        styles = _read_styles(archive)
-        for part in archive.infolist():
-            if not _TEXT_PARTS.fullmatch(part.filename):
-                continue
-            if part.file_size > _MAX_PART_SIZE:
-                yield SensitiveKind.UNREAD, "", ""
-                continue
-            root = parse_untrusted_xml(archive.read(part))
-            yield from _scan_xml_part(part.filename, root)
-            if has_hidden_text(root, styles):
-                yield SensitiveKind.HIDDEN, "", "text"
-
-
-def _read_styles(archive: zipfile.ZipFile) -> Styles:
-    part = archive.NameToInfo.get("word/styles.xml")
-    xml = archive.read(part) if part and part.file_size <= _MAX_PART_SIZE else b"<none/>"
-    return Styles(parse_untrusted_xml(xml))
-
-
-def _scan_xml_part(name: str, root: etree._Element) -> Iterator[FileFinding]:
-    """Yield a part's comments, tracked changes, hidden content and personnummer."""
-    elements = list(root.iter("*"))
-    tags = [etree.QName(element).localname for element in elements]
-    if count := sum(tag in _COMMENT_TAGS for tag in tags):
-        yield SensitiveKind.COMMENT, "", f"{count} st."
-    if _TRACKED_CHANGE_TAGS.intersection(tags) and not name.startswith("xl/"):
-        yield SensitiveKind.TRACKED, "", ""
-    yield from _scan_hidden(name, root, elements)
-    for element in elements:
-        # Excel keeps text in a shared string table; such a cell's value is only an index.
-        if etree.QName(element).localname in _TEXT_TAGS and not _is_shared_string_index(element):
-            yield from _scan_text("".join(map(str, element.itertext())))
-
-
-def _is_shared_string_index(element: etree._Element) -> bool:
-    parent = element.getparent()
-    return etree.QName(element).localname == "v" and parent is not None and parent.get("t") == "s"
-
-
-def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]) -> Iterator[FileFinding]:
-    """Yield hidden sheets, rows, columns and slides, and speaker notes."""
-    if root.get("show") == "0":
-        yield SensitiveKind.HIDDEN, "", "en bild som inte visas"
-    if name.startswith("ppt/notesSlides/"):
-        notes = "".join(map(str, root.itertext())).strip()
-        if notes and not notes.isdecimal():
-            yield SensitiveKind.HIDDEN, "", "anteckningar till en bild"
-    for element in elements:
-        tag = etree.QName(element).localname
-        if tag == "sheet" and element.get("state") in {"hidden", "veryHidden"}:
-            yield SensitiveKind.HIDDEN, "", f"bladet {element.get('name')}"
-        elif tag in {"row", "col"} and element.get("hidden") in {"1", "true"}:
-            yield SensitiveKind.HIDDEN, "", "rader eller kolumner"
-
-
-def _scan_plain_text(content: bytes) -> Iterator[FileFinding]:
-    yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
-
-
-_SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
-    PDF: _scan_pdf,
-    **dict.fromkeys((domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office),
-    **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
-}
-
-
-_MAX_AGE = timedelta(days=60)  # older files have already been sent
+_MAX_AGE = timedelta(days=60)  # of an upload that nothing has made outgoing
 
 
 def scan_next_file() -> bool:
-    """Scan the newest recent unscanned annex and save the result; False if none."""
+    """Scan the newest file that awaits it; False if there is none."""
     with db.new_session(read_only=True) as session:
-        file = queries.find_unscanned_file(session, _SCANNERS, since=clock.now() - _MAX_AGE)
-        if file is None:
-            return False
-        sha256, media_type = file.sha256, file.media_type
-        try:
-            content = files.read_content(file)
-        except (OSError, ValueError):  # missing or changed on disk; the backup reports that
-            content = b""
-    findings = scan_file(content, media_type) if content else [(SensitiveKind.UNREAD, "", "")]
+        file = queries.find_unscanned_file(session, since=clock.now() - _MAX_AGE)
+    if file is not None:
+        ensure_scanned(file.sha256)
+    return file is not None
+
+
+def ensure_scanned(sha256: str) -> None:
+    """Scan a stored file unless its result is saved. No transaction is open meanwhile."""
+    with db.new_session(read_only=True) as session:
+        file = queries.map_stored_files(session, [sha256]).get(sha256)
+    if file is None or file.finds is not None:
+        return
+    rows = queries.scan_stored_file(sha256, file.media_type)
     with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
-        rows = [list(finding) for finding in findings]
-        session.add(FileScan(sha256=sha256, looked_at=clock.now(), finds=rows))
-    return True
+        save_scan(session, sha256, rows)

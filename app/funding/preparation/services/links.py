@@ -115,7 +115,7 @@ def list_files(session: Session, round_: Preparation) -> tuple[list[ApplicationF
     names = {file.file_version.sha256: file.title for file in files}
     findings = screening.list_file_findings(session, names)
     withheld = queries.list_confidential_files(session, names) | {
-        finding.place.split(":")[1] for finding in screening.list_unapproved_findings(session, findings)
+        finding.sha256 for finding in screening.list_unapproved_findings(session, findings)
     }
     return (
         [file for file in files if file.file_version.sha256 not in withheld],

@@ -20,6 +20,12 @@ class Withheld:
 
     items: frozenset[int] = frozenset()
     files: frozenset[str] = frozenset()
+    unscreened: frozenset[str] = frozenset()  # those of ``files`` that are withheld only until they are scanned
+
+    @property
+    def needs_decision(self) -> bool:
+        """Whether something stays withheld however the remaining scans turn out."""
+        return bool(self.items or self.files - self.unscreened)
 
     def __bool__(self) -> bool:
         return bool(self.items or self.files)

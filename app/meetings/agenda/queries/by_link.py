@@ -5,7 +5,7 @@ from datetime import date
 from operator import attrgetter
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
+from app.documents.screening.domain import FileFinding, Unscreened
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.mail.outbox import OutboxMessage
@@ -76,15 +77,16 @@ def list_person_ids_with_login(session: Session) -> set[int]:
 def compute_withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> Withheld:
     """Return the items and annexes of a summons that need a login to read.
 
-    They were marked as secret when sent, are marked now, or have unapproved findings. A secrecy
-    mark applies even when somebody has approved e-mailing the summons itself.
+    They were marked as secret when sent, are marked now, have unapproved findings or have not been
+    scanned. A secrecy mark applies even when somebody has approved e-mailing the summons itself.
     """
     sent_items, summons_annexes = context.get("arenden", ()), list_summons_annexes(context)
     names = {annex.get("sha256", ""): annex["text"] for annex in summons_annexes}
-    findings = [*scan_summons(context), *screening.list_file_findings(session, names)]
-    flagged_places = {
-        tuple(finding.place.split(":")[:2]) for finding in screening.list_unapproved_findings(session, findings)
-    }
+    findings = screening.list_unapproved_findings(
+        session, [*scan_summons(context), *screening.list_file_findings(session, names)]
+    )
+    flagged_places = {tuple(finding.place.split(":")[:2]) for finding in findings}
+    unscreened = {finding.sha256 for finding in findings if isinstance(finding, Unscreened)}
     secret_item_ids = {item.id for item in load_agenda(session, meeting.id, ()) if item.secrecy}
     withheld_items = [
         item
@@ -94,10 +96,15 @@ def compute_withheld(session: Session, meeting: Meeting, context: Mapping[str, A
     files = {
         *(annex.get("sha256", "") for item in withheld_items for annex in item["bilagor"]),
         *(annex["sha256"] for annex in summons_annexes if annex.get("sekretess")),
-        *(sha256 for sha256 in names if ("file", sha256) in flagged_places),
+        *({finding.sha256 for finding in findings if isinstance(finding, FileFinding)} - unscreened),
         *_list_secret_files(session, names, secret_item_ids),
     }
-    return Withheld(frozenset(item["id"] for item in withheld_items), frozenset(files))
+    item_ids = frozenset(item["id"] for item in withheld_items)
+    return Withheld(item_ids, frozenset(files | unscreened), frozenset(unscreened - files))
+
+
+def select_annex_file_ids() -> Select[int]:
+    return select(Annex.file_version_id)
 
 
 def _list_secret_files(session: Session, sha256s: Collection[str], secret_item_ids: Collection[int]) -> set[str]:

@@ -10,6 +10,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.documents.files.domain import DOCX
 from app.documents.screening import queries as screening
+from app.documents.screening.domain import Unscreened
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
 from app.kernel.core.settings import absolute_url, settings
@@ -175,6 +176,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     annex_findings = screening.list_unapproved_findings(
         session, screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes))
     )
+    unscreened = [finding for finding in annex_findings if isinstance(finding, Unscreened)]
+    form.unseen_files.data = " ".join(finding.sha256 for finding in unscreened)
     ids_with_login, link_reader_ids = (list_person_ids_with_login(session), list_link_reader_ids(session, meeting))
     no_login = [
         convenee for convenee in audience.to_email if convenee.email and convenee.person_id not in ids_with_login
@@ -204,7 +207,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
             session, (person.person_id for person in audience.to_email if person.email), with_own_link=link_reader_ids
         ),
         inside=summons_findings,
-        in_annexes=annex_findings,
+        in_annexes=[finding for finding in annex_findings if finding not in unscreened],
+        unscreened=unscreened,
         no_login=[convenee.name for convenee in no_login],
         linked=bool(link_reader_ids),
         offers_links=not organisation_queries.get_charter(session).papers_by_link
@@ -224,7 +228,10 @@ def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     form, link = _build_send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
-    if form.run_on_submit(summoning.send_summons, meeting=meeting, link=link, reply_link=build_reply_url):
+    unseen_files = (form.unseen_files.data or "").split()
+    if form.run_on_submit(
+        summoning.send_summons, meeting=meeting, link=link, reply_link=build_reply_url, unseen_files=unseen_files
+    ):
         message = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             message = "Kallelsen är registrerad i diariet."

@@ -82,8 +82,11 @@ def find_link_owner_id(session: Session, meeting: Meeting, token: str, actor: Ac
 
 
 def find_packet_obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> DomainError | None:
-    """Return why the packet cannot go with a summons that is about to be sent, or None."""
-    if by_link.compute_withheld(session, meeting, context):
+    """Return why the packet cannot go with a summons that is about to be sent, or None.
+
+    An unscreened annex is no obstacle: the packet's job scans it, and :func:`attach` asks again.
+    """
+    if by_link.compute_withheld(session, meeting, context).needs_decision:
         return DomainError("summons.packet_secret")
     size = sum(annex.size for annex in agenda.list_annexes(session, meeting.id))
     if size > MAX_PACKET_BYTES:

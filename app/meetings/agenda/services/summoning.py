@@ -130,6 +130,7 @@ def send_summons(
     link: str = "",
     reply_link: ReplyUrlBuilder | None = None,
     release_reason: str = "",
+    unseen_files: Container[str] = (),
     with_packet: bool = False,
 ) -> Summons:
     """Freeze, register and e-mail the summons, ask for replies, mark the meeting summoned.
@@ -137,7 +138,8 @@ def send_summons(
     ``after_version`` is the last version that the sender knew of: if a later one exists, it is
     returned and nothing is sent again. ``link`` is the URL of the meeting's page, and
     ``reply_link`` builds the reply URL from a token. Content that may be secret needs a login to
-    read, unless ``release_reason`` says why it may go by plain e-mail. With ``with_packet`` the
+    read, unless ``release_reason`` says why it may go by plain e-mail. The reason does not cover
+    ``unseen_files`` (SHA-256), which were unscreened on the sender's page. With ``with_packet`` the
     e-mails wait until the worker has built the packet.
 
     Raises:
@@ -170,7 +172,7 @@ def send_summons(
     freeze_item_numbers(session, context)
     kind = SummonsKind.REVISED if previous_summons else SummonsKind.FIRST
     summons = _create_summons(session, actor, meeting, kind, version, audience.letters, file=file, late=late)
-    needs_login = _screen_summons(session, actor, meeting, context, release_reason)
+    needs_login = _screen_summons(session, actor, meeting, context, release_reason, unseen_files)
     summons_email = build_summons_email(session, meeting, kind, link, previous_summons)
     summons_email = replace(summons_email, context=context, closed=needs_login, file=None if needs_login else file)
     reply_links = request_replies(session, meeting=meeting, convened=convened, build_link=reply_link)
@@ -196,16 +198,20 @@ def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Mee
 
 
 def _screen_summons(
-    session: Session, actor: Actor | None, meeting: Meeting, context: dict[str, Any], reason: str
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    context: dict[str, Any],
+    reason: str,
+    unseen_files: Container[str],
 ) -> bool:
     """Approve findings with the given reason; return whether the summons needs a login.
 
     Annexes always need one (rules O3, GDPR).
     """
     summons_findings = list(scan_summons(context))
-    annex_findings = screening_queries.list_file_findings(
-        session, map_annex_names_by_sha256(agenda.list_annexes(session, meeting.id))
-    )
+    annexes = [annex for annex in agenda.list_annexes(session, meeting.id) if annex.sha256 not in unseen_files]
+    annex_findings = screening_queries.list_file_findings(session, map_annex_names_by_sha256(annexes))
     screening.approve_findings(session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason)
     return bool(screening_queries.list_unapproved_findings(session, summons_findings))
 

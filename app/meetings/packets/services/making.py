@@ -20,7 +20,7 @@ from app.documents.files.domain import PDF, get_extension
 from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.libreoffice import ConversionKilledError
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scanning import ensure_scanned
 from app.kernel.core import clock, errors
 from app.kernel.core.app_state import get_state
 from app.kernel.core.days import date_slug
@@ -141,7 +141,7 @@ def build_next_packet() -> bool:
 def _build_packet(lease: Lease) -> None:
     """Convert the summons and annexes, bind and store the packet, and save the progress.
 
-    If summons e-mails wait for the packet, all unscanned files are scanned first.
+    If summons e-mails wait for the packet, its annexes are scanned first.
     """
     with db.new_session(read_only=True) as session:
         meeting_id = session.get_one(Packet, lease.row_id).meeting_id
@@ -153,7 +153,8 @@ def _build_packet(lease: Lease) -> None:
         packet.of_draft = contents.summons_version is None
         packet.done_papers = 0
         packet.total_papers = 1 + len(contents.papers)
-    while emails_wait and scan_next_file():  # no annex is e-mailed before it has been scanned
+    for paper in contents.papers if emails_wait else ():
+        ensure_scanned(paper.sha256)
         _save_progress(lease, 0)
     with temp_directory("packet") as folder, TemporaryFile() as file:
         summons = _write_part(convert_office_file(summons_docx, ".docx"), "", folder / "kallelse.pdf")

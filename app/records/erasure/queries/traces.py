@@ -12,6 +12,7 @@ from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamPaper
 from app.documents.files.models import Document, FileVersion
 from app.documents.screening import queries as screening
+from app.documents.screening.domain import to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
 from app.documents.sealing.models import PdfExport
 from app.funding.applications.models import Application, ApplicationFile, Submission
@@ -282,8 +283,9 @@ def find_scan(session: Session, sha256: str) -> FileScan | None:
 
 def list_approvals(session: Session, sha256: str) -> Sequence[FindingApproval]:
     """List the approvals of what screening found in the file. They quote its title."""
-    keys = map(screening.finding_key, screening.list_file_findings(session, {sha256: ""}))
-    return session.scalars(select(FindingApproval).where(FindingApproval.key.in_(list(keys)))).all()
+    scan = find_scan(session, sha256)
+    keys = [screening.finding_key(to_file_finding(sha256, "", *row)) for row in (scan.finds if scan else ())]
+    return session.scalars(select(FindingApproval).where(FindingApproval.key.in_(keys))).all()
 
 
 def list_emails_with(session: Session, sha256: str) -> Sequence[OutboxMessage]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -36,17 +35,15 @@ def list_files(record: Record) -> list[FileVersion]:
     return [link.file_version for link in record.files if not link.file_version.is_erased]
 
 
-def list_findings(record: Record) -> list[SensitiveFinding]:
+def list_findings(session: Session, record: Record) -> list[SensitiveFinding]:
     """List a record's secrecy marks and the sensitive content found in its files."""
-    # Imported late: it loads the PDF libraries, which a web process seldom needs.
-    from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
-
     where = f"Handling {record.number}"
     provision = record.confidentiality_provision or record.case.confidentiality_provision
-    findings = list(sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where))
-    for file in list_files(record):
-        findings += scan_stored_file(file.sha256, file.media_type, where)
-    return findings
+    names = {file.sha256: where for file in list_files(record)}
+    return [
+        *sensitive.secrecy_findings(provision, place=f"record:{record.id}", where=where),
+        *screening_queries.list_file_findings(session, names, scan_all=True),
+    ]
 
 
 def answer_request(
@@ -72,7 +69,7 @@ def answer_request(
     findings: list[SensitiveFinding] = []
     if answer.delivery is Delivery.EMAIL:
         _require_sendable_attachments(released_records, uploads)
-        findings = list(_scan_email(request, answer, released_records, uploads))
+        findings = list(_scan_email(session, request, answer, released_records, uploads))
         screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
         if unapproved := screening_queries.list_unapproved_findings(session, findings):
             names = "; ".join(finding.description for finding in unapproved)
@@ -129,18 +126,17 @@ def _require_sendable_attachments(released_records: Sequence[Record], uploads: S
 
 
 def _scan_email(
-    request: RecordRequest, answer: Answer, released_records: Sequence[Record], uploads: Sequence[Upload]
+    session: Session,
+    request: RecordRequest,
+    answer: Answer,
+    released_records: Sequence[Record],
+    uploads: Sequence[Upload],
 ) -> Iterator[SensitiveFinding]:
     """Scan the answer for sensitive content; an approval holds for this request and address."""
-    from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above
-
-    findings = [finding for record in released_records for finding in list_findings(record)]
+    findings = [finding for record in released_records for finding in list_findings(session, record)]
     findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
     for number, upload in enumerate(uploads, start=1):
-        sha256 = hashlib.sha256(upload.content).hexdigest()
-        findings += [
-            screening_queries.to_file_finding(sha256, f"Bifogad fil {number}", *row)
-            for row in scan_file(upload.content, files.detect_incoming_type(*upload))
-        ]
+        media_type = files.detect_incoming_type(*upload)
+        findings += screening_queries.list_upload_findings(upload.content, media_type, f"Bifogad fil {number}")
     for finding in findings:
         yield replace(finding, place=f"request:{request.id}:{answer.email}:{finding.place}")

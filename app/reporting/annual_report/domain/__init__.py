@@ -259,6 +259,9 @@ SENTENCES = {
     "year_document.names_secret": ("Dokumentet nämner en insats med sekretess. Skriv varför det ändå får lämnas ut."),
     "year_document.not_published": "Publicera årsredovisningen först.",
     "year_document.audit_sensitive": "Skriv varför filen kan publiceras, eller be om en ny fil.",
+    "year_document.audit_not_sendable": (
+        "Ange skäl för att skicka revisionsberättelsen med vanlig e-post, eller be om en ny fil."
+    ),
     "year_document.answer_came": (
         "Någon annan har registrerat beslutet sedan du öppnade sidan: ansvarsfrihet {said} den "
         "{day}. Spara igen om ditt ska gälla i stället."

@@ -24,7 +24,7 @@ from app.reporting.annual_report.routes import (
     redirect_unless_state,
     redirect_with_message,
 )
-from app.reporting.annual_report.services import adopting, sending, signing, writing
+from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
 from app.reporting.annual_report.services.sending import Recipient
 
 _ANNEX_REPLACED_MESSAGE = (
@@ -218,7 +218,10 @@ def send(year: int, name: str) -> ViewResponse:
             return redirect_with_message("Mottagarna har redan fått samma handlingar i dag.", document)
     file = queries.get_final_file(db.session(), document)
     changed = services.find_changes_since_freeze(db.session(), document)
-    findings = secrecy.list_findings(db.session(), document, secrecy.Outlet.MAIL)
+    findings = [
+        *secrecy.list_findings(db.session(), document, secrecy.Outlet.MAIL),
+        *audits.list_mail_findings(db.session(), document),
+    ]
     return form.render(
         "reporting/annual_report/send.html", document=document, file=file, changed=changed, findings=findings
     )

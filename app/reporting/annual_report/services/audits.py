@@ -1,5 +1,6 @@
 """The revisionsberättelser of an årsredovisning: handed in, replaced, published."""
 
+from dataclasses import replace
 from datetime import date
 from hashlib import sha256
 
@@ -8,11 +9,11 @@ from sqlalchemy.orm import Session
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
+from app.documents.screening.domain import FileFinding
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
-from app.kernel.text.sensitive import SensitiveFinding
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import AuditReport, YearDocument
@@ -111,13 +112,21 @@ def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: i
     record_audit(session, actor, document, "audit_removed", message)
 
 
-def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
+def list_findings(session: Session, report: AuditReport) -> list[FileFinding]:
     """List a report's unapproved sensitive findings, such as a personnummer in a signature."""
-    # Imported late: it loads the PDF libraries, which a web process seldom needs.
-    from app.documents.screening.services.scanning import scan_stored_file  # noqa: PLC0415
+    return screening_queries.list_unapproved_findings(session, _screen_report(session, report))
 
-    findings = scan_stored_file(report.file.sha256, report.file.media_type, report.file.filename)
-    return screening_queries.list_unapproved_findings(session, findings)
+
+def list_mail_findings(session: Session, document: YearDocument) -> list[FileFinding]:
+    """List what needs approval before the reports are e-mailed. That approval does not publish them."""
+    findings = [finding for report in document.audits for finding in _screen_report(session, report)]
+    return screening_queries.list_unapproved_findings(
+        session, (replace(finding, place=f"mail:{finding.place}") for finding in findings)
+    )
+
+
+def _screen_report(session: Session, report: AuditReport) -> list[FileFinding]:
+    return screening_queries.list_file_findings(session, {report.file.sha256: report.file.filename}, scan_all=True)
 
 
 def publish_audit(session: Session, *, actor: Actor, document_id: int, file_id: int, release_reason: str = "") -> None:

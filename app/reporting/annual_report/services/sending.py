@@ -16,6 +16,7 @@ from app.association.organisation.services import get_association_name
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.screening import services as screening
+from app.documents.screening.queries import list_unapproved_findings
 from app.documents.sealing import services as sealing
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -80,12 +81,16 @@ def send_document(
     Nobody gets the same files at the same address twice in a day.
 
     Raises:
-        DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``.
+        DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``, ``.audit_not_sendable``.
     """
     document, all_recipients, today = (_lock_final_document(session, document_id), list(recipients), clock.today())
     if not all_recipients:
         raise DomainError("year_document.no_recipient")
     _approve_secret_names(session, actor, document, secrecy.Outlet.MAIL, release_reason)
+    findings = audits.list_mail_findings(session, document)
+    screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+    if list_unapproved_findings(session, findings):
+        raise DomainError("year_document.audit_not_sendable", field="release_reason")
     sent_today = [
         sending for sending in document.sendings if (sending.sent_on, sending.audit_id) == (today, document.audit_id)
     ]

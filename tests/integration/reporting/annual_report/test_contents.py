@@ -134,7 +134,10 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(f"{REPORT}/revisionsberattelse/{document.audits[1].file_id}/ta-bort")
     db_session.expire_all()
     member = world.members[0]
-    sending.send_document(db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)])
+    recipients = [sending.Recipient("K", "k@k.example", member.id)]
+    assert "Kommunerna.pdf, sidan 1: personnummer" in office.get(f"{REPORT}/skicka").words
+    assert refusal(sending.send_document, document, recipients=recipients) == "audit_not_sendable"
+    sending.send_document(db_session, **at, recipients=recipients, release_reason="Medlemmarna ska ha originalet.")
     sending.set_published(db_session, **at, public=True)
 
     assert [report.auditor for report in document.audits] == ["Staten", "Kommunerna"]

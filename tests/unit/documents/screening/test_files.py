@@ -14,7 +14,7 @@ from openpyxl.comments import Comment
 from pikepdf import Dictionary, Name
 
 from app.documents.files.domain import CSV, DOCX, PDF, PPTX, XLSX
-from app.documents.screening.services.scanning import scan_file
+from app.documents.screening.queries.scanners import scan_file
 from app.kernel.text.sensitive import SensitiveKind
 from tests.unit.documents.files.files import presentation
 from tests.unit.documents.pdf.test_shown import layer, layered, saved, words
@@ -110,6 +110,7 @@ def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
 def test_damaged_pdf_is_flagged_unread_but_an_image_is_not():
     assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
     assert scan_file(b"", "image/png") == []
+    assert scan_file(b"Text", "application/msword") == [(SensitiveKind.UNREAD, "", "")]
 
 
 def test_pages_past_the_limit_are_pointed_out_as_unread():

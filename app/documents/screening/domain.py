@@ -1,0 +1,56 @@
+"""Findings in files, and which files are scanned while a page waits. Pure."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+
+MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
+
+
+@dataclass(frozen=True, slots=True)
+class FileFinding(SensitiveFinding):
+    """Something that a scan found in a file."""
+
+    sha256: str = field(kw_only=True)
+
+
+@dataclass(frozen=True, slots=True)
+class Unscreened(FileFinding):
+    """Stands in for the findings of a file that has not been scanned. It cannot be approved."""
+
+    @property
+    def description(self) -> str:
+        return f"{self.where}: inte kontrollerad ännu"
+
+    @property
+    def why(self) -> str:
+        return "Filen läses bara efter inloggning tills kontrollen är klar."
+
+    @property
+    def advice(self) -> str:
+        return "Ladda om sidan om en stund för att se resultatet."
+
+
+def to_file_finding(sha256: str, name: str, kind: str, place: str, text: str) -> FileFinding:
+    where = f"{name}, {place}" if place else name
+    return FileFinding(SensitiveKind(kind), f"file:{sha256}:{place}", where, text, sha256=sha256)
+
+
+def to_unscreened(sha256: str, name: str) -> Unscreened:
+    return Unscreened(SensitiveKind.UNREAD, f"unscreened:{sha256}", name, sha256=sha256)
+
+
+def is_picture(media_type: str) -> bool:
+    """Whether the file is a picture, which has no text to scan."""
+    return media_type.startswith("image/")
+
+
+def choose_files_to_scan_at_once(sizes: Mapping[str, int]) -> set[str]:
+    """Return the smallest files that together fit in :data:`MAX_BYTES_AT_ONCE`, given sizes by SHA-256."""
+    chosen, total = set(), 0
+    for sha256 in sorted(sizes, key=lambda sha256: (sizes[sha256], sha256)):
+        total += sizes[sha256]
+        if total <= MAX_BYTES_AT_ONCE:
+            chosen.add(sha256)
+    return chosen

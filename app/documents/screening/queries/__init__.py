@@ -1,0 +1,152 @@
+"""Findings in files, and their approvals.
+
+:func:`list_file_findings` is the gate for every stored file that is read without a login. It
+answers with an empty list only when every file has been scanned and nothing was found.
+"""
+
+import hashlib
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple, TypeVar
+
+from sqlalchemy import Select, or_, select
+from sqlalchemy.orm import Session
+
+from app.documents.files.models import Document, FileVersion
+from app.documents.screening import domain
+from app.documents.screening.domain import FileFinding, to_file_finding
+from app.documents.screening.models import FileScan, FindingApproval
+from app.kernel.core.app_state import cache_per_app
+from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.kernel.database.storage import StorageUnavailableError, get_storage
+from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data
+
+Finding = TypeVar("Finding", bound=SensitiveFinding)
+ScanRows = Sequence[Sequence[str]]  # [what, place in the file, text]
+_UNREAD = ((SensitiveKind.UNREAD, "", ""),)
+
+outgoing_files: Hook[[], Select[Any]] = Hook()
+"""Selects the ids of file versions that may be read without a login, for the worker to scan."""
+
+
+class StoredFile(NamedTuple):
+    """A stored file, and the saved result of its scan: None if there is none."""
+
+    sha256: str
+    media_type: str
+    size: int
+    finds: ScanRows | None
+
+
+def finding_key(finding: SensitiveFinding) -> str:
+    """Return a stable identifier for a finding, derived with the secret key."""
+    return finding.key(settings().secret_key)
+
+
+def list_unapproved_findings(session: Session, findings: Iterable[Finding]) -> list[Finding]:
+    """Return the findings that have not been approved, in order and without duplicates."""
+    by_key = {finding_key(finding): finding for finding in findings}
+    if not by_key:
+        return []
+    approved_keys = set(session.scalars(select(FindingApproval.key).where(FindingApproval.key.in_(by_key))))
+    return [finding for key, finding in by_key.items() if key not in approved_keys]
+
+
+def list_approval_ids(session: Session, findings: Iterable[SensitiveFinding]) -> list[int]:
+    keys = [finding_key(finding) for finding in findings]
+    return list(session.scalars(select(FindingApproval.id).where(FindingApproval.key.in_(keys))))
+
+
+def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: bool = False) -> list[FileFinding]:
+    """Return the findings for stored files, given as {SHA-256: display name}.
+
+    Files that the worker has not reached are scanned here: as many as a page can wait for, or with
+    ``scan_all`` every one. Each of the others gives an ``Unscreened`` finding.
+    """
+    stored = map_stored_files(session, files)
+    sizes = {
+        sha256: 0 if domain.is_picture(file.media_type) else file.size
+        for sha256, file in stored.items()
+        if file.finds is None
+    }
+    to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once(sizes)
+    findings: list[FileFinding] = []
+    for sha256, name in files.items():
+        if sha256 not in stored:  # erased, so there is nothing to read
+            continue
+        rows = _try_scan(stored[sha256]) if sha256 in to_scan else stored[sha256].finds
+        if rows is None:
+            findings.append(domain.to_unscreened(sha256, name))
+        else:
+            findings += [to_file_finding(sha256, name, *row) for row in rows]
+    return findings
+
+
+def list_upload_findings(content: bytes, media_type: str, name: str) -> list[FileFinding]:
+    """Scan a file that has not been stored yet."""
+    sha256 = hashlib.sha256(content).hexdigest()
+    return [to_file_finding(sha256, name, *row) for row in _scan(content, media_type)]
+
+
+def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, StoredFile]:
+    statement = (
+        select(FileVersion.sha256, FileVersion.media_type, FileVersion.size, FileScan.finds)
+        .outerjoin(FileScan, FileScan.sha256 == FileVersion.sha256)
+        .where(FileVersion.sha256.in_(sha256s))
+        .order_by(FileVersion.id)
+    )
+    return {file.sha256: file for file in db.fetch_all(session, StoredFile, statement)}
+
+
+def _try_scan(file: StoredFile) -> ScanRows | None:
+    try:
+        return _read_and_scan_once(file.sha256, file.media_type)
+    except StorageUnavailableError:
+        return None
+    except (OSError, ValueError):
+        return _UNREAD
+
+
+def scan_stored_file(sha256: str, media_type: str) -> ScanRows:
+    """Scan a stored file without saving the result. Raises StorageUnavailableError."""
+    try:
+        return _read_and_scan(sha256, media_type)
+    except (OSError, ValueError):  # missing or changed on disk; the backup reports that
+        return _UNREAD
+
+
+def _read_and_scan(sha256: str, media_type: str) -> ScanRows:
+    return () if domain.is_picture(media_type) else _scan(get_storage().get(sha256), media_type)
+
+
+_read_and_scan_once = cache_per_app(maxsize=256)(_read_and_scan)  # a page asks several times, and cannot save
+
+
+def _scan(content: bytes, media_type: str) -> ScanRows:
+    # Imported lazily: the file parsers use a lot of memory, and a web process seldom needs them.
+    from app.documents.screening.queries.scanners import scan_file  # noqa: PLC0415
+
+    return scan_file(content, media_type)
+
+
+def scan_generated_documents(
+    session: Session, attachments: Iterable[Mapping[str, str]], *, place: str
+) -> list[SensitiveFinding]:
+    """Find personnummer in the data that the attached documents were rendered from."""
+    checksums = [attachment["sha256"] for attachment in attachments]
+    contexts = session.scalars(select(FileVersion.data).where(FileVersion.sha256.in_(checksums)))
+    return [finding for context in contexts for finding in scan_data(context, place=place, where="Meddelandet")]
+
+
+def find_unscanned_file(session: Session, *, since: datetime) -> FileVersion | None:
+    """Return the newest unscanned file that is outgoing, or an annex stored from ``since``."""
+    is_scanned = select(FileScan.sha256).where(FileScan.sha256 == FileVersion.sha256).exists()
+    is_new_annex = FileVersion.document.has(Document.kind == "bilaga") & (FileVersion.created_at >= since)
+    return session.scalar(
+        select(FileVersion)
+        .where(or_(is_new_annex, *(FileVersion.id.in_(ids) for ids in outgoing_files())), ~is_scanned)
+        .order_by(FileVersion.id.desc())
+        .limit(1)
+    )
