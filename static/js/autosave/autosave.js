@@ -4,6 +4,7 @@
  * {"saved_at": "14.02", "version": 7, "wrong": [fields that were not saved]}; 409 means that someone else
  * saved first.
  */
+import { fieldOf } from "../core/dom.js";
 
 import { afterMouseRelease } from "../core/pointer-release.js";
 import { deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
@@ -151,6 +152,6 @@ export function start(form) {
   addEventListener("pagehide", () => {
     if (dirty) saveDraft(form);
   });
-  if (form.elements.copy && hasEarlyInput(form)) onInput();
+  if (fieldOf(form, "copy") && hasEarlyInput(form)) onInput();
   else recoverDrafts(form);
 }

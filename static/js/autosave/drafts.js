@@ -3,6 +3,7 @@
  * when the page is reopened. Drafts are stored per person, so the next user of the device sees only their
  * own.
  */
+import { fieldOf, isInputOrTextarea } from "../core/dom.js";
 
 import { describeLook } from "../editor/plain-text.js";
 import { restore, TECHNICAL_FIELDS } from "./restore-draft.js";
@@ -20,7 +21,7 @@ export const prefixOf = (subject) => (subject ? `klubba:${document.body.dataset.
  * Returns the storage key of a form's draft. The form may name it, since one § is edited on several pages.
  * @param {HTMLFormElement} form
  */
-const keyOf = (form) => prefixOf(form.elements.copy?.value ?? `${new URL(form.action).pathname}:${form.id}`);
+const keyOf = (form) => prefixOf(fieldOf(form, "copy")?.value ?? `${new URL(form.action).pathname}:${form.id}`);
 
 /**
  * Returns the keys of all a form's drafts. A draft that has been offered has its time in the key, so that
@@ -44,7 +45,9 @@ export const hasDraft = (form) => keysOf(form).length > 0;
  * @returns {[string, string][]}
  */
 function readTextFields(form) {
-  return [...new FormData(form)].filter(([name, value]) => typeof value === "string" && !TECHNICAL_FIELDS.has(name));
+  return [...new FormData(form)].flatMap(([name, value]) =>
+    typeof value === "string" && !TECHNICAL_FIELDS.has(name) ? [[name, value]] : [],
+  );
 }
 
 /** The server strips these. */
@@ -72,7 +75,7 @@ const normalizeFields = (fields) =>
  */
 export function saveDraft(form) {
   if ("forgotten" in document.documentElement.dataset) return;
-  const [version, seen] = [form.elements.version?.value, form.elements.seen?.value];
+  const [version, seen] = [fieldOf(form, "version")?.value, fieldOf(form, "seen")?.value];
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
   try {
     localStorage.setItem(
@@ -89,11 +92,9 @@ export function saveDraft(form) {
  * @param {HTMLFormElement} form
  */
 export const hasEarlyInput = (form) =>
-  [...form.elements].some((field) =>
-    field instanceof HTMLTextAreaElement
-      ? field.value !== field.defaultValue
-      : field.type === "text" && field.value !== field.defaultValue,
-  );
+  [...form.elements]
+    .filter(isInputOrTextarea)
+    .some((field) => ["text", "textarea"].includes(field.type) && field.value !== field.defaultValue);
 
 /** @param {string} [version] a number, optionally followed by marks for the fields */
 const versionNumberOf = (version) => version?.split(" ")[0];
@@ -108,7 +109,7 @@ export function recoverDrafts(form) {
     const draft = JSON.parse(localStorage.getItem(key));
     const isSame = normalizeFields(draft.fields) === normalizeFields(readTextFields(form));
     const isCurrentVersion =
-      form.elements.copy && versionNumberOf(draft.version) === versionNumberOf(form.elements.version?.value);
+      fieldOf(form, "copy") && versionNumberOf(draft.version) === versionNumberOf(fieldOf(form, "version")?.value);
     if (isSame || !isCurrentVersion || key !== keyOf(form)) localStorage.removeItem(key);
     if (isSame) continue;
     const details = form.closest("details");
@@ -138,7 +139,7 @@ function offerDraft(form, draft) {
   const [restoreButton, removeButton] = notice.querySelectorAll("button");
   restoreButton.addEventListener("click", () => {
     for (const name of ["version", "seen"])
-      if (form.elements[name] && draft[name]) form.elements[name].value = draft[name];
+      if (fieldOf(form, name) && draft[name]) fieldOf(form, name).value = draft[name];
     restore(form, draft.fields);
     localStorage.removeItem(key);
     notice.remove();

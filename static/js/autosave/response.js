@@ -2,6 +2,7 @@
  * Updates a form from the autosave response: new hidden values, the URL of a newly created record, and an
  * error message beside each field that could not be saved.
  */
+import { fieldOf, queryAll } from "../core/dom.js";
 
 /** @typedef {{name: string, label: string, text: string}} FieldError */
 /** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, address?: string, wrong?: FieldError[]}} Saved */
@@ -12,22 +13,21 @@
  * @param {Saved} saved
  */
 export function applySaveResponse(form, saved) {
-  for (const [name, value] of Object.entries(saved.hidden ?? {})) form.elements[name].value = value;
-  if (form.elements.version && saved.version !== undefined) form.elements.version.value = String(saved.version);
-  for (const element of saved.told ? form.querySelectorAll("[data-live-text]") : []) {
+  for (const [name, value] of Object.entries(saved.hidden ?? {})) fieldOf(form, name).value = value;
+  if (fieldOf(form, "version") && saved.version !== undefined) fieldOf(form, "version").value = String(saved.version);
+  for (const element of saved.told ? queryAll(form, "[data-live-text]") : []) {
     const text = saved.told[element.dataset.liveText] ?? "";
     if (element.textContent !== text) element.textContent = text; // otherwise a screen reader repeats it
   }
-  for (const part of saved.parts ? form.querySelectorAll("[data-part]") : [])
-    part.innerHTML = saved.parts[part.dataset.part];
+  for (const part of saved.parts ? queryAll(form, "[data-part]") : []) part.innerHTML = saved.parts[part.dataset.part];
   for (const [id, html] of Object.entries(saved.regions ?? {})) {
     const region = document.getElementById(id);
     if (region && !region.contains(document.activeElement)) region.innerHTML = html;
   }
-  for (const element of document.querySelectorAll("[data-when-saved]")) element.textContent = element.dataset.whenSaved;
+  for (const element of queryAll(document, "[data-when-saved]")) element.textContent = element.dataset.whenSaved;
   if (!saved.address || new URL(form.action).pathname === saved.address) return;
   form.action = saved.address;
-  form.elements.copy?.remove(); // so that the form for the next new record starts empty
+  fieldOf(form, "copy")?.remove(); // so that the form for the next new record starts empty
   history.replaceState(null, "", saved.address);
 }
 
@@ -38,7 +38,7 @@ export function applySaveResponse(form, saved) {
  * @returns {string} all errors on one line; empty if there are none
  */
 export function showFieldErrors(form, errors) {
-  for (const oldNote of form.querySelectorAll("[data-not-saved]")) {
+  for (const oldNote of queryAll(form, "[data-not-saved]")) {
     oldNote.parentElement.classList.remove("field-invalid");
     oldNote.remove();
   }

@@ -1,6 +1,7 @@
 /**
  * Restores a draft into its form, with as many rows as the draft had.
  */
+import { isField, query, queryAll } from "../core/dom.js";
 
 /** Never stored in a draft or restored from one: their current values apply. */
 export const TECHNICAL_FIELDS = new Set(["csrf_token", "version", "seen", "do", "copy"]);
@@ -11,18 +12,18 @@ export const TECHNICAL_FIELDS = new Set(["csrf_token", "version", "seen", "do", 
  * @param {[string, string][]} fields
  */
 function fitRows(form, fields) {
-  for (const editor of form.querySelectorAll("[data-clauses]")) {
+  for (const editor of queryAll(form, "[data-clauses]")) {
     const prefix = `${editor.dataset.clauses}-`;
     const indexes = fields
       .filter(([name]) => name.startsWith(prefix))
       .map(([name]) => parseInt(name.slice(prefix.length), 10));
-    const rows = editor.querySelector("[data-rows]").children;
+    const rows = query(editor, "[data-rows]").children;
     const rowCount = Math.max(0, ...indexes) + 1;
     // With no row to copy, or only one to remove, the button would submit the form.
     for (let missing = rowCount - rows.length; missing > 0 && rows.length > 0; missing -= 1)
-      editor.querySelector("[data-add]").click();
+      query(editor, "[data-add]").click();
     for (let surplus = rows.length - rowCount; surplus > 0; surplus -= 1)
-      rows[rows.length - 1].querySelector("[data-act=remove]")?.click();
+      query(rows[rows.length - 1], "[data-act=remove]")?.click();
   }
 }
 
@@ -34,13 +35,13 @@ function fitRows(form, fields) {
 export function restore(form, fields) {
   fitRows(form, fields);
   const remaining = fields.slice();
-  for (const element of form.elements) {
+  for (const element of [...form.elements].filter(isField)) {
     if (!element.name || TECHNICAL_FIELDS.has(element.name) || element.type === "file") continue;
+    const isChoice = element instanceof HTMLInputElement && ["checkbox", "radio"].includes(element.type);
     const index = remaining.findIndex(
-      ([name, value]) =>
-        name === element.name && (!["checkbox", "radio"].includes(element.type) || value === element.value),
+      ([name, value]) => name === element.name && (!isChoice || value === element.value),
     );
-    if (["checkbox", "radio"].includes(element.type)) element.checked = index >= 0;
+    if (isChoice) element.checked = index >= 0;
     else if (index >= 0) element.value = remaining[index][1];
     if (index >= 0) remaining.splice(index, 1);
   }

@@ -2,6 +2,7 @@
  * Sends unsent drafts of forms with data-anywhere, from whichever page their author opens next. A draft
  * that the server rejects is left for its own page, which shows both texts.
  */
+import { csrfTokenOf, query } from "../core/dom.js";
 import { prefixOf } from "./drafts.js";
 
 const LOCK_NAME = "klubba-unsent";
@@ -25,8 +26,8 @@ async function sendAll(token) {
 
 /** A page with such forms sends its own texts, so while one is open no other page does. */
 export async function send() {
-  const token = document.querySelector("[name=csrf_token]")?.value;
-  if (document.querySelector("[data-anywhere]")) {
+  const token = csrfTokenOf(document);
+  if (query(document, "[data-anywhere]")) {
     await navigator.locks.request(LOCK_NAME, { mode: "shared" }, () => new Promise(() => {}));
   } else if (token) {
     await navigator.locks.request(LOCK_NAME, { ifAvailable: true }, (lock) => lock && sendAll(token));

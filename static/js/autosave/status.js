@@ -1,15 +1,16 @@
 /**
  * Shows one save status for all the forms of a page: the worst of their statuses.
  */
+import { queryAll } from "../core/dom.js";
 
 /** From the best to the worst. */
 const KINDS = ["saved", "saving", "offline", "failed"];
 
-/** @type {Map<HTMLFormElement, {text: string, kind: string}>} in order of last update */
+/** @type {Map<HTMLElement, {text: string, kind: string}>} in order of last update */
 const statusByForm = new Map();
 
 /**
- * @param {HTMLFormElement} form if it has failed and is not on the page, the message names it
+ * @param {HTMLElement} form or a page of rows; if it has failed and is not on the page, the message names it
  * @param {string} text
  * @param {string} kind
  */
@@ -27,7 +28,7 @@ export function setSaveStatus(form, text, kind) {
   for (const status of statusByForm.values()) {
     if (KINDS.indexOf(status.kind) >= KINDS.indexOf(worst.kind)) worst = status;
   }
-  for (const state of document.querySelectorAll("[data-save-state]")) {
+  for (const state of queryAll(document, "[data-save-state]")) {
     if (state.textContent !== worst.text) state.textContent = worst.text;
     state.dataset.kind = worst.kind;
   }

@@ -15,7 +15,7 @@ export function bodyOf(html, { keepDeleted = false } = {}) {
     .replace(/<style[\s\S]*?<\/style>/gi, "")
     .replace(/<[^>]+>/g, (tag) => tag.replace(/\sstyle\s*=/gi, " data-style="));
   const { body } = new DOMParser().parseFromString(unstyledHtml, "text/html");
-  body.querySelectorAll(keepDeleted ? IGNORED_TAGS : `${IGNORED_TAGS}, del`).forEach((element) => element.remove());
+  for (const element of body.querySelectorAll(keepDeleted ? IGNORED_TAGS : `${IGNORED_TAGS}, del`)) element.remove();
   return body;
 }
 
@@ -29,16 +29,16 @@ export function bodyOf(html, { keepDeleted = false } = {}) {
 export function gridOf(table, readCell, empty) {
   const rows = [...table.rows];
   const grid = rows.map(() => /** @type {T[]} */ ([]));
-  grid.forEach((line, rowIndex) =>
-    [...rows[rowIndex].cells].forEach((cell) => {
-      const firstFree = line.findIndex((slot) => slot === undefined); // skips cells that span down from a row above
+  for (const [rowIndex, line] of grid.entries()) {
+    for (const cell of rows[rowIndex].cells) {
+      const firstFree = Array.from(line).indexOf(undefined); // skips cells that span down from a row above
       const column = firstFree < 0 ? line.length : firstFree;
       grid.slice(rowIndex, rowIndex + (cell.rowSpan || 1)).forEach((spannedLine) => {
         for (let n = 0; n < cell.colSpan; n += 1) spannedLine[column + n] = empty;
       });
       line[column] = readCell(cell);
-    }),
-  );
+    }
+  }
   return grid.map((line) => Array.from(line, (cell) => cell ?? empty));
 }
 

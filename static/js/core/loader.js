@@ -49,12 +49,15 @@ const loadedModules = new Map();
  * Starts every module that `root` needs, in the order above, so that rows exist before a draft is restored
  * into them. Loaded modules start synchronously, so that no keystroke in new content is missed. A module
  * that fails to load is skipped.
- * @param {ParentNode} root
+ * @param {Document | Element} root
  */
 export async function startModules(root) {
   const needed = MODULES.map(([selector, path]) => ({
     path,
-    elements: [...(root.matches?.(selector) ? [root] : []), ...root.querySelectorAll(selector)],
+    elements: [
+      ...(root instanceof Element && root.matches(selector) ? [root] : []),
+      ...root.querySelectorAll(selector),
+    ],
   })).filter(({ elements }) => elements.length > 0);
   const startModule = ({ path, elements }) => elements.map((element) => loadedModules.get(path)?.start(element));
   const unloaded = needed.filter(({ path }) => !loadedModules.has(path));

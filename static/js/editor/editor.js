@@ -2,6 +2,7 @@
  * The editor of one field. On every change it writes the plain text to the form's textarea and the tree to
  * the hidden field. It reloads from them when other code changes them, such as a restored draft (ADR 56).
  */
+import { fieldOf, query } from "../core/dom.js";
 
 import { KEYS } from "./commands.js";
 import { arrange, layout } from "./layout.js";
@@ -64,7 +65,8 @@ function takeOver(textarea) {
 /** @param {HTMLElement} host a <running-text> */
 export function createEditor(host) {
   const textarea = host.querySelector("textarea");
-  const treeField = host.querySelector("input[type=hidden]") ?? textarea.form.elements[`${textarea.name}-tree`];
+  const treeField =
+    query(host, "input[type=hidden]", HTMLInputElement) ?? fieldOf(textarea.form, `${textarea.name}-tree`);
   const [label] = textarea.labels;
   const hadFocus = document.activeElement === textarea;
   const frame = Object.assign(document.createElement("div"), { className: "writing" });
@@ -126,9 +128,9 @@ export function createEditor(host) {
 
   return {
     insertText(text, { atEnd = false } = {}) {
-      const { tr, doc, selection } = view.state;
+      const { tr, doc } = view.state;
       view.focus();
-      view.dispatch((atEnd ? tr.setSelection(selection.constructor.atEnd(doc)) : tr).insertText(text));
+      view.dispatch((atEnd ? tr.setSelection(Selection.atEnd(doc)) : tr).insertText(text));
     },
     destroy() {
       controller.abort();

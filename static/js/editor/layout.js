@@ -48,13 +48,14 @@ export function arrange(tr) {
 /** Aligns a column as app/documents/word/prose.py does. */
 function decorateTable(table, start) {
   const columns = [];
-  table.forEach((row, rowOffset, rowIndex) =>
+  table.forEach((row, rowOffset, rowIndex) => {
     row.forEach((cell, cellOffset, index) => {
       const from = start + rowOffset + cellOffset + 2;
       const isHead = table.attrs.head && rowIndex === 0;
-      (columns[index] ??= []).push({ from, to: from + cell.nodeSize, isHead, text: cell.textContent.trim() });
-    }),
-  );
+      columns[index] ??= [];
+      columns[index].push({ from, to: from + cell.nodeSize, isHead, text: cell.textContent.trim() });
+    });
+  });
   return columns.flatMap((cells, index) => {
     const texts = cells.filter(({ isHead, text }) => !isHead && !EMPTY_CELLS.has(text)).map(({ text }) => text);
     const hasAmounts = texts.length > 0 && texts.every(isAmount) && !(index === 0 && texts.every(isYear));

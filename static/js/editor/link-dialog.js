@@ -1,7 +1,9 @@
 /**
  * The dialog that adds, changes or removes a link in the editor.
  */
+
 import { isPrintableLink } from "../core/clipboard.js";
+import { query } from "../core/dom.js";
 import { marks, schema } from "./schema.js";
 
 const DIALOG = `<form class="form" method="dialog" novalidate>
@@ -41,18 +43,19 @@ export function editLink(state, dispatch, view) {
   const selected = state.doc.textBetween(from, to);
   const dialog = Object.assign(document.createElement("dialog"), { className: "writing-dialog", innerHTML: DIALOG });
   dialog.setAttribute("aria-labelledby", "link-dialog-title");
-  const { address, words, remove } = dialog.querySelector("form").elements;
+  const [address, words] = dialog.querySelectorAll("input");
+  const remove = query(dialog, "[name=remove]");
   [address.value, words.value, remove.hidden] = [href, selected, !href];
 
   dialog.addEventListener("submit", (event) => {
     const typedUrl = address.value.trim();
     const link = marks.link.create({ href: completeUrl(typedUrl) });
     const text = words.value.trim() ? words.value : typedUrl;
-    if (event.submitter.value === "cancel") return;
+    if (event.submitter.matches("[value=cancel]")) return;
     if (event.submitter === remove) dispatch(view.state.tr.removeMark(from, to, marks.link));
     else if (!isPrintableLink(link.attrs.href)) {
       event.preventDefault();
-      dialog.querySelector(".field-error").hidden = false;
+      query(dialog, ".field-error").hidden = false;
       address.setAttribute("aria-describedby", "link-dialog-error");
       address.focus();
     } else if (text === selected) dispatch(view.state.tr.addMark(from, to, link));

@@ -137,11 +137,14 @@ export function removeUnprinted(body, styleOf) {
       if (!isUnprinted(node)) {
         visit(node);
         if (translateSymbols(node, styleOf)) removedKinds.add("symboler");
-      } else if (node.matches("tr")) {
+      } else if (node instanceof HTMLTableRowElement) {
         // kept, because the rowspan of merged cells counts it
         node.hidden = true;
         for (const cell of node.cells) cell.replaceChildren();
-      } else if (node.matches("td, th") || (node.matches("li") && !node.hidden && !HIDDEN_STYLE.test(styleOf(node)))) {
+      } else if (
+        node.matches("td, th") ||
+        (node instanceof HTMLLIElement && !node.hidden && !HIDDEN_STYLE.test(styleOf(node)))
+      ) {
         node.replaceChildren(); // preserves the columns and the numbering
       } else node.remove();
     }

@@ -132,7 +132,9 @@ export function readOffice(html) {
         bold && { type: "bold" },
         italic && { type: "italic" },
       ].filter(Boolean);
-      const normalized = text.replace(/[ \0-\x1f\x7f\u2028\u2029]+/g, " ").replace(/ ?\u00a0[ \u00a0]+/g, " ");
+      const normalized = text
+        .replace(/(?:(?![\x80-\x9f])[ \p{Cc}\u2028\u2029])+/gu, " ")
+        .replace(/ ?\u00a0[ \u00a0]+/g, " ");
       runs.push({ type: "text", text: script ? applyScript(normalized, script) : normalized, marks });
     }
 
@@ -151,11 +153,11 @@ export function readOffice(html) {
       const format = readFormat(node, styleOf(node), outer);
       const [isBlock, isHeading] = [node.matches(BLOCKS), node.matches(HEADINGS)];
       if (isBlock || node.matches("br, table")) endLine();
-      if (node.matches("table")) {
+      if (node instanceof HTMLTableElement) {
         blocks.push(...readTable(node, format));
         return;
       }
-      const ownItem = node.matches("li") ? readListItem(node) : isBlock && takeWordLabel(node, styleOf);
+      const ownItem = node instanceof HTMLLIElement ? readListItem(node) : isBlock && takeWordLabel(node, styleOf);
       item = ownItem || item;
       headingDepth += Number(isHeading);
       for (const child of [...node.childNodes]) visit(child, format);

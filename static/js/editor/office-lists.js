@@ -67,7 +67,7 @@ export function takeWordLabel(paragraph, styleOf) {
   if (!labelSpan) return null;
   labelSpan.remove();
   const label = labelSpan.textContent.replace(/\s+/g, " ").trim();
-  return paragraph.matches("p, div") ? readLabel(label, level - 1) : { label };
+  return paragraph.matches("p, div") ? readLabel(label, Number(level) - 1) : { label };
 }
 
 /**
@@ -89,8 +89,8 @@ export function createListReader(html, styleOf) {
     let depth = 0;
     for (let outer = list.parentElement?.closest("ul, ol"); outer; outer = outer.parentElement?.closest("ul, ol"))
       depth += 1;
-    const level = item.dataset.ariaLevel ? Math.max(0, item.dataset.ariaLevel - 1) || 0 : depth; // Word for the web does not nest lists
-    if (!list.matches("ol")) return readLabel("", level);
+    const level = item.dataset.ariaLevel ? Math.max(0, Number(item.dataset.ariaLevel) - 1) || 0 : depth; // Word for the web does not nest lists
+    if (!(list instanceof HTMLOListElement)) return readLabel("", level);
     const number = item.value || (lastNumbers.get(list) ?? list.start - 1) + 1;
     lastNumbers.set(list, number);
     const style =

@@ -83,7 +83,10 @@ export function parseWords(words, knownBlocks = []) {
   const blocksByText = new Map(
     withoutEmpty(knownBlocks).map((block) => [normalizeWhitespace(formatBlock(block)), block]),
   );
-  const text = unquoteCells(words.replace(/\r\n?|[\v\f\u2028\u2029]/g, "\n")).replace(/[\0-\b\x0e-\x1f\x7f]/g, "");
+  const text = unquoteCells(words.replace(/\r\n?|[\v\f\u2028\u2029]/g, "\n")).replace(
+    /(?![\t\n\x80-\x9f])\p{Cc}/gu,
+    "",
+  );
   /** @type {string[][]} each line by itself, but lines with tabs together */
   const runs = [];
   for (const line of text.split("\n")) {

@@ -6,31 +6,29 @@
 /** @type {Promise<typeof import("./editor.js") | null>} */
 const editorModule = import("./editor.js").catch(() => null);
 
-customElements.define(
-  "running-text",
-  class extends HTMLElement {
-    /** @type {{destroy: () => void, insertText: (text: string) => void} | null} */
-    editor = null;
+export class RunningText extends HTMLElement {
+  /** @type {ReturnType<typeof import("./editor.js").createEditor> | null} */
+  editor = null;
 
-    connectedCallback() {
-      this.ready = this.#update();
+  connectedCallback() {
+    this.ready = this.#update();
+  }
+
+  disconnectedCallback() {
+    this.#update();
+  }
+
+  /** Runs after the current task, so an element that is only moved keeps its editor. */
+  async #update() {
+    const module = await editorModule;
+    if (this.isConnected) this.editor ??= module?.createEditor(this) ?? null;
+    else {
+      this.editor?.destroy();
+      this.editor = null;
     }
+  }
+}
+customElements.define("running-text", RunningText);
 
-    disconnectedCallback() {
-      this.#update();
-    }
-
-    /** Runs after the current task, so an element that is only moved keeps its editor. */
-    async #update() {
-      const module = await editorModule;
-      if (this.isConnected) this.editor ??= module?.createEditor(this) ?? null;
-      else {
-        this.editor?.destroy();
-        this.editor = null;
-      }
-    }
-  },
-);
-
-/** @param {HTMLElement} element @returns {Promise<void>} resolves when it is editable */
+/** @param {RunningText} element @returns {Promise<void>} resolves when it is editable */
 export const start = (element) => element.ready;

@@ -10,7 +10,10 @@ export const DEEPEST_LEVEL = 2;
 
 const ownAttributes = { [OWN_MARK]: "" };
 
-/** Each list item (`point`) is a list of its own, so that the browser draws its label and a screen reader reads it. */
+/**
+ * Each list item (`point`) is a list of its own, so that the browser draws its label and a screen reader reads it.
+ * @type {import("prosemirror-model").NodeSpec}
+ */
 const point = {
   group: "block",
   content: "text*",
@@ -21,7 +24,7 @@ const point = {
     {
       tag: "ul, ol",
       contentElement: "li",
-      getAttrs: ({ dataset, type, start }) => ({
+      getAttrs: (/** @type {HTMLOListElement} */ { dataset, type, start }) => ({
         level: Number(dataset.level) || 0,
         list: { 1: "number", a: "letter" }[type] ?? "bullet",
         number: start ?? null,

@@ -1,11 +1,23 @@
 /**
  * The editor's toolbar: one Tab stop, with the arrow keys between its buttons.
  */
+import { closestTo } from "../core/dom.js";
 
 import * as commands from "./commands.js";
 import { history, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
 import { marks } from "./schema.js";
+
+/** @typedef {import("prosemirror-state").EditorState} EditorState */
+/**
+ * @typedef {object} Tool
+ * @property {string} label
+ * @property {import("prosemirror-state").Command} command
+ * @property {string} [sign] shown instead of the label
+ * @property {string} [tag] of the element around the sign
+ * @property {(state: EditorState) => boolean} [isPressed]
+ * @property {(state: EditorState) => boolean} [isShown]
+ */
 
 const tableTool = (label, command, isPressed) => ({ label, command, isPressed, isShown: tables.isInTable });
 const listTool = (sign, label, name) => ({
@@ -15,6 +27,7 @@ const listTool = (sign, label, name) => ({
   isPressed: commands.isInList(name),
 });
 
+/** @type {Tool[]} */
 const TOOLS = [
   { sign: "F", tag: "strong", label: "Fet", command: commands.toggleBold, isPressed: commands.hasMark(marks.bold) },
   { sign: "K", tag: "em", label: "Kursiv", command: commands.toggleItalic, isPressed: commands.hasMark(marks.italic) },
@@ -26,7 +39,7 @@ const TOOLS = [
   { label: "Länk", command: editLink },
   { label: "Ångra", command: history.undo },
 ];
-/** Shown below the text, so that it does not move when the caret enters a list or a table. */
+/** @type {Tool[]} shown below the text, so that it does not move when the caret enters a list or a table */
 const CONTEXT_TOOLS = [
   { label: "Minska indrag", command: commands.indent(-1), isShown: commands.isPoint },
   { label: "Öka indrag", command: commands.indent(1), isShown: commands.isPoint },
@@ -38,6 +51,7 @@ const CONTEXT_TOOLS = [
   tableTool("Ta bort tabell", tables.deleteTable),
 ];
 
+/** @param {import("prosemirror-view").EditorView} view @param {Tool} tool @returns {HTMLButtonElement} */
 function createButton(view, { sign, tag = "span", label, command }) {
   const button = Object.assign(document.createElement("button"), { type: "button", tabIndex: -1 });
   button.append(Object.assign(document.createElement(tag), { textContent: sign ?? label }));
@@ -59,10 +73,10 @@ export function createToolbar(view) {
   });
   const tools = new Map([...TOOLS, ...CONTEXT_TOOLS].map((tool) => [createButton(view, tool), tool]));
   const buttons = [...tools.keys()];
-  for (const [className, group] of [
-    ["writing-tools", TOOLS],
-    ["writing-tools writing-context", CONTEXT_TOOLS],
-  ]) {
+  for (const [className, group] of Object.entries({
+    "writing-tools": TOOLS,
+    "writing-tools writing-context": CONTEXT_TOOLS,
+  })) {
     const row = Object.assign(document.createElement("div"), { className });
     row.append(...buttons.filter((button) => group.includes(tools.get(button))));
     element.append(row);
@@ -75,7 +89,7 @@ export function createToolbar(view) {
   element.addEventListener("mousedown", (event) => event.preventDefault()); // the selection stays
   element.addEventListener("keydown", (event) => {
     const visibleButtons = buttons.filter((button) => !button.hidden);
-    const index = visibleButtons.indexOf(event.target);
+    const index = visibleButtons.indexOf(closestTo(event, "button", HTMLButtonElement));
     const next = { ArrowRight: (index + 1) % visibleButtons.length, ArrowLeft: index - 1, Home: 0, End: -1 }[event.key];
     if (next === undefined || event.altKey) return;
     event.preventDefault();

@@ -2,6 +2,7 @@
  * Live sums of a budget: rows, periods, the amount applied for, financing, and the difference between
  * costs and financing. The server recomputes them on save, and its sums are authoritative.
  */
+import { query, queryAll } from "../core/dom.js";
 
 const AMOUNT = /^(\d{1,3}(?:\d*|(?:[ .]\d{3})+))(?:,(\d{1,2}))? ?(?:(tkr|mkr)|kr(?:onor)?\.?|sek|[:,]-)?$/;
 const MULTIPLIERS = { tkr: 1000, mkr: 1000000 };
@@ -54,34 +55,33 @@ function describeBalance(costs, financing) {
 /** @param {HTMLElement} balanceNote shows whether costs and financing agree */
 export function start(balanceNote) {
   const form = /** @type {HTMLFormElement} */ (balanceNote.closest("form"));
-  const findOutputs = (/** @type {string} */ name) => form.querySelectorAll(`output[data-sum="${name}"]`);
+  const findOutputs = (/** @type {string} */ name) => queryAll(form, `[data-sum="${name}"]`, HTMLOutputElement);
   const setOutputs = (/** @type {Iterable<HTMLOutputElement>} */ sums, /** @type {string} */ text) => {
     for (const output of sums) if (output.value !== text) output.value = text;
   };
   // A call for applications may omit a table.
-  const findAmountInputs = (/** @type {ParentNode | null} */ root) => [
-    ...(root?.querySelectorAll("input.budget-amount") ?? []),
-  ];
+  const findAmountInputs = (/** @type {ParentNode | null} */ root) =>
+    root ? queryAll(root, ".budget-amount", HTMLInputElement) : [];
   const sumInputs = (/** @type {HTMLInputElement[]} */ inputs) =>
     inputs.reduce((total, input) => total + (parseOre(input.value) ?? 0), 0);
 
   /** Updates the cost sums by row and by period, and returns the total. */
   function updateCostSums() {
-    const rows = [...form.querySelectorAll("#costs [data-row]")].map((row) => [row, findAmountInputs(row)]);
-    rows.forEach(([row, inputs]) => setOutputs(row.querySelectorAll("output"), formatKronor(sumInputs(inputs))));
-    const periods = Math.max(0, ...rows.map(([, inputs]) => inputs.length));
+    const rows = queryAll(form, "#costs [data-row]").map((row) => ({ row, inputs: findAmountInputs(row) }));
+    for (const { row, inputs } of rows) setOutputs(row.querySelectorAll("output"), formatKronor(sumInputs(inputs)));
+    const periods = Math.max(0, ...rows.map(({ inputs }) => inputs.length));
     for (let period = 0; period < periods; period += 1) {
       setOutputs(
         findOutputs(`column-${period}`),
-        formatKronor(sumInputs(rows.map(([, inputs]) => inputs[period]).filter(Boolean))),
+        formatKronor(sumInputs(rows.map(({ inputs }) => inputs[period]).filter(Boolean))),
       );
     }
-    return sumInputs(rows.flatMap(([, inputs]) => inputs));
+    return sumInputs(rows.flatMap(({ inputs }) => inputs));
   }
 
   function updateSums() {
-    const [total, applied] = [updateCostSums(), sumInputs(findAmountInputs(form.querySelector("#applied")))];
-    const financing = applied + sumInputs(findAmountInputs(form.querySelector("#financing")));
+    const [total, applied] = [updateCostSums(), sumInputs(findAmountInputs(query(form, "#applied")))];
+    const financing = applied + sumInputs(findAmountInputs(query(form, "#financing")));
     setOutputs(findOutputs("costs"), formatKronor(total));
     setOutputs(findOutputs("applied"), formatKronor(applied));
     setOutputs(findOutputs("financing"), formatKronor(financing));
@@ -89,7 +89,7 @@ export function start(balanceNote) {
       .map((input) => input.value)
       .find((value) => parseOre(value) === null);
     const text = invalidAmount ? `”${invalidAmount}” är inte med i summorna än.` : describeBalance(total, financing);
-    const textElement = balanceNote.querySelector("[data-balance-text]");
+    const textElement = query(balanceNote, "[data-balance-text]");
     if (textElement.textContent !== text) textElement.textContent = text;
     balanceNote.dataset.balanced = !invalidAmount && total === financing ? "ja" : "nej";
   }

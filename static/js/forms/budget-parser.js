@@ -2,6 +2,9 @@
  * Classifies the rows and columns of a budget pasted from a spreadsheet as costs, or as the sheet's own
  * headings, sections and sums.
  */
+import { fieldOf, queryAll } from "../core/dom.js";
+
+/** @import { TextField } from "../core/dom.js" */
 
 export const NUMBER = /^[-−]?\d[\d\s\u00a0\u202f.,']*(?:[tm]?kr|sek|:-)?$/i;
 export const ZERO_AMOUNT = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
@@ -132,7 +135,11 @@ export function pivotByPhase(rows) {
   const groups = [];
   for (let index = 0; index < lines.length; index += 1) {
     let sum = 0;
-    const count = lines.slice(index + 1).findIndex(({ ore }) => (sum += ore) === lines[index].ore) + 1;
+    const count =
+      lines.slice(index + 1).findIndex(({ ore }) => {
+        sum += ore;
+        return sum === lines[index].ore;
+      }) + 1;
     if (count < 2 || SUM.test(lines[index].name)) continue;
     groups.push({ head: lines[index], costs: lines.slice(index + 1, index + 1 + count) });
     index += count;
@@ -147,13 +154,13 @@ export function pivotByPhase(rows) {
   if (!phases.length) return null;
 
   const table = [];
-  phases.forEach(({ costs }, index) =>
-    costs.forEach(({ name, cell }) => {
+  for (const [index, { costs }] of phases.entries()) {
+    for (const { name, cell } of costs) {
       const isFree = (/** @type {string[]} */ row) => row[0] === name && !row[index + 1];
       if (!table.some(isFree)) table.push([name, ...phases.map(() => "")]);
       table.find(isFree)[index + 1] = cell;
-    }),
-  );
+    }
+  }
   const periods = phases.map(({ head }) =>
     (/\((.+)\)/.exec(head.name)?.[1] ?? head.name).replace(/^(?:kostnader|år) (?=\d)/i, ""),
   );
@@ -177,12 +184,12 @@ export function pivotByPhase(rows) {
  * @returns {number} the number of missing columns; if any are missing, nothing is changed
  */
 export function namePeriods(form, periods) {
-  const nameInputs = [...form.querySelectorAll("input[name^=periods-]")];
+  const nameInputs = queryAll(form, "[name^=periods-]", HTMLInputElement);
   const newPeriods = periods.filter((name) => !nameInputs.some((head) => head.value === name));
   const freeInputs = nameInputs.filter(
     (head, index) =>
       !periods.includes(head.value) &&
-      [...form.querySelectorAll(`input[name$=-amounts-${index}]`)].every((amount) => !amount.value),
+      queryAll(form, `[name$=-amounts-${index}]`, HTMLInputElement).every((amount) => !amount.value),
   );
   if (freeInputs.length < newPeriods.length) return newPeriods.length - freeInputs.length;
   if (newPeriods.length)
@@ -193,8 +200,8 @@ export function namePeriods(form, periods) {
 }
 
 /** Returns the period that an amount field belongs to. */
-const periodOf = (/** @type {HTMLInputElement} */ field) =>
-  field.form.elements[`periods-${field.name.split("-").pop()}`]?.value;
+const periodOf = (/** @type {TextField} */ field) =>
+  fieldOf(field.form, `periods-${field.name.split("-").pop()}`)?.value;
 
 /**
  * Returns the field index for each column. Text is a cost's description, kind or payer. Amounts go to the
@@ -202,7 +209,7 @@ const periodOf = (/** @type {HTMLInputElement} */ field) =>
  * unit prices are not mapped.
  * @param {string[][]} rows
  * @param {string[]} heading
- * @param {HTMLInputElement[]} fields of a row, from the one that was pasted in
+ * @param {TextField[]} fields of a row, from the one that was pasted in
  * @param {(cell: string) => boolean} isChoice whether a cell matches one of the row's choices
  * @returns {(number | undefined)[]}
  */

@@ -2,8 +2,11 @@
  * Maps each column of a pasted table to a field of a row: by heading, or else by the kind of content. An
  * ambiguous column is not mapped.
  */
+import { queryAll } from "../core/dom.js";
 
-/** Selectors for kinds of field, each with a pattern for its content. */
+/** @import { TextField } from "../core/dom.js" */
+
+/** @type {[string, RegExp][]} selectors for kinds of field, each with a pattern for its content */
 const FIELD_PATTERNS = [
   [
     "[data-date-picker] *",
@@ -17,7 +20,7 @@ const RISK_LEVEL =
   /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
 const STEM_LENGTH = 5; // so that "Lokalhyra" matches "Lokaler"
 
-/** Other names that budgets use for the standard kinds of cost. */
+/** @type {[RegExp, string][]} other names that budgets use for the standard kinds of cost */
 const COST_SYNONYMS = [
   [/^lön(?:er|e|\b)/, "personal"],
   [/^hyr(?:a|or)$/, "lokaler"],
@@ -25,21 +28,26 @@ const COST_SYNONYMS = [
   [/^(?:overhead|oh\b)/, "indirekta"],
 ];
 
+/** @typedef {HTMLOptionElement | HTMLInputElement} Choice */
+
 const stem = (/** @type {string} */ word) =>
   (COST_SYNONYMS.find(([pattern]) => pattern.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(
     0,
     STEM_LENGTH,
   );
-const choiceTextOf = (/** @type {any} */ choice) => (choice.text ?? choice.labels[0].textContent).trim();
-const choicesOf = (/** @type {Element} */ row) => [...row.querySelectorAll("option:not([value='']), [type=radio]")];
+const choiceTextOf = (/** @type {Choice} */ choice) =>
+  (choice instanceof HTMLOptionElement ? choice.text : choice.labels[0].textContent).trim();
+/** @param {Element} row @returns {Choice[]} */
+const choicesOf = (row) => queryAll(row, "option:not([value='']), [type=radio]");
 
 /** Finds the option or radio button in a row that matches a cell. */
 export const findChoice = (/** @type {Element} */ row, /** @type {string} */ cell) =>
   choicesOf(row).find((choice) => stem(choiceTextOf(choice)) === stem(cell));
 
 /** Clears a row's selected options and radio buttons. */
-export const clearChoices = (/** @type {Element} */ row) =>
-  choicesOf(row).forEach((choice) => Object.assign(choice, { selected: false, checked: false }));
+export function clearChoices(/** @type {Element} */ row) {
+  for (const choice of choicesOf(row)) Object.assign(choice, { selected: false, checked: false });
+}
 
 /**
  * Selects the choice that matches one of the words, unless the row already has a selection.
@@ -48,7 +56,7 @@ export const clearChoices = (/** @type {Element} */ row) =>
  * @returns {string | undefined} the word that matches the selection
  */
 export function selectChoice(row, words) {
-  const chosen = choicesOf(row).find((choice) => choice.selected || choice.checked);
+  const chosen = choicesOf(row).find((choice) => choice.matches(":checked"));
   if (chosen) return words.find((word) => findChoice(row, word) === chosen);
   const matchingWord = words.find((word) => findChoice(row, word));
   if (matchingWord) Object.assign(findChoice(row, matchingWord), { selected: true, checked: true });
@@ -63,13 +71,13 @@ const isRiskLevel = (/** @type {string} */ cell) =>
     .filter(Boolean)
     .every((word) => RISK_LEVEL.test(word));
 
-const labelOf = (/** @type {HTMLInputElement} */ field) => (field.labels[0]?.textContent ?? "").trim().toLowerCase();
+const labelOf = (/** @type {TextField} */ field) => (field.labels[0]?.textContent ?? "").trim().toLowerCase();
 
 /**
  * Finds the field for each heading: first by the start of its label, then by one word, as in "Föreslagna
  * åtgärder".
  * @param {string[][]} columns of cells, the heading first
- * @param {HTMLInputElement[]} fields
+ * @param {TextField[]} fields
  * @returns {(number | undefined)[]} empty when the first row is not a heading
  */
 function matchHeadings(columns, fields) {
@@ -96,7 +104,7 @@ function matchHeadings(columns, fields) {
 
 /**
  * @param {string[][]} rows
- * @param {HTMLInputElement[]} fields of a row, from the one that was pasted in
+ * @param {TextField[]} fields of a row, from the one that was pasted in
  * @param {(cell: string) => boolean} isChoice whether a cell matches one of the row's choices
  * @returns {{heading: boolean, takes: (number | undefined)[]}} `takes` has the field index for each column
  */

@@ -2,11 +2,12 @@
  * Submits a single-file form when a file is dropped anywhere on the page, and rejects an oversized file
  * before upload. Without JavaScript the user chooses the file and presses the button.
  */
+import { query } from "../core/dom.js";
 
 /** @param {HTMLElement} container around the form; data-file-drop is the limit in bytes, data-too-large the error message */
 export const start = (container) => {
   const form = container.querySelector("form");
-  const input = form.querySelector("input[type=file]");
+  const input = query(form, "[type=file]", HTMLInputElement);
 
   form.addEventListener("submit", (event) => {
     const isTooLarge = input.files[0]?.size > Number(container.dataset.fileDrop);

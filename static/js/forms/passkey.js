@@ -2,6 +2,7 @@
  * Passkeys: fetches the WebAuthn options, prompts the user, puts the credential in a hidden field and
  * submits the form. Without JavaScript, a code from an authenticator app is used instead.
  */
+import { csrfTokenOf, fieldOf, query } from "../core/dom.js";
 
 /** @param {string} text base64url */
 const decodeBase64Url = (text) =>
@@ -54,16 +55,16 @@ function serializeCredential(credential) {
  */
 export function start(group) {
   const button = group.querySelector("button");
-  const status = group.querySelector("[role=status]");
+  const status = query(group, "[role=status]");
   const form = group.closest("form");
   if (!window.PublicKeyCredential || !form) {
     group.hidden = true;
     return;
   }
-  const field = form.elements.namedItem(group.dataset.field ?? "assertion");
+  const field = fieldOf(form, group.dataset.field ?? "assertion");
   const requestCredential = async () => {
     const body = new FormData();
-    body.set("csrf_token", form.elements.namedItem("csrf_token").value);
+    body.set("csrf_token", csrfTokenOf(form));
     body.set("purpose", group.dataset.purpose ?? "");
     body.set("bound_to", group.dataset.boundTo ?? "");
     const headers = { Accept: "application/json" };

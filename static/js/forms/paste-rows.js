@@ -3,7 +3,9 @@
  * the focused field. In a budget, amounts go to the amount fields; headings and sums are skipped, since
  * the page has its own. A message below the list reports what was skipped.
  */
+
 import { bodyOf, gridOf } from "../core/clipboard.js";
+import { isInputOrTextarea, query, queryAll } from "../core/dom.js";
 import {
   classifyRows,
   isSumColumn,
@@ -14,6 +16,8 @@ import {
   ZERO_AMOUNT,
 } from "./budget-parser.js";
 import { clearChoices, findChoice, mapColumnsToFields, selectChoice } from "./column-mapping.js";
+
+/** @import { TextField } from "../core/dom.js" */
 
 const LIST_LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // a list item's label, before its tab
 const FIELDS = "input[name]:not([type=hidden], [type=radio], [type=checkbox]), textarea";
@@ -49,7 +53,7 @@ const isTable = (rows) => rows.every((row) => row.length > 1 && !LIST_LABEL.test
 function readClipboardRows(clipboardData) {
   const body = bodyOf(clipboardData.getData("text/html"));
   const table = body.querySelector("table");
-  body.querySelectorAll("p, li, br").forEach((element) => element.after(" "));
+  for (const element of queryAll(body, "p, li, br")) element.after(" ");
   const isOnlyTable = table?.querySelector("td p") && table.textContent.trim() === body.textContent.trim();
   const rows = isOnlyTable
     ? gridOf(table, (cell) => cell.textContent.replace(/\s+/g, " ").trim(), "").filter((row) => row.some(Boolean))
@@ -76,7 +80,7 @@ function withoutRowNumbers(rows) {
 
 /** @typedef {(cell: string) => boolean} IsChoice */
 
-/** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
+/** @param {string[][]} rows @param {TextField[]} fields @param {IsChoice} isChoice */
 function planBudgetPaste(rows, fields, isChoice) {
   const { heading, wanted: dataRows, sums } = classifyRows(rows);
   return {
@@ -94,7 +98,7 @@ function planBudgetPaste(rows, fields, isChoice) {
   };
 }
 
-/** @param {string[][]} rows @param {HTMLInputElement[]} fields @param {IsChoice} isChoice */
+/** @param {string[][]} rows @param {TextField[]} fields @param {IsChoice} isChoice */
 function planListPaste(rows, fields, isChoice) {
   const { heading, takes: targets } = mapColumnsToFields(rows, fields, isChoice);
   return {
@@ -107,15 +111,15 @@ function planListPaste(rows, fields, isChoice) {
 
 /** @param {HTMLElement} editor a list of rows (repeating-rows.js); a budget is laid out as a table */
 export function start(editor) {
-  const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
+  const list = query(editor, "[data-rows]");
   const isBudget = list.matches("tbody");
   const status = document.createElement("p");
   status.className = "field-help";
   status.setAttribute("role", "status");
   (list.closest("table") ?? list).after(status);
 
-  const fieldsOf = (/** @type {Element} */ row) => [...row.querySelectorAll(FIELDS)];
-  const addRow = () => /** @type {HTMLElement} */ (editor.querySelector("button[data-add]"))?.click();
+  const fieldsOf = (/** @type {Element} */ row) => queryAll(row, FIELDS).filter(isInputOrTextarea);
+  const addRow = () => query(editor, "button[data-add]")?.click();
 
   list.addEventListener("paste", (event) => {
     const field = /** @type {HTMLInputElement} */ (event.target);

@@ -3,29 +3,30 @@
  * order=<id>,<id>,… and moved=<id>. It responds with 204, or with 200 and the new labels: {"rows":
  * {"<id>": {"number": "6", "note": "bilaga 2"}}}. Any other status reloads the page.
  */
+import { closestTo, query } from "../core/dom.js";
 
 /** @param {HTMLFormElement} form */
 export function start(form) {
-  const list = /** @type {HTMLElement} */ (form.querySelector("[data-rows]"));
-  const announcer = form.querySelector("[data-announce]");
+  const list = query(form, "[data-rows]");
+  const announcer = query(form, "[data-announce]");
   /** @type {HTMLElement | null} */
   let dragged = null;
 
   const listRows = () => /** @type {HTMLElement[]} */ ([...list.children]);
   const nameOf = (/** @type {HTMLElement} */ row) =>
-    (row.querySelector(".reorder-main a, .reorder-main span") ?? row.querySelector(".reorder-main")).textContent.trim();
+    (query(row, ".reorder-main a, .reorder-main span") ?? query(row, ".reorder-main")).textContent.trim();
 
   const updateButtons = () =>
     listRows().forEach((row, index, allRows) => {
-      row.querySelector("[data-act=up]").disabled = index === 0;
-      row.querySelector("[data-act=down]").disabled = index === allRows.length - 1;
+      query(row, "[data-act=up]", HTMLButtonElement).disabled = index === 0;
+      query(row, "[data-act=down]", HTMLButtonElement).disabled = index === allRows.length - 1;
     });
 
   const updateRows = (/** @type {Record<string, {number: string, note: string}>} */ labelsById) =>
     listRows().forEach((row) => {
       const { number, note } = labelsById[row.dataset.id] ?? {};
-      const noteElement = row.querySelector(".link-list-note");
-      if (number !== undefined) row.querySelector(".reorder-number").textContent = number;
+      const noteElement = query(row, ".link-list-note");
+      if (number !== undefined) query(row, ".reorder-number").textContent = number;
       if (note !== undefined && noteElement) noteElement.textContent = note;
     });
 
@@ -51,18 +52,19 @@ export function start(form) {
   };
 
   form.addEventListener("click", (event) => {
-    const button = /** @type {HTMLElement} */ (event.target).closest("button[data-act]");
+    const button = closestTo(event, "[data-act]", HTMLButtonElement);
     if (!button) return;
     event.preventDefault();
     const row = /** @type {HTMLElement} */ (button.closest("[data-id]"));
     if (button.dataset.act === "up") row.previousElementSibling?.before(row);
     else row.nextElementSibling?.after(row);
     saveOrder(row);
-    (button.disabled ? row.querySelector("button[data-act]:not(:disabled)") : button)?.focus();
+    (button.disabled ? query(row, "button[data-act]:not(:disabled)") : button)?.focus();
   });
 
-  const clearDropMarks = () =>
-    listRows().forEach((row) => row.classList.remove("drop-before", "drop-after", "dragged"));
+  const clearDropMarks = () => {
+    for (const row of listRows()) row.classList.remove("drop-before", "drop-after", "dragged");
+  };
   const isBelow = (/** @type {DragEvent} */ event, /** @type {HTMLElement} */ row) => {
     const box = row.getBoundingClientRect();
     return event.clientY > box.top + box.height / 2;

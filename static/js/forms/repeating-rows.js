@@ -3,6 +3,7 @@
  * Alt+Down move the focused row. Names and ids stay numbered from 0, as the server expects. data-plural is
  * the plural noun for the rows in screen reader announcements.
  */
+import { closestTo, isField, query, queryAll } from "../core/dom.js";
 import { start as grow } from "./auto-grow.js";
 
 const FIELDS = "textarea, select, input:not([type=hidden])";
@@ -15,9 +16,9 @@ const CHOICE_TYPES = ["radio", "checkbox"];
  */
 function renumber(list, name) {
   const rows = [...list.children];
-  const checkedInputs = list.querySelectorAll("input:checked"); // two rows briefly share a name, which unchecks one
+  const checkedInputs = queryAll(list, ":checked", HTMLInputElement); // two rows briefly share a name, which unchecks one
   rows.forEach((row, index) => {
-    for (const element of row.querySelectorAll("[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
+    for (const element of queryAll(row, "[name], [id], [for], [aria-describedby], [aria-labelledby]")) {
       for (const attribute of ["name", "id", "for", "aria-describedby", "aria-labelledby"]) {
         const value = element.getAttribute(attribute);
         if (value?.startsWith(`${name}-`)) {
@@ -26,12 +27,12 @@ function renumber(list, name) {
         }
       }
     }
-    for (const button of row.querySelectorAll("button[name=do]")) {
+    for (const button of queryAll(row, "[name=do]", HTMLButtonElement)) {
       button.value = button.value.replace(/\d+$/, String(index));
       button.disabled =
         (button.dataset.act === "up" && index === 0) || (button.dataset.act === "down" && index === rows.length - 1);
     }
-    for (const number of row.querySelectorAll("[data-number]")) number.textContent = String(index + 1);
+    for (const number of queryAll(row, "[data-number]")) number.textContent = String(index + 1);
   });
   for (const input of checkedInputs) input.checked = true;
 }
@@ -44,14 +45,14 @@ function renumber(list, name) {
 function cloneEmptyRow(row) {
   const copy = /** @type {HTMLElement} */ (row.cloneNode(true));
   copy.classList.remove("field-invalid", "clause-untouched");
-  copy.querySelectorAll(".field-error, .from-proposal").forEach((note) => note.remove());
-  copy.querySelectorAll(".field-invalid").forEach((field) => field.classList.remove("field-invalid"));
+  for (const note of queryAll(copy, ".field-error, .from-proposal")) note.remove();
+  for (const field of queryAll(copy, ".field-invalid")) field.classList.remove("field-invalid");
   copy.querySelectorAll("output").forEach((sum) => {
     sum.value = "";
   });
-  for (const input of copy.querySelectorAll("textarea, input, select")) {
+  for (const input of queryAll(copy, "textarea, input, select").filter(isField)) {
     input.removeAttribute("aria-invalid");
-    if (CHOICE_TYPES.includes(input.type)) input.checked = false;
+    if (input instanceof HTMLInputElement && CHOICE_TYPES.includes(input.type)) input.checked = false;
     else if (input instanceof HTMLSelectElement) input.selectedIndex = 0;
     else input.value = "";
     if (!CHOICE_TYPES.includes(input.type)) input.removeAttribute("value");
@@ -62,9 +63,9 @@ function cloneEmptyRow(row) {
 
 /** @param {HTMLElement} editor */
 export function start(editor) {
-  const list = /** @type {HTMLElement} */ (editor.querySelector("[data-rows]"));
+  const list = query(editor, "[data-rows]");
   const name = editor.dataset.clauses;
-  const announcer = editor.querySelector("[data-announce]");
+  const announcer = query(editor, "[data-announce]");
   const [singular, plural] = editor.dataset.plural ? ["rad", editor.dataset.plural] : ["att-sats", "att-satser"];
   const describeCount = () => `${list.children.length} ${list.children.length === 1 ? singular : plural}`;
 
@@ -88,14 +89,14 @@ export function start(editor) {
     const neighbour = row.nextElementSibling ?? row.previousElementSibling;
     actions[action](row);
     announceChange(`${actionLabels[action]}. ${describeCount()}.`);
-    const next = action === "remove" ? neighbour?.querySelector(FIELDS) : focus;
-    (next instanceof HTMLButtonElement && next.disabled ? row.querySelector(FIELDS) : next)?.focus();
+    const next = action === "remove" ? neighbour && query(neighbour, FIELDS) : focus;
+    (next instanceof HTMLButtonElement && next.disabled ? query(row, FIELDS) : next)?.focus();
   };
 
   editor.addEventListener("click", (event) => {
-    const button = /** @type {HTMLElement} */ (event.target).closest("button[name=do]");
+    const button = closestTo(event, "button[name=do]");
     if (!button) return;
-    const row = button.closest("[data-row]");
+    const row = closestTo(event, "[data-row]");
     if (row && list.children.length + (button.dataset.act === "remove" ? -1 : 0) > 0) {
       event.preventDefault();
       runAction(button.dataset.act, row, button);
@@ -105,31 +106,32 @@ export function start(editor) {
       row.replaceWith(cloneEmptyRow(row));
       list.querySelectorAll("textarea").forEach(grow);
       announceChange("Borttagen. Ingen att-sats.");
-      list.querySelector(FIELDS).focus();
+      query(list, FIELDS).focus();
     } else if ("add" in button.dataset && list.lastElementChild) {
       event.preventDefault(); // with no row to copy, the server creates the first
       const added = cloneEmptyRow(list.lastElementChild);
       list.append(added);
       added.querySelectorAll("textarea").forEach(grow);
       announceChange(`Ny ${singular}. ${describeCount()}.`);
-      added.querySelector(FIELDS).focus();
+      query(added, FIELDS).focus();
     }
   });
 
   editor.addEventListener("keydown", (event) => {
     const isPlainEnter =
       event.key === "Enter" && !(event.shiftKey || event.ctrlKey || event.metaKey || event.isComposing);
-    if (isPlainEnter && !editor.dataset.plural && editor.closest(".entry") && event.target.matches("textarea")) {
+    const target = /** @type {HTMLElement} */ (event.target);
+    if (isPlainEnter && !editor.dataset.plural && editor.closest(".entry") && target instanceof HTMLTextAreaElement) {
       event.preventDefault();
-      const next = event.target.closest("[data-row]").nextElementSibling;
-      if (next) next.querySelector(FIELDS).focus();
-      else if (event.target.value.trim()) editor.querySelector("[data-add]").click();
+      const next = target.closest("[data-row]").nextElementSibling;
+      if (next) query(next, FIELDS).focus();
+      else if (target.value.trim()) query(editor, "[data-add]").click();
       return;
     }
     const action = { ArrowUp: "up", ArrowDown: "down" }[event.key];
-    const row = /** @type {HTMLElement} */ (event.target).closest("[data-row]");
+    const row = closestTo(event, "[data-row]");
     if (!event.altKey || !action || !row) return;
     event.preventDefault();
-    runAction(action, row, event.target);
+    runAction(action, row, target);
   });
 }

@@ -1,6 +1,7 @@
 /**
  * A button submits only its own form. This warns once before unsaved text in another form is lost.
  */
+import { closestTo, isInputOrTextarea } from "../core/dom.js";
 
 const MANUAL_FORMS = "form[method=post]:not([data-autosave])";
 const WARNING =
@@ -17,7 +18,8 @@ export function start(page) {
   });
 
   page.addEventListener("input", ({ target }) => {
-    if (target.matches("textarea, input[type=text]") && target.form?.matches(MANUAL_FORMS)) editedFields.add(target);
+    if (isInputOrTextarea(target) && target.matches("textarea, [type=text]") && target.form?.matches(MANUAL_FORMS))
+      editedFields.add(target);
   });
   /** @param {Event} event @param {Element} source the form being submitted, or the header of the row being opened */
   function warn(event, source) {
@@ -31,16 +33,16 @@ export function start(page) {
     if (!unsavedFields.length) return;
     event.preventDefault();
     event.stopPropagation();
-    unsavedFields.forEach((field) => editedFields.delete(field));
+    for (const field of unsavedFields) editedFields.delete(field);
     source.after(notice);
     notice.scrollIntoView({ block: "nearest" });
   }
 
-  page.addEventListener("submit", (event) => warn(event, event.target), { capture: true });
+  page.addEventListener("submit", (event) => warn(event, closestTo(event, "form")), { capture: true });
   page.addEventListener(
     "click",
     (event) => {
-      if (event.target.closest(".entry-toggle")) warn(event, event.target.closest(".entry-head"));
+      if (closestTo(event, ".entry-toggle")) warn(event, closestTo(event, ".entry-head"));
     },
     { capture: true },
   );

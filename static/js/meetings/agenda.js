@@ -2,6 +2,7 @@
  * Agenda features on top of page-swap.js: Enter and paste in the new row, keys in the headings, dropping files
  * on a row, and dragging rows by their number. Each one submits an ordinary form or follows a link.
  */
+import { closestTo, csrfTokenOf, query, queryAll } from "../core/dom.js";
 
 const DROP_ATTRIBUTES = ["data-drop-files", "data-drop-before", "data-drop-after"];
 const FORM_OVERHEAD = 64 * 1024; // bytes of a request that are not the files
@@ -9,8 +10,11 @@ const FORM_OVERHEAD = 64 * 1024; // bytes of a request that are not the files
 /** @param {DragEvent} event */
 const hasFiles = (event) => event.dataTransfer.types.includes("Files");
 
+/** @param {unknown} element @returns {element is HTMLTextAreaElement} */
+const isNewHeadings = (element) => element instanceof HTMLTextAreaElement && element.matches("[data-new-headings]");
+
 /** @param {Event} event */
-const rowOf = (event) => event.target.closest?.("[data-item]");
+const rowOf = (event) => closestTo(event, "[data-item]");
 
 /**
  * Posts through page-swap.js with a form of its own, so that a second drop need not wait for the first.
@@ -22,7 +26,7 @@ function post(page, action, values) {
   const form = Object.assign(document.createElement("form"), { method: "post", hidden: true });
   form.setAttribute("action", action);
   for (const [name, value] of Object.entries({
-    csrf_token: page.querySelector("[name=csrf_token]").value,
+    csrf_token: csrfTokenOf(page),
     ...values,
   })) {
     const content = typeof value === "string" ? { type: "hidden", value } : { type: "file", files: value };
@@ -34,7 +38,7 @@ function post(page, action, values) {
 }
 
 /** @param {HTMLElement} page */
-const settingsOf = (page) => page.querySelector("[data-agenda]").dataset;
+const settingsOf = (page) => query(page, "[data-agenda]").dataset;
 
 /**
  * Shows in the row that the files are uploading, or that they are too large to send.
@@ -49,14 +53,14 @@ function checkSize(page, row, files) {
   const errorMessage =
     `${files.length === 1 ? "Filen är för stor" : "Filerna är för stora"}. ` +
     `Lägg till högst ${Math.floor(limit / 2 ** 20)} MB åt gången. Dela upp en stor handling i flera filer.`;
-  row.querySelector("[data-upload-state]")?.remove();
+  query(row, "[data-upload-state]")?.remove();
   const state = Object.assign(document.createElement("p"), {
     className: fits ? "muted" : "field-error",
     role: fits ? "status" : "alert",
   });
   state.dataset.uploadState = "";
   state.textContent = fits ? "Laddar upp …" : errorMessage;
-  row.querySelector(".files").append(state);
+  query(row, ".files").append(state);
   return fits;
 }
 
@@ -65,9 +69,10 @@ function checkSize(page, row, files) {
  * @param {KeyboardEvent} event
  */
 function onKey(page, event) {
-  const { target: field, key } = event;
+  const { key } = event;
+  const field = /** @type {HTMLElement} */ (event.target);
   if (event.isComposing || event.ctrlKey || event.metaKey) return;
-  if (field.matches("[data-new-headings]") && key === "Enter" && !event.shiftKey) {
+  if (isNewHeadings(field) && key === "Enter" && !event.shiftKey) {
     event.preventDefault();
     if (field.value.trim()) field.form.requestSubmit();
   }
@@ -79,9 +84,9 @@ function onKey(page, event) {
     post(page, settingsOf(page).orderUrl, { do: `${direction}:${row.dataset.item}` });
   } else if (key === "Enter" && field.matches("[data-heading]")) {
     event.preventDefault();
-    const toggle = row.querySelector(".entry-toggle");
+    const toggle = query(row, ".entry-toggle");
     if (row.matches(".entry-open"))
-      row.querySelector("running-text :is([contenteditable=true], textarea:not([hidden]))").focus();
+      query(row, "running-text :is([contenteditable=true], textarea:not([hidden]))").focus();
     else toggle.click();
   }
 }
@@ -90,14 +95,15 @@ function onKey(page, event) {
 function startDragging(page) {
   /** @type {HTMLElement | null} */
   let dragged = null;
-  const clearDropMarks = () =>
-    DROP_ATTRIBUTES.forEach((attribute) => page.querySelector(`[${attribute}]`)?.removeAttribute(attribute));
+  const clearDropMarks = () => {
+    for (const attribute of DROP_ATTRIBUTES) query(page, `[${attribute}]`)?.removeAttribute(attribute);
+  };
 
   page.addEventListener("pointerdown", ({ target }) => {
-    if (target.matches("[data-item] .entry-number")) target.draggable = true;
+    if (target instanceof HTMLElement && target.matches("[data-item] .entry-number")) target.draggable = true;
   });
   page.addEventListener("dragstart", (event) => {
-    if (!event.target.matches?.(".entry-number")) return;
+    if (!(event.target instanceof Element && event.target.matches(".entry-number"))) return;
     dragged = rowOf(event);
     event.dataTransfer.effectAllowed = "move";
     event.dataTransfer.setData("application/x-klubba-item", dragged.dataset.item);
@@ -130,7 +136,7 @@ function startDragging(page) {
       const { files } = event.dataTransfer;
       if (dragged) {
         const moved = dragged.dataset.item;
-        const order = [...page.querySelectorAll("[data-item]")]
+        const order = queryAll(page, "[data-item]")
           .map(({ dataset }) => dataset.item)
           .filter((id) => id !== moved);
         order.splice(order.indexOf(row.dataset.item) + (isInLowerHalf(event, row) ? 1 : 0), 0, moved);
@@ -153,21 +159,21 @@ function isInLowerHalf(event, row) {
 /** @param {HTMLElement} page */
 export function start(page) {
   page.addEventListener("keydown", (event) => onKey(page, event));
-  page.addEventListener("input", ({ target, inputType }) => {
-    const isPaste = inputType === "insertFromPaste" && target.matches("[data-new-headings]");
-    if (isPaste && target.value.trim().includes("\n")) target.form.requestSubmit();
+  page.addEventListener("input", (/** @type {InputEvent} */ { target, inputType }) => {
+    if (inputType === "insertFromPaste" && isNewHeadings(target) && target.value.trim().includes("\n"))
+      target.form.requestSubmit();
   });
   page.addEventListener("change", (event) => {
-    const { target: input } = event;
-    if (input.type !== "file" || !rowOf(event)) return;
+    const input = closestTo(event, "[type=file]", HTMLInputElement);
+    if (!input || !rowOf(event)) return;
     if (input.files.length && checkSize(page, rowOf(event), input.files))
       post(page, rowOf(event).dataset.annexUrl, { file: input.files });
     input.value = "";
   });
   // A heading that was typed without Enter belongs in the summons too.
-  page.addEventListener("click", ({ target }) => {
-    const field = page.querySelector("[data-new-headings]");
-    if (target.closest(".page-actions a") && field.value.trim()) field.form.requestSubmit();
+  page.addEventListener("click", (event) => {
+    const field = query(page, "[data-new-headings]", HTMLTextAreaElement);
+    if (closestTo(event, ".page-actions a") && field.value.trim()) field.form.requestSubmit();
   });
   // Each new item pushes the new row down.
   page.addEventListener("klubba:swapped", () => {

@@ -2,7 +2,9 @@
  * The reading position in a meeting's papers. It is stored on the device until logout, so it works offline
  * and nobody else learns how much a member has read.
  */
+
 import { prefixOf } from "../autosave/drafts.js";
+import { query } from "../core/dom.js";
 
 const keyOf = (/** @type {string} */ path) => prefixOf(`bookmark:${path}`);
 
@@ -20,7 +22,7 @@ export function saveBookmark(id) {
  * @param {HTMLElement} container data-bookmark holds the [id, label] of each item of the current agenda
  */
 export function start(container) {
-  const link = container.parentElement.querySelector(".buttons a");
+  const link = query(container.parentElement, ".buttons a", HTMLAnchorElement);
   const items = JSON.parse(container.dataset.bookmark);
   const savedId = localStorage.getItem(keyOf(link.pathname));
   const position = items.findIndex(([id]) => `arende-${id}` === savedId) + 1;

@@ -2,6 +2,7 @@
  * The §§ of meeting mode. Each is a sheet: an element with a form, built from the server's HTML. One sheet
  * is shown at a time.
  */
+import { fieldOf, query, queryAll } from "../core/dom.js";
 
 /**
  * Returns a §'s autosave form. A § that is frozen on its own has only a form for moving on.
@@ -10,10 +11,10 @@
 export const formOf = (sheet) => autosaveFormOf(sheet) ?? sheet.querySelector("form");
 
 /** @param {HTMLElement} sheet */
-const autosaveFormOf = (sheet) => sheet.querySelector("form[data-autosave]");
+const autosaveFormOf = (sheet) => query(sheet, "[data-autosave]", HTMLFormElement);
 
 /** @param {HTMLElement} sheet */
-const versionOf = (sheet) => parseInt(formOf(sheet).elements.version.value, 10);
+const versionOf = (sheet) => parseInt(fieldOf(formOf(sheet), "version").value, 10);
 
 /**
  * @param {string} html
@@ -38,8 +39,8 @@ export function refreshSheet(old, fresh) {
     old.replaceWith(fresh);
     return fresh;
   }
-  for (const part of old.querySelectorAll("[data-room-beside]")) {
-    const freshPart = fresh.querySelector(`[data-room-beside="${part.dataset.roomBeside}"]`);
+  for (const part of queryAll(old, "[data-room-beside]")) {
+    const freshPart = query(fresh, `[data-room-beside="${part.dataset.roomBeside}"]`);
     if (freshPart && !part.contains(document.activeElement)) part.replaceWith(freshPart);
   }
   return old;
@@ -50,6 +51,6 @@ export function refreshSheet(old, fresh) {
  * @param {HTMLElement} sheet
  */
 export function markAsRead(sheet) {
-  sheet.querySelectorAll(".clause-untouched").forEach((row) => row.classList.remove("clause-untouched"));
-  sheet.querySelectorAll("[data-untouched]").forEach((note) => note.remove());
+  for (const row of queryAll(sheet, ".clause-untouched")) row.classList.remove("clause-untouched");
+  for (const note of queryAll(sheet, "[data-untouched]")) note.remove();
 }

@@ -6,6 +6,7 @@
 
 import { flush } from "../autosave/autosave.js";
 import { hasDraft } from "../autosave/drafts.js";
+import { closestTo, csrfTokenOf, query, queryAll } from "../core/dom.js";
 import { startModules } from "../core/loader.js";
 import { formOf, markAsRead, parseSheet, refreshSheet } from "./meeting-mode-sheets.js";
 import { restartTimer, updateTimer } from "./paragraph-timer.js";
@@ -20,15 +21,15 @@ export function start(room) {
   /** @type {Map<string, HTMLElement>} */
   const sheets = new Map();
   const startedSheets = new WeakSet();
-  const list = room.querySelector("[data-room-list]");
-  const currentSheet = () => /** @type {HTMLElement} */ (room.querySelector("[data-room-sheet]"));
+  const list = query(room, "[data-room-list]");
+  const currentSheet = () => query(room, "[data-room-sheet]");
   let unreportedId = ""; // the current §, until the server has received it
   let isReporting = false;
 
   /** Marks the §§ with unsaved text in the list. */
   function markUnsaved() {
     for (const [id, sheet] of sheets) {
-      const note = list.querySelector(`[data-room-unsent="${id}"]`);
+      const note = query(list, `[data-room-unsent="${id}"]`);
       if (note) note.hidden = !formOf(sheet).hasAttribute("data-unsaved");
     }
   }
@@ -59,7 +60,7 @@ export function start(room) {
     currentSheet().replaceWith(sheet);
     startSheet(sheet);
     restartTimer(sheet);
-    for (const button of list.querySelectorAll("[data-room-go]")) {
+    for (const button of queryAll(list, "[data-room-go]")) {
       if (button.dataset.roomGo === id) button.setAttribute("aria-current", "true");
       else button.removeAttribute("aria-current");
     }
@@ -76,7 +77,7 @@ export function start(room) {
     isReporting = true;
     try {
       const body = new FormData();
-      body.set("csrf_token", room.querySelector("[name=csrf_token]").value);
+      body.set("csrf_token", csrfTokenOf(room));
       body.set("paragraph", id);
       const headers = { Accept: "application/json" };
       const response = await fetch(room.dataset.positionUrl, {
@@ -111,11 +112,11 @@ export function start(room) {
   }
 
   room.addEventListener("click", (event) => {
-    const button = /** @type {HTMLElement} */ (event.target).closest("[data-room-go]");
+    const button = closestTo(event, "[data-room-go]");
     const id = button?.dataset.roomGo;
     if (!id || !sheets.has(id)) return; // not fetched yet: the button sends the form
     event.preventDefault();
-    const isNext = button.value === "next";
+    const isNext = button.matches("[value=next]");
     if (isNext) markAsRead(currentSheet());
     const saved = flush(formOf(currentSheet()), isNext ? "save" : "");
     showSheet(id);
@@ -128,7 +129,7 @@ export function start(room) {
     if (!direction || event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || event.shiftKey)
       return;
     if (target.closest(FIELDS)) return;
-    const button = currentSheet().querySelector(`[data-editor-${direction}]`);
+    const button = query(currentSheet(), `[data-editor-${direction}]`);
     if (!button) return;
     event.preventDefault();
     button.click();

@@ -16,6 +16,7 @@
 
 import { flush } from "../autosave/autosave.js";
 import { setSaveStatus } from "../autosave/status.js";
+import { closestTo, isField, isInputOrTextarea, query, queryAll } from "../core/dom.js";
 import { startModules } from "../core/loader.js";
 import { afterMouseRelease } from "../core/pointer-release.js";
 import { catchTyping, isTextField } from "./type-ahead.js";
@@ -43,8 +44,8 @@ function merge(region, fresh, shouldStay) {
     if (old?.matches("[data-region]")) added.push(...merge(old, child, shouldStay));
     else if (!old || !shouldStay(old)) return added[added.push(document.importNode(child, true)) - 1];
     else
-      for (const part of child.querySelectorAll("[data-always-replace]"))
-        old.querySelector(`#${part.id}`)?.replaceWith(document.importNode(part, true));
+      for (const part of queryAll(child, "[data-always-replace]"))
+        query(old, `#${part.id}`)?.replaceWith(document.importNode(part, true));
     return old;
   });
   for (const child of [...region.children]) if (!children.includes(child)) child.remove();
@@ -60,14 +61,15 @@ function merge(region, fresh, shouldStay) {
  * @param {string[]} formerIds the element that had focus and those around it, innermost first
  */
 function moveFocus(page, rowId, formerIds) {
-  const errors = page.querySelector("[data-error-summary]");
+  const errors = query(page, "[data-error-summary]");
   if (errors) return errors.focus();
-  const row = rowId === OPEN_ROW ? page.querySelector(".entry-open") : document.getElementById(rowId);
+  const row = rowId === OPEN_ROW ? query(page, ".entry-open") : document.getElementById(rowId);
   if (!row && page.contains(document.activeElement)) return undefined;
   const container = row ?? formerIds.map((id) => document.getElementById(id)).find(Boolean);
-  const target = container?.matches(FOCUSABLE)
-    ? container
-    : (container?.querySelector("[data-focus]") ?? container?.querySelector(FOCUSABLE) ?? container);
+  const target =
+    !container || container.matches(FOCUSABLE)
+      ? container
+      : (query(container, "[data-focus]") ?? query(container, FOCUSABLE) ?? container);
   for (let details = target?.closest("details"); details; details = details.parentElement.closest("details")) {
     if (target.parentElement !== details) details.open = true;
   }
@@ -81,11 +83,10 @@ function moveFocus(page, rowId, formerIds) {
  * @param {boolean} isNeeded
  */
 function findWritingField(page, isNeeded) {
-  const field = page
-    .querySelector(".entry-open running-text")
-    ?.querySelector("[contenteditable=true], textarea:not([hidden])");
+  const host = query(page, ".entry-open running-text");
+  const field = host && query(host, "[contenteditable=true], textarea:not([hidden])");
   const details = field?.closest("details:not([open])");
-  if (details && isNeeded) details.open = true;
+  if (isNeeded) details?.setAttribute("open", "");
   return field?.checkVisibility() ? field : null;
 }
 
@@ -112,7 +113,7 @@ export function start(page) {
    */
   async function swap(fresh, source, rowId) {
     const formerIds = idsAround(document.activeElement);
-    const openDetailsIds = [...page.querySelectorAll("details[id][open]")].map(({ id }) => id);
+    const openDetailsIds = queryAll(page, "details[id][open]").map(({ id }) => id);
     const added = merge(
       page,
       fresh,
@@ -131,7 +132,7 @@ export function start(page) {
    * @param {string} rowId
    */
   async function load(source, url, body, rowId) {
-    await Promise.all([...page.querySelectorAll("form[data-autosave]")].map((form) => flush(form)));
+    await Promise.all(queryAll(page, "[data-autosave]", HTMLFormElement).map((form) => flush(form)));
     const response = await fetch(url, body ? { method: "POST", body } : {});
     const hasOwnUrl = !body || response.redirected;
     const html = await afterMouseRelease(response.text());
@@ -144,7 +145,7 @@ export function start(page) {
       addEventListener("popstate", () => location.reload());
     }
     if (!fresh) return showOtherPage(main);
-    const isOutdated = pendingCount > 1 && response.redirected && !fresh.querySelector(".rows-messages .notice");
+    const isOutdated = pendingCount > 1 && response.redirected && !query(fresh, ".rows-messages .notice");
     if (isOutdated) return undefined; // it would undo a tick that is still being saved
     if (hasOwnUrl) history.replaceState(null, "", response.url + (rowId && rowId !== OPEN_ROW ? `#${rowId}` : ""));
     return swap(fresh, source, rowId);
@@ -152,7 +153,7 @@ export function start(page) {
 
   /** @type {typeof load} */
   function enqueue(source, url, body, rowId) {
-    const origin = document.activeElement;
+    const origin = /** @type {HTMLElement} */ (document.activeElement);
     const typing = earlyTyping ?? catchTypingAt(source);
     earlyTyping = null;
     pendingCount += 1;
@@ -163,14 +164,16 @@ export function start(page) {
         () => {
           if ("unsaved" in page.dataset) setSaveStatus(page, "", "saved");
           if (!typing) return;
-          const hasErrors = document.querySelector("[data-error-summary]") && !typing.hasText();
+          const hasErrors = query(document, "[data-error-summary]") && !typing.hasText();
           const sameField = rowId ? null : document.getElementById(origin.id);
           typing.release(hasErrors ? null : (sameField ?? findWritingField(page, typing.hasText())));
         },
         () => {
           setSaveStatus(page, NO_CONTACT, "offline");
-          if (source.closest("[data-persistent]")) refill(source, body);
-          else if (body?.has("changed")) source.reset();
+          if (source instanceof HTMLFormElement) {
+            if (source.closest("[data-persistent]")) refill(source, body);
+            else if (body.has("changed")) source.reset();
+          }
           typing?.release(origin);
         },
       )
@@ -182,7 +185,7 @@ export function start(page) {
   }
 
   page.addEventListener("click", (event) => {
-    const link = event.target.closest("a[href]:not([data-no-swap], [href^='#'])");
+    const link = closestTo(event, "a[href]:not([data-no-swap], [href^='#'])", HTMLAnchorElement);
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
     if (!link || !isPlain || link.origin !== location.origin) return;
     if (link.pathname !== page.dataset.swapPage && !link.closest("[data-swap]")) return;
@@ -190,9 +193,10 @@ export function start(page) {
     enqueue(link, link.href, null, link.hash.slice(1) || OPEN_ROW);
   });
   page.addEventListener("submit", (event) => {
-    const { target: form, submitter } = event;
+    const form = closestTo(event, "form", HTMLFormElement);
+    const { submitter } = event;
     if (event.defaultPrevented && form.matches("[data-autosave]") && !earlyTyping) {
-      const origin = document.activeElement;
+      const origin = /** @type {HTMLElement} */ (document.activeElement);
       earlyTyping = catchTypingAt(form);
       flush(form).then(() => {
         earlyTyping?.release(origin); // the form was not sent after all
@@ -222,16 +226,16 @@ export function start(page) {
   addEventListener("online", () => "unsaved" in page.dataset && setSaveStatus(page, "", "saved"));
   // Delay navigation until the server has the latest edits.
   document.addEventListener("click", async (event) => {
-    const link = event.target.closest("a[href]:not([href^='#'], [target])");
+    const link = closestTo(event, "a[href]:not([href^='#'], [target])", HTMLAnchorElement);
     const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented);
-    const unsaved = [...page.querySelectorAll("form[data-autosave][data-unsaved]")];
+    const unsaved = queryAll(page, "[data-autosave][data-unsaved]", HTMLFormElement);
     if (!link || !isPlain || !page.isConnected || !(pendingCount || unsaved.length)) return;
     event.preventDefault();
     await Promise.all([queue, ...unsaved.map((form) => flush(form))]);
     if (page.isConnected) location.assign(link.href);
   });
   page.addEventListener("change", ({ target }) => {
-    if (!target.matches("[data-submit-on-change]")) return;
+    if (!isField(target) || !target.matches("[data-submit-on-change]")) return;
     const body = new FormData(target.form);
     body.set("changed", target.value);
     enqueue(target.form, target.form.getAttribute("action"), body, "");
@@ -259,7 +263,7 @@ async function showOtherPage(main) {
  * @param {FormData} body
  */
 function refill(form, body) {
-  for (const field of form.querySelectorAll("textarea, input[type=text]")) {
+  for (const field of queryAll(form, "textarea, input[type=text]").filter(isInputOrTextarea)) {
     field.value = [body.get(field.name), field.value].filter(Boolean).join(field.type === "text" ? " " : "\n");
   }
 }

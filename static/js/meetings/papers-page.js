@@ -2,6 +2,7 @@
  * The papers page: changes the text size without a reload, marks the current item in the contents list,
  * and prints with the reader's own notes.
  */
+import { isInputOrTextarea, query, queryAll } from "../core/dom.js";
 import { saveBookmark } from "./bookmark.js";
 
 const COOKIE = "klubba-text";
@@ -13,8 +14,8 @@ const YEAR_SECONDS = 365 * 24 * 3600;
  * @param {string} size
  */
 function applyTextSize(reading, size) {
-  const buttons = reading.querySelectorAll("[data-sizes] button");
-  if (![...buttons].some((button) => button.value === size)) return;
+  const buttons = queryAll(reading, "[data-sizes] button", HTMLButtonElement);
+  if (!buttons.some((button) => button.value === size)) return;
   for (const button of buttons) {
     reading.classList.toggle(`reading-${button.value}`, button.value === size);
     button.setAttribute("aria-pressed", String(button.value === size));
@@ -26,10 +27,11 @@ function startTextSizes(reading) {
   // A cached page may be older than the chosen size.
   const cookie = document.cookie.split("; ").find((part) => part.startsWith(`${COOKIE}=`));
   if (cookie) applyTextSize(reading, cookie.slice(COOKIE.length + 1));
-  reading.querySelector("[data-sizes]")?.addEventListener("submit", (event) => {
+  query(reading, "[data-sizes]")?.addEventListener("submit", (event) => {
     const size = /** @type {SubmitEvent} */ (event).submitter?.getAttribute("value") ?? "";
     event.preventDefault();
     const secure = location.protocol === "https:" ? "; secure" : "";
+    // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API is missing on older iPads
     document.cookie = `${COOKIE}=${size}; path=/; max-age=${YEAR_SECONDS}; samesite=lax${secure}`;
     applyTextSize(reading, size);
   });
@@ -40,7 +42,7 @@ function startTextSizes(reading) {
  * @param {HTMLElement} reading
  */
 function trackCurrentItem(reading) {
-  const list = document.querySelector("[data-contents]");
+  const list = query(document, "[data-contents]");
   if (!list) return;
   const links = new Map([...list.querySelectorAll("a")].map((link) => [link.hash.slice(1), link]));
   list.addEventListener("click", (event) => {
@@ -57,7 +59,7 @@ function trackCurrentItem(reading) {
     if (!column || !current || column.scrollHeight <= column.clientHeight) return;
     column.scrollTop = current.offsetTop - column.clientHeight / 3;
   };
-  const items = [...reading.querySelectorAll("[data-item]")];
+  const items = queryAll(reading, "[data-item]");
   if (items.length === 0) return;
   const top = (/** @type {Element} */ item) => item.getBoundingClientRect().top;
   let current;
@@ -81,10 +83,11 @@ function trackCurrentItem(reading) {
 
 /** @param {HTMLElement} reading */
 function startPrinting(reading) {
-  reading.querySelector("[data-print]")?.addEventListener("click", () => print());
-  for (const copy of reading.querySelectorAll("[data-paper-of]")) {
+  query(reading, "[data-print]")?.addEventListener("click", () => print());
+  for (const copy of queryAll(reading, "[data-paper-of]")) {
     const field = document.getElementById(copy.dataset.paperOf);
-    field?.addEventListener("input", () => {
+    if (!isInputOrTextarea(field)) continue;
+    field.addEventListener("input", () => {
       copy.textContent = field.value;
     });
   }

@@ -2,6 +2,7 @@
  * Keeps what is typed while a row is being replaced. It would otherwise go into the old row, which
  * is about to disappear, or to no field at all.
  */
+import { isInputOrTextarea } from "../core/dom.js";
 
 const TEXT_FIELDS = "textarea, input[type=text], [contenteditable=true]";
 
@@ -10,8 +11,8 @@ export const isTextField = (element) => Boolean(element?.matches(TEXT_FIELDS));
 
 /** @param {HTMLElement} field */
 function putCaretLast(field) {
-  if (field.isContentEditable) getSelection().modify("move", "forward", "documentboundary");
-  else field.setSelectionRange(field.value.length, field.value.length);
+  if (isInputOrTextarea(field)) field.setSelectionRange(field.value.length, field.value.length);
+  else getSelection().modify("move", "forward", "documentboundary");
 }
 
 /**
@@ -25,7 +26,8 @@ export function catchTyping(row) {
   document.addEventListener(
     "keydown",
     (event) => {
-      const shouldCatch = row.contains(event.target) ? isTextField(event.target) : event.target === document.body;
+      const target = /** @type {Element} */ (event.target);
+      const shouldCatch = row.contains(target) ? isTextField(target) : target === document.body;
       if (!shouldCatch || event.metaKey || (event.ctrlKey && !event.altKey)) return;
       if (event.key === "Backspace") text = text.slice(0, -1);
       else if (event.key === "Enter") text += "\n";
@@ -47,7 +49,7 @@ export function catchTyping(row) {
       const insertion = text.trim() && text.replace(/^\n+/, "").replaceAll("\n", " ");
       text = "";
       if (!insertion) return;
-      if (field.isContentEditable) {
+      if (!isInputOrTextarea(field)) {
         field.closest("running-text").editor.insertText(insertion, { atEnd: true });
         return;
       }

@@ -1,7 +1,8 @@
 /**
  * Service worker that leads to the cached papers when a page cannot be reached, whether the start page,
- * the link in a summons or any other (ADR 19). It caches nothing itself.
+ * the link in a summons or any other (ADR 19). It caches nothing itworker.
  */
+const worker = /** @type {ServiceWorkerGlobalScope & typeof globalThis} */ (self);
 // Captures the papers page's path, its meeting's path, and the meeting's last day.
 const CACHE_NAME = /^klubba-las:((.*)\/[^/]+):\d+(?::([\d-]+))?$/;
 const DAY = /\d{4}-\d{2}-\d{2}/;
@@ -49,8 +50,8 @@ async function fetchOrFallBack(request) {
   }
 }
 
-self.addEventListener("install", () => self.skipWaiting());
-self.addEventListener("fetch", (event) => {
+worker.addEventListener("install", () => worker.skipWaiting());
+worker.addEventListener("fetch", (event) => {
   const { method, mode } = event.request;
   if (method === "GET" && mode === "navigate") event.respondWith(fetchOrFallBack(event.request));
 });

@@ -1,6 +1,8 @@
 /**
  * Asks papers-worker.js to cache the page's papers for offline reading, and shows the progress.
  */
+import { queryAll } from "../core/dom.js";
+
 const OFFLINE_MESSAGE =
   "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
 
@@ -14,7 +16,7 @@ const listAssetUrls = () =>
 
 /** The papers that the page links to. */
 const listPaperUrls = () =>
-  [...document.querySelectorAll("[data-paper]")].map(
+  queryAll(document, "[data-paper]").map(
     (element) => element.getAttribute("href") ?? element.getAttribute("src") ?? "",
   );
 

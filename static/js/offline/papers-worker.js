@@ -4,15 +4,16 @@
  * meeting's last day. The cache is deleted when someone else reads, when the reader loses access or logs
  * out (cache-cleanup.js), and when the last day has ended.
  */
-const SCOPE = new URL(self.registration.scope).pathname;
-const LAST_DAY = new URLSearchParams(self.location.search).get("till") ?? /\d{4}-\d{2}-\d{2}/.exec(SCOPE)?.[0] ?? "";
+const worker = /** @type {ServiceWorkerGlobalScope & typeof globalThis} */ (self);
+const SCOPE = new URL(worker.registration.scope).pathname;
+const LAST_DAY = new URLSearchParams(worker.location.search).get("till") ?? /\d{4}-\d{2}-\d{2}/.exec(SCOPE)?.[0] ?? "";
 const CACHE_PREFIX = `klubba-las:${SCOPE}:`;
 const TIMEOUT_MS = 6000; // a slower network counts as offline
 const REFRESH_DELAY_MS = 300; // from a save until the page is cached again
 const DENIED_STATUSES = new Set([401, 403, 404, 410]);
 
-self.addEventListener("install", () => self.skipWaiting());
-self.addEventListener("activate", (event) => event.waitUntil(self.clients.claim()));
+worker.addEventListener("install", () => worker.skipWaiting());
+worker.addEventListener("activate", (event) => event.waitUntil(worker.clients.claim()));
 
 /** After the meeting nothing is cached or served from the cache. */
 const isMeetingOver = () => new Date().toLocaleDateString("sv-SE", { timeZone: "Europe/Stockholm" }) > LAST_DAY;
@@ -99,10 +100,10 @@ async function forwardPost(event) {
   return response;
 }
 
-self.addEventListener("fetch", (event) => {
+worker.addEventListener("fetch", (event) => {
   const { method, url } = event.request;
   const { origin, pathname } = new URL(url);
-  if (origin !== self.location.origin) return;
+  if (origin !== worker.location.origin) return;
   const isInScope = pathname.startsWith(`${SCOPE}/`);
   if (method === "POST" && isInScope) event.respondWith(forwardPost(event));
   else if (method !== "GET") return;
@@ -139,7 +140,7 @@ async function syncCache({ parts, papers }, reportProgress) {
   }
 }
 
-self.addEventListener("message", (event) => {
+worker.addEventListener("message", (event) => {
   const reportProgress = (state) => event.source?.postMessage(state);
   event.waitUntil(event.data === "renew" ? scheduleRefresh() : syncCache(event.data, reportProgress));
 });

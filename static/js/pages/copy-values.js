@@ -2,6 +2,7 @@
  * Values that are copied by hand to another system: "Kopiera" puts one on the clipboard, and its tick is
  * saved without reloading the page.
  */
+import { closestTo, query } from "../core/dom.js";
 
 const FEEDBACK_MS = 2000; // how long a button shows its result
 
@@ -43,8 +44,8 @@ async function saveTick(/** @type {HTMLFormElement} */ form, /** @type {HTMLElem
   }
   const hadFocus = row.contains(document.activeElement);
   row.replaceWith(freshRow);
-  if (hadFocus) freshRow.querySelector("[aria-pressed]").focus();
-  page.querySelector("[data-copied-count]").textContent = freshPage.querySelector("[data-copied-count]").textContent;
+  if (hadFocus) query(freshRow, "[aria-pressed]").focus();
+  query(page, "[data-copied-count]").textContent = query(freshPage, "[data-copied-count]").textContent;
 }
 
 /** @param {HTMLElement} page */
@@ -52,7 +53,7 @@ export function start(page) {
   const status = Object.assign(document.createElement("p"), { className: "visually-hidden", role: "status" });
   page.append(status);
   page.addEventListener("click", (event) => {
-    const button = /** @type {Element} */ (event.target).closest("[data-copy]");
+    const button = closestTo(event, "[data-copy]");
     if (button) copy(button, status);
   });
   page.addEventListener("submit", (event) => {

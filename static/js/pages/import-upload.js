@@ -2,13 +2,18 @@
  * The import page: accepts dropped files and folders, and uploads them one at a time with a progress bar.
  * Without JavaScript the form sends all files in one request.
  */
+import { fieldOf, query } from "../core/dom.js";
+
 const MAX_FILE_BYTES = 25 * 1024 * 1024 - 4096; // the request limit minus room for the other fields
 const SYSTEM_FILE = /^(\.|~\$|thumbs\.db$|desktop\.ini$)/i;
 
+/** @param {FileSystemEntry} entry @returns {entry is FileSystemFileEntry} */
+const isFile = (entry) => entry.isFile;
+
 /** @param {FileSystemEntry} entry @returns {Promise<File[]>} every file in it, recursively */
 const listFiles = async (entry) => {
-  if (entry.isFile) return [await new Promise((resolve, reject) => entry.file(resolve, reject))];
-  const reader = entry.createReader();
+  if (isFile(entry)) return [await new Promise((resolve, reject) => entry.file(resolve, reject))];
+  const reader = /** @type {FileSystemDirectoryEntry} */ (entry).createReader();
   const files = [];
   for (;;) {
     const batch = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
@@ -20,7 +25,7 @@ const listFiles = async (entry) => {
 /** @param {HTMLElement} container with data-import-upload, around the form */
 export const start = (container) => {
   const form = container.querySelector("form");
-  const status = container.querySelector("[data-upload-status]");
+  const status = query(container, "[data-upload-status]");
   let uploadUrl = form.action; // becomes the import draft's URL once one exists
   let busy = false;
   let pendingFiles = null; // dropped files, until their kind is chosen
@@ -36,12 +41,13 @@ export const start = (container) => {
     status.replaceChildren(message, ...(total ? [bar] : []));
   };
 
-  const send = async (name, value) => {
+  const send = async (/** @type {File | string} */ value) => {
     const body = new FormData();
-    for (const field of ["csrf_token", "kind"]) body.set(field, form.elements[field].value);
-    if (value.size > MAX_FILE_BYTES)
+    for (const field of ["csrf_token", "kind"]) body.set(field, fieldOf(form, field).value);
+    if (typeof value === "string") body.set("text", value);
+    else if (value.size > MAX_FILE_BYTES)
       body.set("too_large", `${value.size} ${value.name}`); // listed among the unread files
-    else body.set(name, value);
+    else body.set("files", value);
     const response = await fetch(uploadUrl, { method: "POST", body, headers: { Accept: "application/json" } });
     if (!response.ok) throw new Error(String(response.status));
     const { more: nextUploadUrl, done: reviewUrl } = await response.json();
@@ -56,21 +62,22 @@ export const start = (container) => {
       .sort((a, b) => a.name.localeCompare(b.name, "sv"));
     if (busy) return;
     if (files.length === 0) return showStatus("Det finns inga filer i mappen.");
-    pendingFiles = form.elements.kind.value ? null : files;
+    pendingFiles = fieldOf(form, "kind").value ? null : files;
     if (pendingFiles) {
       status.scrollIntoView({ block: "nearest" });
       return showStatus("Filerna är valda. Välj vad du vill importera, och sedan Förhandsgranska.");
     }
-    const text = form.elements.text.value;
-    const uploads = [...files.map((file) => ["files", file]), ...(text.trim() ? [["text", text]] : [])];
+    const text = fieldOf(form, "text").value;
+    const uploads = text.trim() ? [...files, text] : files;
     busy = true;
     let reviewUrl = uploadUrl.replace(/\/fler$/, "");
-    for (const [index, [name, value]] of uploads.entries()) {
-      const label = value.name ?? "den inklistrade texten";
-      const key = `${label} ${value.size} ${value.lastModified}`;
+    for (const [index, value] of uploads.entries()) {
+      const isText = typeof value === "string";
+      const label = isText ? "den inklistrade texten" : value.name;
+      const key = isText ? label : `${label} ${value.size} ${value.lastModified}`;
       showStatus(`Läser ${label} (${index + 1} av ${uploads.length})`, index, uploads.length);
       try {
-        if (!sentKeys.has(key)) reviewUrl = await send(name, value);
+        if (!sentKeys.has(key)) reviewUrl = await send(value);
         sentKeys.add(key);
       } catch {
         busy = false;
@@ -84,7 +91,7 @@ export const start = (container) => {
   };
 
   form.addEventListener("submit", (event) => {
-    const files = [...form.elements.files.files, ...form.elements.folder.files];
+    const files = [...fieldOf(form, "files").files, ...fieldOf(form, "folder").files];
     if (pendingFiles && files.length === 0) files.push(...pendingFiles);
     else if (files.length < 2 && !files.some((file) => file.size > MAX_FILE_BYTES)) return;
     event.preventDefault();

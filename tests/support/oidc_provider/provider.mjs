@@ -64,7 +64,9 @@ function buildProvider(origin, path, id, isEid, scopes) {
       claimsParameter: { enabled: true },
       requestObjects: {
         enabled: isEid,
-        assertJwtClaimsAndHeader: (_, claims) => void (signRequest = claims[`${SE}param/signRequest`] ?? null),
+        assertJwtClaimsAndHeader: (_, claims) => {
+          signRequest = claims[`${SE}param/signRequest`] ?? null;
+        },
       },
     },
     findAccount: (_, sub) => ({
@@ -135,7 +137,10 @@ const server = http.createServer(async (req, res) => {
   if (scene.slow === path) {
     // never silent for long, and never done
     const drip = setInterval(() => res.write(" "), 50);
-    return setTimeout(() => (clearInterval(drip), res.end()), 3000);
+    return setTimeout(() => {
+      clearInterval(drip);
+      res.end();
+    }, 3000);
   }
   [req.originalUrl, req.url] = [req.url, req.url.slice(path.length)];
   return handle(req, res);
