@@ -14,7 +14,8 @@ import { setSaveStatus } from "./status.js";
 const DEBOUNCE_MS = 1500;
 const MAX_RETRY_MS = 60_000;
 const TIMEOUT_MS = 15_000; // after this the server counts as unreachable
-const OFFLINE_MESSAGE = "Ingen kontakt – sparat på den här enheten";
+const NOT_STORED = "Texten är inte sparad, inte heller på den här enheten.";
+const KEEP_OPEN = `${NOT_STORED} Stäng inte sidan.`;
 
 /** @type {WeakMap<HTMLFormElement, (act: string) => Promise<void>>} */
 const savers = new WeakMap();
@@ -44,11 +45,17 @@ export function start(form) {
     clearTimeout(timer);
     timer = setTimeout(save, ms);
   };
-  const retry = (/** @type {string} */ message, /** @type {string} */ kind) => {
+  /**
+   * @param {"offline" | "failed"} kind
+   * @param {string} message shown if the text could be stored on the device
+   * @param {string} warning shown if it could not
+   */
+  const retry = (kind, message, warning) => {
     dirty = true;
     isUnreachable = kind === "offline";
     delay = Math.min(delay * 2, MAX_RETRY_MS);
-    setSaveStatus(form, message, kind);
+    if (saveDraft(form)) setSaveStatus(form, message, kind);
+    else setSaveStatus(form, warning, "failed");
     scheduleSave(delay);
   };
   const onSaved = (/** @type {import("./response.js").Saved} */ saved) => {
@@ -72,11 +79,15 @@ export function start(form) {
     if (response.ok) return onSaved(await response.json());
     if (response.status === 409) return onConflict();
     if (response.status === 401 || response.status === 400) {
-      return retry("Inloggningen har gått ut. Sparat på den här enheten. Spara för att logga in igen.", "failed");
+      return retry(
+        "failed",
+        "Inloggningen har gått ut. Sparat på den här enheten. Spara för att logga in igen.",
+        `Inloggningen har gått ut. ${NOT_STORED} Kopiera texten innan du loggar in igen.`,
+      );
     }
     if (response.status >= 500) {
       const { sentence = "Servern svarar inte." } = await response.json().catch(() => ({}));
-      return retry(`${sentence} Sparat på den här enheten`, "offline");
+      return retry("offline", `${sentence} Sparat på den här enheten`, `${sentence} ${KEEP_OPEN}`);
     }
     [delay, isUnreachable] = [DEBOUNCE_MS, false];
     const { wrong = [], sentences = [] } = await response.json().catch(() => ({}));
@@ -105,7 +116,7 @@ export function start(form) {
       await handleResponse(await afterMouseRelease(fetch(form.action, { method: "POST", body, headers, signal })));
     } catch {
       unansweredBody = body;
-      retry(OFFLINE_MESSAGE, "offline");
+      retry("offline", "Ingen kontakt – sparat på den här enheten", `Ingen kontakt. ${KEEP_OPEN}`);
     }
   }
 

@@ -23,18 +23,28 @@ export const prefixOf = (subject) => (subject ? `klubba:${document.body.dataset.
  */
 const keyOf = (form) => prefixOf(fieldOf(form, "copy")?.value ?? `${new URL(form.action).pathname}:${form.id}`);
 
+function listKeys() {
+  try {
+    return Object.keys(localStorage);
+  } catch {
+    return []; // the browser blocks storage
+  }
+}
+
 /**
  * Returns the keys of all a form's drafts. A draft that has been offered has its time in the key, so that
  * newer typing does not overwrite it.
  * @param {HTMLFormElement} form
  */
 const keysOf = (form) =>
-  Object.keys(localStorage)
+  listKeys()
     .filter((key) => key === keyOf(form) || key.startsWith(`${keyOf(form)}#`))
     .sort();
 
 /** @param {HTMLFormElement} form */
-export const deleteDraft = (form) => localStorage.removeItem(keyOf(form));
+export function deleteDraft(form) {
+  if (hasDraft(form)) localStorage.removeItem(keyOf(form));
+}
 
 /** @param {HTMLFormElement} form */
 export const hasDraft = (form) => keysOf(form).length > 0;
@@ -72,9 +82,10 @@ const normalizeFields = (fields) =>
 /**
  * Stores a draft of the form, with the version that it is based on.
  * @param {HTMLFormElement} form
+ * @returns {boolean} whether it was stored
  */
 export function saveDraft(form) {
-  if ("forgotten" in document.documentElement.dataset) return;
+  if ("forgotten" in document.documentElement.dataset) return false;
   const [version, seen] = [fieldOf(form, "version")?.value, fieldOf(form, "seen")?.value];
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
   try {
@@ -82,8 +93,9 @@ export function saveDraft(form) {
       keyOf(form),
       JSON.stringify({ saved: new Date().toISOString(), version, seen, to: submitUrl, fields: readTextFields(form) }),
     );
+    return true;
   } catch {
-    /* private mode or full: the server copy is all there is */
+    return false; // the storage is full or blocked
   }
 }
 

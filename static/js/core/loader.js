@@ -48,7 +48,7 @@ const loadedModules = new Map();
 /**
  * Starts every module that `root` needs, in the order above, so that rows exist before a draft is restored
  * into them. Loaded modules start synchronously, so that no keystroke in new content is missed. A module
- * that fails to load is skipped.
+ * that fails to load or start is reported, and does not stop the others.
  * @param {Document | Element} root
  */
 export async function startModules(root) {
@@ -59,9 +59,12 @@ export async function startModules(root) {
       ...root.querySelectorAll(selector),
     ],
   })).filter(({ elements }) => elements.length > 0);
-  const startModule = ({ path, elements }) => elements.map((element) => loadedModules.get(path)?.start(element));
+  const startModule = ({ path, elements }) => elements.map(async (element) => loadedModules.get(path)?.start(element));
   const unloaded = needed.filter(({ path }) => !loadedModules.has(path));
-  const started = needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule);
-  await Promise.allSettled(unloaded.map(async ({ path }) => loadedModules.set(path, await import(path))));
-  await Promise.allSettled([...started, ...unloaded.flatMap(startModule)]); // an editor is ready once its library has loaded
+  const started = settle(needed.filter(({ path }) => loadedModules.has(path)).flatMap(startModule));
+  await settle(unloaded.map(async ({ path }) => loadedModules.set(path, await import(path))));
+  await Promise.all([started, settle(unloaded.flatMap(startModule))]); // an editor is ready once its library has loaded
 }
+
+/** Waits for all, and reports each failure as an uncaught error. @param {Promise<unknown>[]} promises */
+const settle = (promises) => Promise.all(promises.map((promise) => promise.catch(reportError)));

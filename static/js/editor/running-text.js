@@ -4,7 +4,10 @@
  */
 
 /** @type {Promise<typeof import("./editor.js") | null>} */
-const editorModule = import("./editor.js").catch(() => null);
+const editorModule = import("./editor.js").catch((error) => {
+  reportError(error);
+  return null;
+});
 
 export class RunningText extends HTMLElement {
   /** @type {ReturnType<typeof import("./editor.js").createEditor> | null} */

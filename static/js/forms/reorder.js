@@ -1,14 +1,27 @@
 /**
  * Reorders a list with "Flytta upp", "Flytta ned" or the mouse, without reloading. The server gets
  * order=<id>,<id>,… and moved=<id>. It responds with 204, or with 200 and the new labels: {"rows":
- * {"<id>": {"number": "6", "note": "bilaga 2"}}}. Any other status reloads the page.
+ * {"<id>": {"number": "6", "note": "bilaga 2"}}}. Any other status reloads the page. Without a response the rows
+ * go back.
  */
 import { closestTo, query } from "../core/dom.js";
+
+const TIMEOUT_MS = 15_000;
+const FAILURE = "Ordningen kunde inte sparas och är återställd. Försök igen när nätet är tillbaka.";
+
+/** A row that is moved loses focus. @param {HTMLElement} row @param {HTMLElement} control */
+const keepFocus = (row, control) =>
+  (control.matches(":disabled") ? query(row, "button[data-act]:enabled") : control)?.focus();
 
 /** @param {HTMLFormElement} form */
 export function start(form) {
   const list = query(form, "[data-rows]");
   const announcer = query(form, "[data-announce]");
+  const failure = Object.assign(document.createElement("p"), {
+    className: "notice notice-warning",
+    role: "alert",
+    textContent: FAILURE,
+  });
   /** @type {HTMLElement | null} */
   let dragged = null;
 
@@ -30,26 +43,50 @@ export function start(form) {
       if (note !== undefined && noteElement) noteElement.textContent = note;
     });
 
-  const saveOrder = async (/** @type {HTMLElement} */ moved) => {
-    updateButtons();
-    announcer.textContent = `${nameOf(moved)} är nu nummer ${listRows().indexOf(moved) + 1} av ${listRows().length}.`;
+  let savedRows = listRows();
+  let lastSave = Promise.resolve();
+
+  /** @param {HTMLElement[]} rows @param {HTMLElement} moved @returns {Promise<boolean>} whether the server answered */
+  async function sendOrder(rows, moved) {
     const body = new FormData(form);
-    body.set(
-      "order",
-      listRows()
-        .map((row) => row.dataset.id)
-        .join(","),
-    );
+    body.set("order", rows.map((row) => row.dataset.id).join(","));
     body.set("moved", moved.dataset.id);
     try {
       const headers = { Accept: "application/json" };
-      const response = await fetch(form.action, { method: "POST", body, headers });
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
+      const response = await fetch(form.action, { method: "POST", body, headers, signal });
       if (response.status === 200) updateRows((await response.json()).rows);
       else if (response.status !== 204) location.reload();
+      return true;
     } catch {
-      announcer.textContent = "Ordningen kunde inte sparas. Försök igen när nätet är tillbaka.";
+      return false;
     }
-  };
+  }
+
+  function restoreSavedOrder() {
+    const focusedRow = savedRows.find((row) => row.contains(document.activeElement));
+    const focused = focusedRow && query(focusedRow, ":focus");
+    list.append(...savedRows);
+    updateButtons();
+    if (focused) keepFocus(focusedRow, focused);
+    announcer.textContent = "";
+    list.before(failure);
+    failure.scrollIntoView({ block: "nearest" });
+  }
+
+  /** Saves go one at a time. Each has the whole order, so only the last one decides what is shown. */
+  function saveOrder(/** @type {HTMLElement} */ moved) {
+    const rows = listRows();
+    updateButtons();
+    announcer.textContent = `${nameOf(moved)} är nu nummer ${rows.indexOf(moved) + 1} av ${rows.length}.`;
+    const save = lastSave.then(async () => {
+      if (await sendOrder(rows, moved)) {
+        savedRows = rows;
+        failure.remove();
+      } else if (save === lastSave) restoreSavedOrder();
+    });
+    lastSave = save;
+  }
 
   form.addEventListener("click", (event) => {
     const button = closestTo(event, "[data-act]", HTMLButtonElement);
@@ -59,7 +96,7 @@ export function start(form) {
     if (button.dataset.act === "up") row.previousElementSibling?.before(row);
     else row.nextElementSibling?.after(row);
     saveOrder(row);
-    (button.disabled ? query(row, "button[data-act]:not(:disabled)") : button)?.focus();
+    keepFocus(row, button);
   });
 
   const clearDropMarks = () => {
