@@ -11,25 +11,28 @@ from pathlib import Path
 from urllib.request import Request, urlopen
 
 REQUIREMENTS = Path(__file__).resolve().parents[1] / "requirements"
-LOCKS = ("base.txt", "editor.txt", "s3.txt", "dev.txt")  # what production installs comes first
+# With OSV's name for the ecosystem. What runs in production comes first.
+LOCKS = {"base.txt": "PyPI", "editor.txt": "PyPI", "editor-bundle.txt": "npm", "s3.txt": "PyPI", "dev.txt": "PyPI"}
 OSV = "https://api.osv.dev/v1/querybatch"
-_PIN = re.compile(r"^([\w.-]+)(?:\[.*?\])?==([^\s;\\]+)", re.MULTILINE)
+_PIN = re.compile(r"^([\w.@/-]+)(?:\[.*?\])?==([^\s;\\]+)", re.MULTILINE)
 
-Pin = tuple[str, str]
+Pin = tuple[str, str, str]
 
 
 def read_pins(folder: Path) -> dict[Pin, str]:
-    """Return each (name, version) with the first lock that has it."""
+    """Return each (ecosystem, name, version) with the first lock that has it."""
     pins: dict[Pin, str] = {}
-    for lock in LOCKS:
-        for pin in _PIN.findall((folder / lock).read_text("utf-8")):
-            pins.setdefault(pin, lock)
+    for lock, ecosystem in LOCKS.items():
+        for name, version in _PIN.findall((folder / lock).read_text("utf-8")):
+            pins.setdefault((ecosystem, name, version), lock)
     return pins
 
 
 def fetch_advisories(pins: list[Pin], url: str) -> dict[Pin, list[str]]:
     """Return the ids of the advisories of each pin that has any."""
-    queries = [{"package": {"name": n, "ecosystem": "PyPI"}, "version": v} for n, v in pins]
+    queries = [
+        {"package": {"name": name, "ecosystem": ecosystem}, "version": version} for ecosystem, name, version in pins
+    ]
     body = json.dumps({"queries": queries}).encode()
     with urlopen(Request(url, body, {"Content-Type": "application/json"}), timeout=60) as response:
         results = json.load(response)["results"]
@@ -47,8 +50,8 @@ def main(url: str = OSV) -> int:
     except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
         print(f"Nothing was checked: no usable answer from {url} ({error}).", file=sys.stderr)
         return 2
-    for (name, version), ids in advisories.items():
-        print(f"{name} {version} ({pins[name, version]})")
+    for (ecosystem, name, version), ids in advisories.items():
+        print(f"{name} {version} ({pins[ecosystem, name, version]})")
         for advisory_id in ids:
             print(f"  https://osv.dev/vulnerability/{advisory_id}")
     print(f"{len(advisories)} of {len(pins)} locked packages have advisories.")
