@@ -1,10 +1,11 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test test-system test-all sure sure-static types lint bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run backup test test-system test-all sure sure-static types lint lint-js format-js js-tools bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
 unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python takes twice the time
 BIN := .venv/bin
+JS_BIN := .cache/js-tools/node_modules/.bin
 PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal
 
 help:  ## List the targets
@@ -29,6 +30,7 @@ test-all: test test-system  ## Run every test
 
 sure: sure-static  ## Run the static checks, then all tests on both databases with coverage
 	@sh scripts/system_packages.sh
+	@$(MAKE) --no-print-directory lint-js
 	$(PYTEST) --databases both --cov --cov-report=json:.coverage.json --cov-report=
 	$(BIN)/python scripts/coverage_gate.py .coverage.json
 	MACHINE_RUNS=30 $(BIN)/pytest tests/integration/decisions/matters/test_machine.py -k every_action -o faulthandler_timeout=0
@@ -45,6 +47,17 @@ lint: dev
 	$(BIN)/djlint templates --lint
 	$(BIN)/python -m scripts.docs --check
 	@$(BIN)/python -m tests.architecture.shape
+
+lint-js: js-tools  ## Check the scripts and styles with Biome and tsc (needs Node)
+	$(JS_BIN)/biome check --error-on-warnings .
+	$(JS_BIN)/tsc --project tsconfig.json
+	$(JS_BIN)/tsc --project tsconfig.workers.json
+
+format-js: js-tools  ## Format the scripts and styles (needs Node)
+	$(JS_BIN)/biome check --write --linter-enabled=false .
+
+js-tools:
+	@sh scripts/js_tools.sh
 
 bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
 	$(BIN)/klubba bench

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Installs the programs that the tests need, as root on Debian or Ubuntu; otherwise lists what is missing.
 set -eu
-trap 'sh "$(dirname "$0")/oidc_provider.sh"' EXIT # last, since it needs npm
+# Last, since they need npm.
+trap 'sh "$(dirname "$0")/oidc_provider.sh"; sh "$(dirname "$0")/js_tools.sh" || true' EXIT
 
 sh "$(dirname "$0")/seaweedfs.sh"
 
@@ -29,7 +30,7 @@ need pdfsig poppler-utils "the tests that check a seal with another program fail
 need initdb postgresql "the integration tests on PostgreSQL are skipped"
 need bwrap bubblewrap "the tests of the fleet's sandbox are skipped"
 need nginx nginx-light "the tests of the proxy in docs/operations/install/nginx.conf are skipped"
-need npm npm "the tests of OpenID Connect are skipped"
+need npm npm "make lint-js fails, and the tests of OpenID Connect and of the scripts' functions are skipped"
 if ! tesseract --list-langs 2>/dev/null | grep -qx swe; then
     packages="$packages tesseract-ocr tesseract-ocr-swe"
     missing="$missing

@@ -14,11 +14,13 @@ import pytest
 
 from tests.support import browser, oidc_provider, postgres, s3
 
+JS_TOOLS_INSTALLED = Path(__file__).parents[2] / ".cache/js-tools/installed"
 PROGRAMS = {  # by marker; any one of the programs will do
     "browser": browser.LIGHT,
     "bubblewrap": ("bwrap",),
     "libreoffice": ("soffice", "libreoffice"),
     "nginx": ("nginx",),
+    "node": ("node",),
     "oidc": ("node",),
     "poppler": ("pdftotext", "pdftoppm", "pdfsig"),
     "postgres": ("initdb", "pg_ctl", "pg_dump", "pg_restore", "psql"),
@@ -85,6 +87,8 @@ def _is_installed(marker: str) -> bool:
     if marker == "s3":
         return s3.find_program() is not None
     if marker == "oidc" and not oidc_provider.is_installed():
+        return False
+    if marker == "node" and not JS_TOOLS_INSTALLED.exists():
         return False
     return any(map(shutil.which, PROGRAMS[marker]))
 

@@ -27,7 +27,7 @@ const MULTILINE_CELL = /(^|[\t\n])"((?:[^"]|"")*\n(?:[^"]|"")*)"(?=[\t\n]|$)/g; 
  * @param {string} text as a spreadsheet copies it
  * @returns {string[][]} rows of cells; none when it is ordinary text
  */
-function parseTabSeparated(text) {
+export function parseTabSeparated(text) {
   const normalized = text
     .replaceAll("\r\n", "\n")
     .replace(/\n+$/, "")
@@ -67,7 +67,7 @@ function readClipboardRows(clipboardData) {
  * Leaves out a first column that only numbers the rows: the page does so itself.
  * @param {string[][]} rows
  */
-function withoutRowNumbers(rows) {
+export function withoutRowNumbers(rows) {
   const numberedRows = rows.filter(([cell]) => /^\d/.test(cell));
   const isNumbering =
     numberedRows.length >= rows.length - 1 &&
