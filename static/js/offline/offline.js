@@ -71,8 +71,9 @@ export async function start(status) {
     }); // some browsers ask the reader first
     const registration = await navigator.serviceWorker.register(worker ?? "", { scope });
     // If the meeting's last day has changed, wait for the new worker: the old one would cache under the old day.
+    // After an upgrade only the code differs, and the old worker may go on for minutes before it gives way.
     const newWorker = registration.installing ?? registration.waiting;
-    if (newWorker) {
+    if (newWorker && newWorker.scriptURL !== registration.active?.scriptURL) {
       await new Promise((resolve) =>
         newWorker.addEventListener("statechange", () => {
           if (["activated", "redundant"].includes(newWorker.state)) resolve(null);
