@@ -239,6 +239,7 @@ def test_logout_clears_the_offline_cache(reader: Any) -> None:
     expect(page.get_by_text("Du är utloggad.")).to_be_visible()
     wait_until_true(page, "async () => (await caches.keys()).length === 0")
     assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 0
+    expect(page.locator("html.js-ready")).to_be_attached()
     page.context.set_offline(True)
     expect_papers_unavailable_offline(page)
 
@@ -251,6 +252,7 @@ def test_offline_cache_is_not_shared_between_users(reader: Any, enter: Any, app:
     enter(page, get_user(app, "Mia"))
     page.goto("/oversikt")
     wait_until_true(page, "async () => (await caches.keys()).length === 0")
+    expect(page.locator("html.js-ready")).to_be_attached()
     page.context.set_offline(True)
     expect_papers_unavailable_offline(page)
     page.context.set_offline(False)
