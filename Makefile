@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test test-system test-all sure sure-static types lint lint-js format-js js-tools bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run backup test test-system test-all sure sure-static types lint lint-js format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
@@ -48,16 +48,15 @@ lint: dev
 	$(BIN)/python -m scripts.docs --check
 	@$(BIN)/python -m tests.architecture.shape
 
-lint-js: js-tools  ## Check the scripts and styles with Biome and tsc (needs Node)
+lint-js:  ## Check the scripts and styles with Biome and tsc (needs Node)
+	@sh scripts/js_tools.sh
 	$(JS_BIN)/biome check --error-on-warnings .
 	$(JS_BIN)/tsc --project tsconfig.json
 	$(JS_BIN)/tsc --project tsconfig.workers.json
 
-format-js: js-tools  ## Format the scripts and styles (needs Node)
-	$(JS_BIN)/biome check --write --linter-enabled=false .
-
-js-tools:
+format-js:  ## Format the scripts and styles (needs Node)
 	@sh scripts/js_tools.sh
+	$(JS_BIN)/biome check --write --linter-enabled=false .
 
 bench: dev  ## Measure pages and documents against their baselines (docs/development/benchmarks.md)
 	$(BIN)/klubba bench

@@ -67,9 +67,8 @@ def test_tsc_knows_the_types_of_queries_and_of_the_editors_library(lint_with):
 
 def test_tsc_knows_that_a_worker_has_no_document(lint_with):
     name = "static/js/offline/planted-worker.js"
-    assert {line.partition("(")[0] for line in lint_with({name: 'document.title = "";\n'}) if "error TS" in line} == {
-        name
-    }
+    output = lint_with({name: 'document.querySelector("p");\n'})
+    assert {line.partition("(")[0] for line in output if "error TS" in line} == {name}
 
 
 @pytest.mark.parametrize("file", sorted(ROOT.glob("tests/js/*.test.mjs")), ids=lambda file: file.name)
