@@ -126,6 +126,16 @@ def test_a_settlement_sets_off_releases_and_says_what_is_left(cashier):
     assert effects.mail == ["Insatsen är slutreglerad", "Medel kvar att rekvirera"]
 
 
+def test_an_approved_payment_on_one_line_is_not_yet_paid_and_holds_up_the_settlement(cashier):
+    cashier.pay(staff=5_000)
+    cashier.approve(10_000)
+    repay(cashier, 5_000)
+    cashier.accept_final_report(10_000, 0)
+
+    with cashier.refused("payment.under_way"):
+        cashier.adjust(adjusting.settle_initiative, claim=None)
+
+
 def test_rule_pay_a_payment_is_voided_only_after_another_has_asked(cashier):
     payment = cashier.pay(staff=5_000)
     with cashier.refused("payment.same_striker"):

@@ -22,6 +22,7 @@ from tests.factories.economy import KR
 from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for
 from tests.integration.funding.initiatives.test_changes import Story, word_text
+from tests.support.effects import record_effects
 
 LINE = Key("Medfinansiering", 2017)
 
@@ -163,8 +164,10 @@ def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
 
     story.decide(change)
     assert queries.get_account(session, initiative).owed == 0
-    story.agree(change)
+    with record_effects(session, "economy.") as effects:
+        story.agree(change)
 
+    assert effects.audit == [("economy.rebooked", "lät förskottet följa styrelsens omfördelning")]
     money = queries.get_account(session, initiative)
     paid = {line.key.text: line.paid // KR for line in money.list_year_lines(2017)}
     assert paid == {"Medfinansiering": 110_000, "Tolk": 40_000}

@@ -68,6 +68,15 @@ def test_a_cut_uses_up_the_latest_releases_of_its_line_and_no_move(cashier):
     ]
 
 
+def test_a_voided_release_is_not_brought_back_by_a_cut(cashier):
+    cashier.release(staff=10_000)
+    cashier.adjust(adjusting.void_entry, row=queries.list_line_changes(cashier.session, cashier.initiative)[0])
+
+    cut(cashier, 4_000)
+
+    assert cashier.list_changes() == [("Personal", 10_000, None, False)]
+
+
 def test_a_second_revision_replaces_the_first_and_offsets_only_what_it_adds(cashier):
     cashier.release(staff=60_000)
     cut(cashier, 45_000)
