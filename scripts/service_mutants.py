@@ -159,7 +159,7 @@ def main() -> int:
     parser.add_argument("services", nargs="+", type=Path, help="files or folders, from the repository's root")
     parser.add_argument("--tests", nargs="+", help="pytest's paths; by default the packages' integration folders")
     parser.add_argument("--again", action="store_true", help="leave out the mutants that earlier runs killed")
-    parser.add_argument("--max-tests", type=int, default=3, help="how many tests try each mutant (default: 3)")
+    parser.add_argument("--max-tests", type=int, default=sys.maxsize, help="try each mutant with at most so many tests")
     arguments = parser.parse_args()
     paths = [path for given in arguments.services for path in (sorted(given.rglob("*.py")) or [given])]
     tests = arguments.tests or sorted({str(Path("tests/integration", *path.parts[1:3])) for path in paths})
