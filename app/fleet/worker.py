@@ -143,7 +143,7 @@ class _Loop:
         has_rung = self._listener.has_rung()
         for task in self._awaited:
             task.is_called |= has_rung
-            if task.is_called and self._start(task):
+            if task.is_called and self._start(task, self._fleet.precedence):
                 task.is_called = False
 
     def _poll_for_changes(self) -> bool:
@@ -165,25 +165,29 @@ class _Loop:
 
     def _start_due_tasks(self) -> None:
         for task in self.tasks:
-            if task.is_due(time.monotonic(), self._changed_at) and (thread := self._start(task)):
+            if not task.is_due(time.monotonic(), self._changed_at):
+                continue
+            # Only the bell holds the fleet's backlog. A routine look may hang on its own database.
+            precedence = worker.Precedence() if task.lane is _Lane.AWAITED else self._fleet.precedence
+            if thread := self._start(task, precedence):
                 thread.join(_HAND_OVER_SECONDS)
 
-    def _start(self, task: _Task) -> threading.Thread | None:
+    def _start(self, task: _Task, precedence: worker.Precedence) -> threading.Thread | None:
         """Start the task in a thread; None if it is already running or the worker is stopping."""
         with self._starting:
             if task.is_running() or self._fleet.stop.is_set():
                 return None
             task.started_at = time.monotonic()
-            task.thread = threading.Thread(target=self._run_task, args=(task,), daemon=True)
+            task.thread = threading.Thread(target=self._run_task, args=(task, precedence), daemon=True)
             task.thread.start()
             return task.thread
 
-    def _run_task(self, task: _Task) -> None:
-        step, fleet = partial(self._run_in_slot, task), self._fleet
+    def _run_task(self, task: _Task, precedence: worker.Precedence) -> None:
+        step = partial(self._run_in_slot, task)
         if task.lane is _Lane.ONCE:
             step()
         else:
-            worker.work_until_idle(step, fleet.stop, fleet.precedence, is_awaited=task.lane is _Lane.AWAITED)
+            worker.work_until_idle(step, self._fleet.stop, precedence, is_awaited=task.lane is _Lane.AWAITED)
 
     def _run_in_slot(self, task: _Task) -> bool:
         with self._fleet.get_slots(task.kind).take():
