@@ -40,6 +40,7 @@ _PERIODIC_PAUSES = 6  # pauses between two rounds of the periodic tasks, however
 _SLOTS = 2
 # Tasks run one after another, on one connection, unless one takes longer than this.
 _HAND_OVER_SECONDS = 1.0
+_LONGEST_HOLD = 5.0  # seconds that a backlog gives way; short, since the awaited job may be another's
 _LISTEN_INTERVAL = 0.25  # seconds
 
 
@@ -211,7 +212,7 @@ def _run_periodic_tasks() -> None:
 class FleetWorker:
     def __init__(self, tenants: Sequence[Tenant], stop: threading.Event, pause: float) -> None:
         self.stop, self.pause = stop, pause
-        self.precedence = worker.Precedence()
+        self.precedence = worker.Precedence(_LONGEST_HOLD)
         self._slots: dict[object, _Slots] = {}
         with warm_up.freeze_loaded_objects():
             self.apps = loading.load_apps(tenants, pool_size=1, serving=False)

@@ -29,7 +29,7 @@ log = logging.getLogger(__name__)
 
 OUTAGE_LOG_INTERVAL = 600.0  # seconds between log lines about the same outage
 SHUTDOWN_GRACE = 5.0  # seconds that running work gets to finish when the worker stops
-LONGEST_HOLD = 5.0  # seconds that a job of the backlog gives way: enough for a PDF, and it never starves
+_LONGEST_HOLD = 30.0  # seconds that a job of the backlog gives way, so that it never starves
 _LISTEN_INTERVAL = 0.05  # seconds
 
 Job = Callable[[], bool | None]
@@ -58,7 +58,8 @@ While one of these runs, the jobs of ``long_jobs`` give way.
 class Precedence:
     """Keeps the backlog off the cores while an awaited job runs. A process has one."""
 
-    def __init__(self) -> None:
+    def __init__(self, longest_hold: float = _LONGEST_HOLD) -> None:
+        self._longest_hold = longest_hold
         self._changed = threading.Condition()
         self._awaited_count = 0
 
@@ -74,10 +75,10 @@ class Precedence:
                 self._changed.notify_all()
 
     def give_way(self, *, waited: float = 0.0) -> float:
-        """Wait until no awaited job runs, but at most :data:`LONGEST_HOLD` seconds in all; return that sum."""
+        """Wait until no awaited job runs, but at most ``longest_hold`` seconds in all; return that sum."""
         start = time.monotonic()
         with self._changed:
-            self._changed.wait_for(lambda: not self._awaited_count, LONGEST_HOLD - waited)
+            self._changed.wait_for(lambda: not self._awaited_count, self._longest_hold - waited)
         return waited + time.monotonic() - start
 
 
@@ -202,9 +203,9 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
             time_limits.use(time_limits.WORKER)
             return run_job(job)
 
-    def start_job(job: Job, *, is_awaited: bool) -> _Loop:
+    def start_job(job: Job, *, is_awaited: bool, delay: float = 0) -> _Loop:
         work = partial(work_until_idle, partial(call, job), stop, precedence, is_awaited=is_awaited)
-        return _Loop(work, stop, pause)
+        return _Loop(work, stop, pause, delay)
 
     call(partial(run_in_transaction, outbox.resume_postponed))
     mail = _Loop(partial(call, partial(deliver_due_mail, settings, mailer, stop)), stop, pause)
@@ -212,7 +213,8 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
     loops = [
         *awaited,
         _Loop(partial(call, partial(_run_periodic_tasks, precedence)), stop, pause),
-        *(start_job(job, is_awaited=False) for job in long_jobs),
+        # One by one: first runs are heavy, and together they would slow down the first requests.
+        *(start_job(job, is_awaited=False, delay=index * pause / 5) for index, job in enumerate(long_jobs)),
     ]
     threading.Thread(target=_wake_at_bell, args=(listener, awaited, stop), daemon=True).start()
     stop.wait()
@@ -226,15 +228,16 @@ def run_until(stop: threading.Event, app: Flask, settings: Settings, *, pause: f
 class _Loop:
     """A running thread that works, and then rests for ``pause`` seconds or until it is woken."""
 
-    def __init__(self, work: Callable[[], object], stop: threading.Event, pause: float) -> None:
+    def __init__(self, work: Callable[[], object], stop: threading.Event, pause: float, delay: float = 0) -> None:
         self._woken = threading.Event()
-        self.thread = threading.Thread(target=self._run, args=(work, stop, pause), daemon=True)
+        self.thread = threading.Thread(target=self._run, args=(work, stop, pause, delay), daemon=True)
         self.thread.start()
 
     def wake(self) -> None:
         self._woken.set()
 
-    def _run(self, work: Callable[[], object], stop: threading.Event, pause: float) -> None:
+    def _run(self, work: Callable[[], object], stop: threading.Event, pause: float, delay: float) -> None:
+        stop.wait(delay)
         while not stop.is_set():
             work()
             self._woken.wait(pause)

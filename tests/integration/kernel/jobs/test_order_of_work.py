@@ -100,9 +100,8 @@ def test_an_email_rings_the_bell_once_it_is_committed(app, db_session):
 
 
 @pytest.mark.parametrize(("longest_hold", "expected"), [(TIMEOUT, ["awaited", "backlog"]), (0, ["backlog", "awaited"])])
-def test_the_backlog_gives_way_to_an_awaited_job_but_not_for_ever(monkeypatch, longest_hold, expected):
-    monkeypatch.setattr(worker, "LONGEST_HOLD", longest_hold)
-    done, stop, precedence = [], threading.Event(), worker.Precedence()
+def test_the_backlog_gives_way_to_an_awaited_job_but_not_for_ever(longest_hold, expected):
+    done, stop, precedence = [], threading.Event(), worker.Precedence(longest_hold)
     arguments = lambda: done.append("backlog"), stop, precedence
     backlog = threading.Thread(target=worker.work_until_idle, args=arguments, kwargs={"is_awaited": False})
 
