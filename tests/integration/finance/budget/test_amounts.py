@@ -215,7 +215,39 @@ def test_only_a_draft_is_changed_or_discarded_and_the_next_starts_from_the_adopt
 
     assert list(queries.list_versions(db_session, 2018)) == [first]
     assert effects.audit == [("budget.discarded", "tog bort utkastet till version 2")]
-    assert treasurer.read(treasurer.draft(year=2019))[FRAME][:2] == (6, 7)
+
+
+def test_next_years_draft_starts_from_the_plan_and_keeps_what_is_reserved(treasurer):
+    first = treasurer.draft()
+    amounts = {RENT: (1, 2, 3), BudgetItem("individual", "Steget"): (5, 5, 5)}
+    treasurer.save(first, amounts, reserved=["Steget"])
+    treasurer.adopt(first)
+
+    following = treasurer.draft(year=2019)
+
+    assert (treasurer.read(following)[RENT][:2], following.reserved) == ((2, 3), ["Steget"])
+
+
+def test_rule_frame_a_plan_year_without_initiatives_sets_no_frame(treasurer):
+    treasurer.adopt(treasurer.draft({FRAME: (5, 0, 0), RENT: (1, 1, 1)}))
+
+    assert treasurer.frames == {2018: 5}
+
+
+def test_a_new_split_keeps_the_years_account_and_case_and_reaches_the_draft(db_session, treasurer):
+    treasurer.split()
+    treasurer.request(1_000)
+    contribution_year, draft = queries.find_contribution_year(db_session, 2018), treasurer.draft()
+    case_id = contribution_year.case_id
+
+    treasurer.split(4_000_000)
+    assert contribution_year.giro == "Bankgiro 670-6600"
+    treasurer.request(1_000)
+
+    assert (contribution_year.case_id, queries.load_plan(db_session, draft).contributions()) == (
+        case_id,
+        4_000_000 * KR,
+    )
 
 
 def test_rule_frame_adoption_sets_the_frames_and_undoing_it_removes_them(db_session, treasurer):
