@@ -16,12 +16,14 @@ from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_person_seats
 from app.funding.approvers import queries, services
 from app.funding.payments.domain import RequestContent, RequestState
-from app.funding.payments.services import requesting
+from app.funding.payments.queries import get_account_version
+from app.funding.payments.services import adjusting, requesting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from tests.factories.economy import KR, STAFF
 from tests.factories.people import PASSWORD, create_person
+from tests.support.effects import refused
 from tests.support.oidc_provider import bind, press_eid
 from tests.support.second_factor import build_signing_credentials, enrol
 
@@ -237,3 +239,20 @@ def test_an_approver_is_confirmed_and_approves_with_eid(desk, give_login, provid
     provider.visit(colleague, desk.row.place, colleague.get(desk.row.place).form(), sub="colleague")
 
     assert desk.row.approved_by_id == user.person_id
+
+
+def test_a_new_login_and_its_giver_cannot_void_a_payment_together(desk, give_login):
+    double = give_login(desk.clerk)
+
+    def adjust(service, browser, **values):
+        version = get_account_version(desk.session, desk.found)
+        return service(desk.session, adjusting.Adjustment(desk.actors[browser], desk.found, version, "Fel"), **values)
+
+    payment = adjust(adjusting.record_earlier_payment, desk.clerk, amounts={STAFF: KR}, day=date(2017, 4, 3))
+    for asker, voider, code in (
+        (desk.clerk, double, "approvers.unconfirmed"),
+        (double, desk.clerk, "payment.same_striker"),
+    ):
+        adjust(adjusting.request_voiding, asker, row=payment)
+        with refused(desk.session, code):
+            adjust(adjusting.void_entry, voider, row=payment)
