@@ -62,7 +62,12 @@ BAD_PAGES = {
     "described": (GOOD.format('<p aria-describedby="b">x</p>'), "points at 'b'"),
     "anchor": (GOOD.format('<a href="#b">x</a>'), "points at '#b'"),
     "label target": (GOOD.format('<label for="b">x</label>'), "points at 'b'"),
-    "nesting": (GOOD.format("<p><div></p>"), "html5lib"),
+    "nesting": (GOOD.format("<p><div></p>"), "invalid HTML"),
+    "unclosed": (GOOD.format("<div><span>x</div>"), "invalid HTML"),
+    "attribute twice": (GOOD.format('<p class="a" class="b">x</p>'), "invalid HTML"),
+    "form in a form": (GOOD.format('<form method="get"><form method="get"></form></form>'), "invalid HTML"),
+    "text in a table": (GOOD.format("<table><caption>x</caption>y</table>"), "invalid HTML"),
+    "no doctype": (GOOD.format("").removeprefix("<!DOCTYPE html>"), "invalid HTML"),
     "retired button": (GOOD.format("<button>Ta tillbaka</button>"), "'Ta tillbaka' is retired"),
     "retired heading": (GOOD.format("<h2>Pengar</h2>"), "'Pengar' is retired"),
     "retired column": (

@@ -34,7 +34,7 @@ class Page(TestResponse):
     @cached_property
     def tree(self) -> Element:
         """Return the parsed page; a strict parser has looked at it when it was new."""
-        return page_lint.parse_lenient(_WHOLE_DATE.sub(r"\1", self.text))
+        return page_lint.parse(_WHOLE_DATE.sub(r"\1", self.text))
 
     @property
     def heading(self) -> str:

@@ -8,9 +8,9 @@ from collections.abc import Callable, Iterator
 from typing import cast
 from xml.etree.ElementTree import Element
 
-import html5lib
 import lxml.html
-from html5lib.constants import E
+import markupever
+from lxml import etree
 
 _UNLABELLED = {"hidden", "submit", "button", "reset", "image"}
 _REFERENCES = ("aria-describedby", "aria-labelledby", "aria-controls", "aria-owns")
@@ -43,24 +43,15 @@ _USERS_TEXT_CLASSES = {"document", "mapping", "prose"}
 Resolves = Callable[[str, str], bool]
 
 
-def parse(html: str) -> tuple[Element, list[str]]:
-    """Return the page as a tree, and what a strict parser has against it."""
-    parser = html5lib.HTMLParser(namespaceHTMLElements=False)
-    root = parser.parse(html)
-    return root, [
-        f"html5lib, line {line}: {E.get(code, code) % data if data else E.get(code, code)}"
-        for (line, _column), code, data in parser.errors
-    ]
-
-
-def parse_lenient(html: str) -> Element:
-    """Parse an already linted page with the faster lxml parser."""
+def parse(html: str) -> Element:
+    """Return the page as a tree. The parser forgives the faults that ``list_problems`` finds."""
     return cast("Element", lxml.html.document_fromstring(html))
 
 
 def list_problems(html: str, *, resolves: Resolves, foreign_words: bool = False) -> list[str]:
     """List every fault of a page; ``resolves(path, method)`` says whether a route answers."""
-    root, faults = parse(html)
+    faults = _check_syntax(html)
+    root = cast("Element", etree.HTML(html))  # plain elements are quicker to walk than lxml.html's
     translated = any(link.get("hreflang") == "sv" for link in root.iter("a"))
     if root.get("lang") != "sv" and not (translated and root.get("lang")):
         faults.append("the page does not say lang=sv")
@@ -78,6 +69,12 @@ def list_problems(html: str, *, resolves: Resolves, foreign_words: bool = False)
 def text_of(element: Element) -> str:
     """Return the visible text with single spaces."""
     return " ".join(" ".join(element.itertext()).split())
+
+
+def _check_syntax(html: str) -> list[str]:
+    """List the parse errors of the HTML standard, as Servo's parser reports them."""
+    parser = markupever.Parser(markupever.HtmlOptions(exact_errors=True))
+    return [f"invalid HTML: {error}" for error in parser.process(html).finish().errors()]
 
 
 def _check_headings(root: Element) -> Iterator[str]:
