@@ -20,7 +20,6 @@ from argon2 import PasswordHasher
 from flask import Flask
 from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
-from jinja2 import FileSystemBytecodeCache
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
@@ -33,7 +32,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from tests.support import database, kept, oidc_provider, people, postgres, s3, statements, tiers
+from tests.support import compiled, costs, database, oidc_provider, people, postgres, s3, snapshots, statements, tiers
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -53,6 +52,7 @@ def pytest_configure(config: pytest.Config) -> None:
     db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
     db.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
     strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
+    compiled.share()
     ui.full_date(NOON)
     days.is_day_off(NOON.date())
 
@@ -65,7 +65,7 @@ def pytest_collection() -> None:
 def pytest_collection_finish() -> None:
     """Freeze the collected objects and turn garbage collection back on."""
     gc.freeze()
-    gc.set_threshold(20_000)
+    gc.set_threshold(100_000, 20, 100)
     gc.enable()
 
 
@@ -95,11 +95,19 @@ def _get_skip_reason(report: Any) -> str:
 def pytest_addoption(parser: pytest.Parser, pluginmanager: pytest.PytestPluginManager) -> None:
     """Let a run choose its tier and its databases."""
     pluginmanager.register(tiers)
+    pluginmanager.register(costs)
     parser.addoption(
         "--databases",
         choices=("shared", "both", "sqlite", "postgresql"),
         default="shared",
         help="where tests/integration runs; shared: all on SQLite, a quarter also on PostgreSQL",
+    )
+    parser.addoption(
+        "--rights-of",
+        action="append",
+        default=[],
+        metavar="AREA/PACKAGE",
+        help="try only this package's part of the rights table, on the demonstration of an earlier run",
     )
 
 
@@ -167,8 +175,9 @@ def build_settings(url: str, folder: Path, **overrides: Any) -> Settings:
 
 @pytest.fixture
 def monkeypatch() -> Iterator[pytest.MonkeyPatch]:
-    """Pytest's monkeypatch, wrapped so that cached factories know when it is in use."""
-    with kept.patching() as patch:
+    """Pytest's monkeypatch, which the snapshots are told of."""
+    with pytest.MonkeyPatch.context() as patch:
+        snapshots.watch(patch)
         yield patch
 
 
@@ -177,8 +186,8 @@ def public_address(app: Flask, monkeypatch: pytest.MonkeyPatch) -> str:
     """Give the application an address that the public could reach; nothing is asked at it."""
     address = "https://klubba.alvbygden.example"
     public = replace(app.extensions["settings"], base_url=address)
-    # Unnoticed, since kept factories tell addresses apart themselves.
-    pytest.MonkeyPatch.setitem(monkeypatch, app.extensions, "settings", public)
+    monkeypatch.setitem(app.extensions, "settings", public)
+    snapshots.allow_patched_address()
     return address
 
 
@@ -195,7 +204,6 @@ def shared_app(shared_database: TestDatabase, tmp_path_factory: pytest.TempPathF
 def prepare_app(app: Flask) -> None:
     """Make an application ready for HtmlClient and ``sign_in``."""
     app.testing = True
-    app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
     app.config["PROPAGATE_EXCEPTIONS"] = False
     app.test_client_class = HtmlClient
     watch_for_uncommitted(app)
@@ -205,11 +213,12 @@ def prepare_app(app: Flask) -> None:
 def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     """The application with a clean database and an empty storage."""
     shared_database.clean_for(shared_app.extensions["engine"])
-    kept.start_history(shared_app)
     settings: Settings = shared_app.extensions["settings"]
     shutil.rmtree(settings.storage_dir.parent, ignore_errors=True)
     settings.storage_dir.mkdir(parents=True)
+    snapshots.begin(shared_app, shared_database.empty)
     yield shared_app
+    snapshots.forget()
     shared_app.extensions.pop("left_uncommitted", None)
     shared_app.extensions.pop("recent_uses", None)
 

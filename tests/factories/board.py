@@ -25,12 +25,12 @@ from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import World
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 HALF = {(year, 0): 7_500_000 for year in (2017, 2018, 2019, 2020)}
 
 
-@cached_factory
+@snapshot
 def create_ready_application(session: Session, world: World, **values: Any) -> Application:
     """Make an application that is ready for the board, 600 000 kr for 2017–2020."""
     values.setdefault("state", ApplicationState.READY_FOR_BOARD)
@@ -51,6 +51,7 @@ def propose(
     )
 
 
+@snapshot
 def place_on_agenda(
     session: Session, world: World, application: Application, meeting: Meeting | None = None
 ) -> Meeting:
@@ -68,7 +69,7 @@ def place_on_agenda(
     return target_meeting
 
 
-@cached_factory
+@snapshot
 def summon_and_open(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Send the summons and open the meeting with chair, secretary and an attester."""
     actor = cycle.office(world)
@@ -123,7 +124,7 @@ def close_and_attest(session: Session, world: World, meeting: Meeting) -> None:
     cycle.freeze_and_sign(session, world, meeting)
 
 
-@cached_factory
+@snapshot
 def create_decided_application(
     session: Session,
     world: World,

@@ -26,7 +26,7 @@ from app.kernel.core.actor import Role
 from tests.factories import board, cycle
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 KR = 100
 
@@ -35,7 +35,7 @@ def collapse_whitespace(words: str) -> str:
     return " ".join(words.split())
 
 
-@cached_factory
+@snapshot
 def create_pending_application(session):
     """Return the association, the owner, and her application as it is ready for the board."""
     world = create_world(session)
@@ -46,6 +46,7 @@ def create_pending_application(session):
     return world, user, board.create_ready_application(session, world, applicant=person)
 
 
+@snapshot
 def decide_at_meeting(session, world, application, kind=DecisionKind.GRANT, **values):
     """Take an application through a meeting in nine days, and return the meeting."""
     meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
@@ -57,7 +58,7 @@ def decide_at_meeting(session, world, application, kind=DecisionKind.GRANT, **va
     return meeting
 
 
-@cached_factory
+@snapshot
 def create_agreed_application(session):
     """Return the world, the owner and her granted application, agreed on 24 February."""
     world, user, first = create_pending_application(session)

@@ -24,8 +24,8 @@ from app.meetings.minutes.services import confirm_text, freezing, writing
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World, create_member_boards
-from tests.support.kept import cached_factory
 from tests.support.second_factor import build_signing_credentials
+from tests.support.snapshots import snapshot
 
 HELD = date(2016, 11, 18)
 AFTERNOON = datetime(2016, 11, 21, 13, 0, tzinfo=UTC)  # the Monday after, in Swedish time 14.00
@@ -36,7 +36,7 @@ def office(world: World) -> Actor:
     return world.actor(world.director, Role.DIRECTOR)
 
 
-@cached_factory
+@snapshot
 def create_summoned_meeting(session: Session, world: World, held_on: date = HELD) -> Meeting:
     """Make a meeting with two items besides the standing ones and send its summons."""
     actor = office(world)
@@ -66,7 +66,7 @@ def create_summoned_meeting(session: Session, world: World, held_on: date = HELD
     return meeting
 
 
-@cached_factory
+@snapshot
 def create_closed_meeting(session: Session, world: World, held_on: date = HELD) -> Meeting:
     """Hold the meeting: chair, secretary, an attester, every decision read, closed at 14.00."""
     return hold(session, world, create_summoned_meeting(session, world, held_on))
@@ -129,7 +129,7 @@ def load_minutes_facts(session: Session, meeting: Meeting) -> MinutesFacts:
     return queries.load_minutes(session, meeting.id)
 
 
-@cached_factory
+@snapshot
 def create_frozen_minutes(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and freeze its minutes; return the meeting and the version."""
     meeting = create_closed_meeting(session, world, held_on)
@@ -152,7 +152,7 @@ def sign(session: Session, _meeting: Meeting, version: MinutesVersion, user: Use
     )
 
 
-@cached_factory
+@snapshot
 def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesVersion) -> None:
     """Let chair, secretary and attester sign."""
     for user in signers(world):
@@ -160,7 +160,7 @@ def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesV
     session.flush()
 
 
-@cached_factory
+@snapshot
 def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
     """Take the minutes of a closed meeting to their attestation."""
     version = freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
@@ -170,7 +170,7 @@ def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> Minutes
     return version
 
 
-@cached_factory
+@snapshot
 def create_attested_minutes(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and have its minutes signed; return the meeting and the version."""
     meeting, version = create_frozen_minutes(session, world, held_on)

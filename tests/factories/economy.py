@@ -20,13 +20,13 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF
 from tests.factories.people import World, create_login, create_person, create_seat
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 KR = 100
 STAFF, RENT = Key("Personal", 2017), Key("Lokal", 2017)
 
 
-@cached_factory
+@snapshot
 def create_financed_initiative(session: Session, world: World) -> tuple[Initiative, User]:
     """Return Vägen vidare and its owner: 80 000 kr for staff and 20 000 kr for rent in 2017.
 

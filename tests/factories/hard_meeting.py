@@ -52,7 +52,7 @@ from app.meetings.minutes.services.attendance import ModeMark, RosterMark
 from app.meetings.minutes.services.session import adjourn, close_meeting, open_meeting, set_duties
 from tests.factories.cycle import office
 from tests.factories.people import World
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 HELD = date(2017, 2, 24)
 SEATS = 6
@@ -102,7 +102,7 @@ class MeetingScript:
         return service(self.session, actor=self.actor, meeting=self.meeting, **values)
 
 
-@cached_factory
+@snapshot
 def play_meeting(session: Session, world: World) -> MeetingScript:
     """Plan, summon, hold and close the meeting."""
     play = plan_meeting(session, world)
@@ -129,7 +129,7 @@ def set_board_seats(session: Session) -> None:
     session.add(Setting(name="board_seats", value=SEATS, changed_at=clock.now()))
 
 
-@cached_factory
+@snapshot
 def plan_meeting(session: Session, world: World) -> MeetingScript:
     """Plan the meeting with its own items, in a board of six seats."""
     set_board_seats(session)

@@ -15,7 +15,7 @@ from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 from tests.factories.people import World
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 HEADING = "Förlängning av tre insatser"
 
@@ -26,7 +26,7 @@ def get_case_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
     return next(paragraph for paragraph in paragraphs if paragraph.heading == HEADING)
 
 
-@cached_factory
+@snapshot
 def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
     """Hold the meeting and declare its § attested at once."""
     meeting = cycle.create_closed_meeting(session, world)
@@ -36,7 +36,7 @@ def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting,
     return meeting, get_case_paragraph(session, meeting)
 
 
-@cached_factory
+@snapshot
 def create_frozen_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and freeze its immediately attested § separately."""
     meeting, paragraph = create_immediate_paragraph(session, world)
@@ -56,7 +56,7 @@ def sign(session: Session, version: MinutesVersion, user: User) -> None:
     )
 
 
-@cached_factory
+@snapshot
 def create_attested_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and have everybody sign its immediately attested §."""
     meeting, version = create_frozen_paragraph(session, world)

@@ -16,7 +16,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.services import summoning
 from tests.factories.people import World, create_person
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 OTHER = InviteePart.OTHER
 PDF = b"%PDF-1.4\n% en liten bilaga\n%%EOF\n"
@@ -32,7 +32,7 @@ def create_guest(session: Session) -> Person:
     return create_person(session, "Gun Gäst")
 
 
-@cached_factory
+@snapshot
 def create_meeting(session: Session, world: World, **values: Any) -> Meeting:
     """Plan a meeting of the board on 2017-02-24 with the fixed items."""
     defaults: dict[str, Any] = {
@@ -46,7 +46,7 @@ def create_meeting(session: Session, world: World, **values: Any) -> Meeting:
     return services.create_meeting(session, **{**defaults, **values})
 
 
-@cached_factory
+@snapshot
 def create_seed_meeting(session: Session, world: World) -> Meeting:
     """Plan the meeting of 2017-02-24: thirteen items, eight annexes, 600 000 kr in item 6."""
     return seed_summons.plan_meeting(
@@ -54,7 +54,7 @@ def create_seed_meeting(session: Session, world: World) -> Meeting:
     )
 
 
-@cached_factory
+@snapshot
 def send_summons(session: Session, world: World, meeting: Meeting, **values: Any) -> Summons:
     """Send the summons, also when it is late."""
     newest = sending.find_last_summons(session, meeting.id)

@@ -19,7 +19,7 @@ from app.meetings.minutes.queries import writing
 from app.meetings.minutes.services import attendance, changes
 from app.meetings.minutes.services.attendance import RosterMark
 from app.meetings.minutes.services.session import open_meeting
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 
 @dataclass
@@ -57,7 +57,7 @@ class SeedMeeting:
         return rows[number - seed_minutes.CONTINUE_FROM - 1].id
 
 
-@cached_factory
+@snapshot
 def seed_minutes_opened(session: Session) -> SeedMeeting:
     """Play the meeting up to its opening: roster and §§ as they come from seats and agenda."""
     seed = seed_minutes_summoned(session)
@@ -66,7 +66,7 @@ def seed_minutes_opened(session: Session) -> SeedMeeting:
     return seed
 
 
-@cached_factory
+@snapshot
 def seed_minutes_summoned(session: Session) -> SeedMeeting:
     """Play the meeting up to the sent summons."""
     cast = load_association(session)
@@ -77,7 +77,7 @@ def seed_minutes_summoned(session: Session) -> SeedMeeting:
     return SeedMeeting(session, meeting, cast)
 
 
-@cached_factory
+@snapshot
 def seed_minutes_closed(session: Session) -> SeedMeeting:
     """Play the whole meeting, written and closed."""
     seed = seed_minutes_summoned(session)

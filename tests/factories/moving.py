@@ -16,7 +16,7 @@ from app.imports.existing_data.domain.source import Source
 from app.kernel.core.actor import Role
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 DATA = Path(__file__).parents[1] / "data" / "moving_in"
 START = "/forbundet/flytta-in"
@@ -31,7 +31,7 @@ MEMBERS = {
 }
 
 
-@cached_factory
+@snapshot
 def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
     people.create_association(session, name="Samordningsförbundet Björkådalen", town="Björkå", shows_first_steps=True)

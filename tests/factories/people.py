@@ -14,8 +14,8 @@ from app.association.organisation.domain import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from tests.support.kept import cached_factory
 from tests.support.people import next_position
+from tests.support.snapshots import snapshot
 
 PASSWORD = "tre gröna tunnor ljung"
 TERM = date(2015, 4, 1)
@@ -167,7 +167,7 @@ REGULARS = ("Bo Almqvist", "Ann Edvall", "Kent Arvidsson", "Mia Brolin", "Mats L
 SUBSTITUTES = ("Britt Westin", "Asta Viklander", "Hans Jonsered", "Jon Söderlind", "Rut Boman")
 
 
-@cached_factory
+@snapshot
 def create_world(session: Session, *, logins: bool = True) -> World:
     """Make an association that lacks nothing: five members, ten seats, office, group, auditor.
 
@@ -230,6 +230,7 @@ def create_member_boards(session: Session, world: World) -> list[NoticeBoard]:
     return boards
 
 
+@snapshot
 def postpone_local_members(session: Session, world: World) -> None:
     """Let the kommuner and the region join later, so that only the association's boards count.
 

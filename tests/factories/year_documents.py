@@ -20,7 +20,7 @@ from app.reporting.annual_report.services import adopting, signing, writing
 from tests.factories import decisions, meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 SCAN = services.Upload("Underskrifter.pdf", one_page_pdf("Underskrifter"))
 AUDIT = services.Upload("Revisionsberättelse.pdf", one_page_pdf("Revisionsberättelse"))
@@ -71,7 +71,7 @@ def create_written_document(
     return document
 
 
-@cached_factory
+@snapshot
 def create_frozen_report(session: Session, world: World) -> YearDocument:
     """Freeze the årsredovisning, whose result is 100 000 kr."""
     import_books(session, world)
@@ -93,7 +93,7 @@ def decide(session: Session, document: YearDocument, verdict: Verdict = Verdict.
     decisions.record_paragraph(session, document.case_id, ruling=ruling, **paragraph)
 
 
-@cached_factory
+@snapshot
 def create_adopted_report(session: Session, world: World) -> YearDocument:
     """Let the board adopt the årsredovisning today."""
     document = create_frozen_report(session, world)
@@ -109,7 +109,7 @@ def sign_on_paper(session: Session, world: World, document: YearDocument, part: 
     signing.sign_on_paper(session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN)
 
 
-@cached_factory
+@snapshot
 def create_signed_report(session: Session, world: World) -> YearDocument:
     """Let every regular sign."""
     document = create_adopted_report(session, world)

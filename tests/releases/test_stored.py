@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import json
-import os
 import re
 import sqlite3
 from collections.abc import Iterator
@@ -17,7 +16,6 @@ import pytest
 from docx import Document
 from flask import Flask
 from flask.testing import FlaskClient
-from jinja2 import FileSystemBytecodeCache
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.test import TestResponse
@@ -36,7 +34,7 @@ from app.kernel.database import db
 from app.kernel.ops import backup, backup_database, schema
 from app.meetings.minutes import exchange as of_minutes
 from tests.browser import samples
-from tests.support import people, postgres, releases
+from tests.support import people, releases
 from tests.support.installations import empty_app, run
 
 pytestmark = pytest.mark.slow
@@ -61,7 +59,6 @@ def restored(request: pytest.FixtureRequest, unpacked: Path, tmp_path: Path) -> 
     copy = unpacked / f"backup-{taken_on}"
     with empty_app(kind, tmp_path) as app:
         app.testing = True  # or the notice board is asked for at its public address
-        app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
         cli_result = run(app, "restore", copy, "--verify")
         # A release's SECRET_KEY is not kept, so its authenticator apps are the one thing lost.
         marked = re.findall(r"^(STOPP|VARNING|FEL) +(\w+)", cli_result.output, re.MULTILINE)

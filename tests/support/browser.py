@@ -20,7 +20,7 @@ from werkzeug.serving import WSGIRequestHandler, make_server
 
 from app.config import Settings
 from app.kernel.database import db
-from tests.support.kept import invalidate_history
+from tests.support import snapshots
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIApplication, WSGIEnvironment
@@ -103,7 +103,7 @@ def serving(app: Flask | WSGIApplication) -> Iterator[str]:
 
 def load(app: Flask, loader: Loader, cache_dir: Path) -> None:
     """Run the loader into the app's SQLite database and storage, or restore its cached copy."""
-    invalidate_history()  # the file is replaced behind the factories' back
+    snapshots.forget()  # a step that is copied commits
     settings: Settings = app.extensions["settings"]
     file = Path(str(make_url(settings.database_url).database))
     if cache_dir.exists():

@@ -16,8 +16,7 @@ from sqlalchemy.engine import make_url
 from app import PACKAGES
 from app.kernel.database.db import make_engine
 from app.kernel.ops import schema
-from tests.support import kept, postgres
-from tests.support.sqlite_copies import Snapshot, is_held_by_this_process
+from tests.support import postgres, table_copies
 
 # Triggers and foreign keys are off while the tables are emptied, and every series starts anew.
 _EMPTY = """
@@ -51,17 +50,15 @@ class TestDatabase:
     __test__ = False
     kind: str
     url: str
+    empty: table_copies.Tables
     cleaner: Engine | None = None
-    empty: Snapshot | None = None
     _reusable: set[Engine] = field(default_factory=set)  # connected to nothing but the present file
 
     def clean_for(self, engine: Engine) -> None:
         """Clean it, and let the engine keep its connections unless a test has spoilt them."""
         if self.kind != "sqlite":
             self.clean()
-        elif self._restore_in_place(engine):
-            kept.invalidate_history()
-        else:
+        elif not self._restore_in_place(engine):
             engine.dispose()  # its file is replaced
             self.clean()
             self._reusable.add(engine)
@@ -71,10 +68,13 @@ class TestDatabase:
         assert isinstance(pool, QueuePool)
         if engine not in self._reusable or pool.checkedout() or not pool.checkedin():
             return False
-        if not (self.empty and is_held_by_this_process(file) and self.empty.restore(file)):
+        if not table_copies.is_held_by_this_process(file):
             return False
-        with closing(engine.raw_connection()) as connection:  # no rows of earlier tests in the log
-            busy, *_ = connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
+        writer = table_copies.get_sqlite_writer(engine)
+        if table_copies.read_schema_version(writer) != self.empty[table_copies.SCHEMA_VERSION]:
+            return False
+        table_copies.write_sqlite(engine, table_copies.read_sqlite(writer), self.empty)
+        busy, *_ = writer.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()  # no rows of earlier tests in the log
         return not busy
 
     def clean(self) -> None:
@@ -93,7 +93,6 @@ class TestDatabase:
                 if next(_cleanings) % _VACUUM_EVERY == 0:
                     for table in connection.scalars(_SWOLLEN).all():
                         connection.execute(text(f"VACUUM (SKIP_LOCKED) {table}"))
-        kept.invalidate_history()
 
 
 def prepare_sqlite(folder: Path) -> TestDatabase:
@@ -106,8 +105,8 @@ def prepare_sqlite(folder: Path) -> TestDatabase:
         connection.exec_driver_sql("PRAGMA wal_checkpoint(TRUNCATE)")
     engine.dispose()
     with closing(sqlite3.connect(empty)) as connection:
-        snapshot = Snapshot.take(connection)
-    return TestDatabase("sqlite", f"sqlite:///{empty.with_suffix('.sqlite3')}", empty=snapshot)
+        tables = table_copies.read_sqlite(connection)
+    return TestDatabase("sqlite", f"sqlite:///{empty.with_suffix('.sqlite3')}", tables)
 
 
 def prepare_postgresql() -> TestDatabase:
@@ -120,7 +119,7 @@ def prepare_postgresql() -> TestDatabase:
         connection.execute(text(_EMPTY))
     engine.dispose()
     cleaner = create_engine(url, pool_size=1, isolation_level="AUTOCOMMIT")
-    return TestDatabase("postgresql", url, cleaner)
+    return TestDatabase("postgresql", url, {}, cleaner)
 
 
 def create_postgresql(name: str, options: str = "") -> str:

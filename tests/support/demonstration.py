@@ -8,36 +8,50 @@ import shutil
 import sqlite3
 from contextlib import closing
 from datetime import datetime
+from hashlib import sha256
 from pathlib import Path
 
 from flask import Flask
 
+from app.config import ROOT
 from app.devtools.demo import loading
 from app.kernel.core import clock
 from app.kernel.database import db
 from tests.support import database, postgres
-from tests.support.kept import invalidate_history
 
 TODAY = datetime(2018, 10, 17, 9, 30, tzinfo=clock.STOCKHOLM)
 
 
-def install_demo(app: Flask, file: Path, files: Path) -> None:
-    """Fill an application's SQLite file and storage with the demonstration of TODAY."""
-    invalidate_history()
-    cache_dir = Path(os.environ[postgres.RUN_DIRECTORY]) / "demonstration"
-    with (cache_dir.parent / "demonstration.lock").open("w") as lock:
+def install_demo(app: Flask, file: Path, files: Path, today: datetime = TODAY, *, may_be_old: bool = False) -> None:
+    """Fill an application's SQLite file and storage with the demonstration of a day.
+
+    With ``may_be_old``, that of an earlier run will do if the schema and the demonstration's script are the same.
+    """
+    folder = ROOT / ".cache" / "demonstration" if may_be_old else Path(os.environ[postgres.RUN_DIRECTORY])
+    folder.mkdir(parents=True, exist_ok=True)
+    copy = folder / f"{today:%F}-{_hash_schema_and_script(file) if may_be_old else ''}"
+    with (folder / f"{today:%F}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not cache_dir.exists():
-            _load(app, file)
-            shutil.copytree(files, cache_dir / "files")
-            shutil.copyfile(file, cache_dir / "database")
+        if not (copy / "database").exists():
+            for outdated in folder.glob(f"{today:%F}-*"):
+                shutil.rmtree(outdated)
+            _load(app, file, today)
+            shutil.copytree(files, copy / "files")
+            shutil.copyfile(file, copy / "unfinished").rename(copy / "database")
             return
-    shutil.copyfile(cache_dir / "database", file)
-    shutil.copytree(cache_dir / "files", files, dirs_exist_ok=True)
+    shutil.copyfile(copy / "database", file)
+    shutil.copytree(copy / "files", files, dirs_exist_ok=True)
 
 
-def _load(app: Flask, file: Path) -> None:
-    with clock.frozen_at(TODAY), app.app_context(), db.new_session() as session, db.committing(session):
+def _hash_schema_and_script(file: Path) -> str:
+    with closing(sqlite3.connect(file)) as connection:
+        schema = connection.execute("SELECT sql FROM sqlite_master ORDER BY name").fetchall()
+    sources = sorted([*(ROOT / "app/devtools").rglob("*.py"), *(ROOT / "demonstration").rglob("*.*")])
+    return sha256(repr(schema).encode() + b"".join(path.read_bytes() for path in sources)).hexdigest()
+
+
+def _load(app: Flask, file: Path, today: datetime) -> None:
+    with clock.frozen_at(today), app.app_context(), db.new_session() as session, db.committing(session):
         loading.load(session)
     app.extensions["engine"].dispose()
     with closing(sqlite3.connect(file)) as connection:

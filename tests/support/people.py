@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from datetime import date
 
 from flask.testing import FlaskClient
@@ -14,7 +15,6 @@ from app.association.organisation.domain import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, Seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from tests.support import kept
 
 IN_BODY = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER}
 
@@ -105,7 +105,7 @@ def sign_in(session: Session, client: FlaskClient, role_or_user: Role | User | A
         user = session.get_one(User, role_or_user.user_id)
     else:
         user = role_or_user
-    token, now = kept.token(session), clock.now()
+    token, now = secrets.token_urlsafe(32), clock.now()
     login_session = LoginSession(
         user=user, token_hash=hash_token(token), created_at=now, last_seen_at=now, user_agent="Prov"
     )

@@ -59,6 +59,12 @@ def _hide_programs(folder: Path) -> None:
     os.environ[postgres.PATH_ONLY] = "1"
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """All of tests/browser is in the second tier, so the first need not import it."""
+    is_browser = collection_path == config.rootpath / "tests" / "browser"
+    return True if is_browser and config.getoption("--tier") == "python" else None
+
+
 def required_markers(node: pytest.Item) -> set[str]:
     return {marker.name for marker in node.iter_markers()} & PROGRAMS.keys()
 

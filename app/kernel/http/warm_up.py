@@ -59,10 +59,15 @@ def _get_cache_dir() -> Path:
 
 def share_templates(apps: Sequence[Flask]) -> None:
     """Let applications load templates, when they need them, from the same compiled code."""
-    compiled = _SharedTemplates(_get_cache_dir() / "templates", _fingerprint_compiler(apps[0]))
+    compiled = create_template_cache(apps[0])
     for app in apps:
         app.jinja_env.cache, app.jinja_env.bytecode_cache = {}, compiled
     _load_all(apps[0].jinja_env)
+
+
+def create_template_cache(app: Flask) -> FileSystemBytecodeCache:
+    """Return a cache of compiled templates, on disk and in memory, that several applications may use."""
+    return _SharedTemplates(_get_cache_dir() / "templates", _fingerprint_compiler(app))
 
 
 def load_dictionary(cache_dir: Path) -> None:

@@ -28,7 +28,7 @@ from tests.browser.acts import SAVED, House, Look, Visitor
 from tests.browser.keys import Keys
 from tests.factories import hard_meeting
 from tests.factories.people import PASSWORD, create_world
-from tests.support import kept
+from tests.support import snapshots
 
 DAY = hard_meeting.HELD
 MORNING = f"{DAY}T09:00"
@@ -102,7 +102,7 @@ def check_finished_pages(maj: Visitor) -> None:
 def played_by_services(app: Flask, clock: Any) -> dict[str, Any]:
     """The meeting's record when entered through the services; the database is rolled back."""
     clock.stop(MORNING)
-    kept.invalidate_history()  # a copied factory commits
+    snapshots.forget()  # a step that is copied commits
     with app.app_context(), db.new_session() as session:
         hard_meeting.play_meeting(session, create_world(session))
         record = export_meeting_record(session)

@@ -25,9 +25,17 @@ from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing, outcomes, writing
 from tests.factories import cycle
+from tests.support.snapshots import snapshot
 
 DUE = date(2017, 1, 31)
 CLAUSE = "uppdra till kansliet att ta fram en plan och återrapportera senast den 31 januari 2017"
+
+
+@snapshot
+def give_commission(session, **values):
+    commission = services.give_commission(session, **values)
+    session.flush()
+    return commission
 
 
 class CommissionScenario:
@@ -46,9 +54,7 @@ class CommissionScenario:
     def give(self, **values):
         arguments = {"what": "att ta fram en plan.", "to_words": "kansliet", "due_on": DUE} | values
         values = {"paragraph_id": self.paragraph.id, **arguments}
-        commission = services.give_commission(self.session, actor=self.actor, meeting=self.meeting, **values)
-        self.session.flush()
-        return commission
+        return give_commission(self.session, actor=self.actor, meeting=self.meeting, **values)
 
     def attest(self):
         cycle.freeze_and_sign(self.session, self.world, self.meeting)

@@ -9,7 +9,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.minutes.services import freezing, writing
 from tests.factories import cycle
 from tests.factories.people import create_person, create_world
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
 
@@ -18,12 +18,17 @@ GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
 def world(db_session, clock):
     """A whole association on the Monday after the meeting of 2016-11-18."""
     clock.stop(cycle.AFTERNOON)
-    association = create_world(db_session)
-    create_person(db_session, "Åsa Öberg", email="asa.oberg@norrsele.example")
+    return create_world_with_recipient(db_session)
+
+
+@snapshot
+def create_world_with_recipient(session):
+    association = create_world(session)
+    create_person(session, "Åsa Öberg", email="asa.oberg@norrsele.example")
     return association
 
 
-@cached_factory
+@snapshot
 def freeze_with_recipients(session, world, places):
     """Freeze minutes with extract recipients; ``places`` maps § to lines: {5: lines}."""
     meeting = cycle.create_closed_meeting(session, world)

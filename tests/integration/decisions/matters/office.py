@@ -72,9 +72,9 @@ from tests.factories.people import (
 from tests.integration.decisions.matters import checks, model
 from tests.integration.decisions.matters.checks import BUDGET_YEAR, YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Grant, find_in_effect
-from tests.support.kept import cached_factory
 from tests.support.people import sign_in
 from tests.support.second_factor import build_signing_credentials
+from tests.support.snapshots import snapshot
 
 KR = 100
 FIRST_DAY = date(YEAR, 2, 24)
@@ -155,7 +155,7 @@ def has_agreement(office, case, *states):
     return (agreement.state if agreement else None) in states
 
 
-@cached_factory
+@snapshot
 def create_association(session):
     """Return an association with a presidium, an applicant, and her application."""
     world = create_world(session)

@@ -12,7 +12,7 @@ from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle, immediately
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 KR = 100
 YEARS = (2017, 2018, 2019, 2020)
@@ -26,7 +26,7 @@ def grant(kronor_per_year):
     return {"ruling_verdict": "adopt", **amounts}
 
 
-@cached_factory
+@snapshot
 def hold(session, world, meeting):
     """Summon, open and close a meeting; every § reads as it was proposed."""
     board.summon_and_open(session, world, meeting)
@@ -35,7 +35,7 @@ def hold(session, world, meeting):
     return meeting
 
 
-@cached_factory
+@snapshot
 def hold_on_application(session, world):
     """Return an application for 600 000 kr, and the meeting where all of it is proposed."""
     application = board.create_ready_application(session, world)

@@ -25,8 +25,8 @@ from tests.factories import board, cycle, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_body, create_seat
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
-from tests.support.kept import cached_factory
 from tests.support.second_factor import build_signing_credentials
+from tests.support.snapshots import snapshot
 
 PREPARED_ON, HELD_ON, NEXT = date(2017, 2, 17), date(2017, 2, 24), date(2017, 3, 24)
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
@@ -41,7 +41,7 @@ def send_letter(session, world, application):
     return letter.file_version.data
 
 
-@cached_factory
+@snapshot
 def plan_presidium(session, world):
     """Return a proposed application, and the meetings of the presidium and of the board."""
     presidium = create_body(session, "Presidiet", BodyKind.PRESIDIUM)
@@ -206,7 +206,7 @@ def test_a_misspelt_name_in_the_ruling_can_be_corrected_as_text(granted, office)
     assert granted.granted_ore == 600_000 * KR
 
 
-@cached_factory
+@snapshot
 def sign_as_text(session, world):
     """Return an application whose § an earlier release locked in the secretary's own words."""
     application = board.create_ready_application(session, world)

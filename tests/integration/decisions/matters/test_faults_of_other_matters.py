@@ -20,13 +20,13 @@ from app.reporting.annual_report.services import adopting as document_adopting
 from tests.factories import cycle, immediately, year_documents
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 BUDGET = "/budget/2018/1"
 REFERRAL = {"ruling_verdict": "refer_back", "ruling_reason": "till kansliet för att rätta not 2"}
 
 
-@cached_factory
+@snapshot
 def hold_on_budget(session, world):
     """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
     actor, meeting = cycle.office(world), create_meeting(session, world)
@@ -84,7 +84,7 @@ def test_old_budget_buttons_redirect_to_the_paragraph(on_budget):
     assert budget.state is BudgetState.PROPOSED
 
 
-@cached_factory
+@snapshot
 def hold_on_report(session, world):
     report, meeting = (year_documents.create_frozen_report(session, world), create_meeting(session, world))
     where = {"document_id": report.id, "meeting_id": meeting.id}
@@ -107,7 +107,7 @@ def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(db_ses
     assert (report.state, report.adopted_on) == (DocumentState.DRAFTING, None)
 
 
-@cached_factory
+@snapshot
 def hold_on_assignment(session, world):
     """Return an assignment that is due, and the meeting where it is to be reported."""
     actor, first = cycle.office(world), cycle.create_closed_meeting(session, world)

@@ -27,7 +27,7 @@ from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
-from tests.support import kept
+from tests.support import snapshots
 
 pytestmark = pytest.mark.sqlite_only
 
@@ -92,7 +92,7 @@ def test_the_invariants_hold_after_every_action(db_session, clock, new_client, c
     runs, given_seed = os.environ.get("MACHINE_RUNS"), os.environ.get("MACHINE_SEED")
     machine_seed = int(given_seed or (secrets.randbelow(10**6) if runs else SEED))
     association, offices = create_association(db_session), []
-    kept.invalidate_history()
+    snapshots.forget()
 
     def get_connection():
         db_session.rollback()
@@ -174,7 +174,7 @@ PLANTED = [
 @pytest.mark.parametrize(("name", "fault", "script"), PLANTED, ids=[row[0] for row in PLANTED])
 def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, name, fault, script):
     office = Office(db_session, new_client, clock, create_association(db_session))
-    kept.invalidate_history()
+    snapshots.forget()
 
     def play_and_check():
         play(office, script)
@@ -192,7 +192,7 @@ def test_a_planted_fault_breaks_its_invariant(db_session, clock, new_client, nam
 def test_locked_ruling_blocks_conflicting_changes_until_it_is_signed(db_session, clock, new_client):
     """Each of these would leave the later § signed but without effect."""
     office = Office(db_session, new_client, clock, create_association(db_session))
-    kept.invalidate_history()
+    snapshots.forget()
     play(office, [*SIGNED, "offer_agreement", *REVOKED[:-1]])
     assert office.do("sign_agreement") == "decision.awaits_signatures"
     assert office.do("correct", percent=40) == "decision.awaits_signatures"

@@ -14,6 +14,7 @@ from app.decisions.per_capsulam.services import QuestionFacts
 from app.kernel.core import clock as kernel_clock
 from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.support.second_factor import code_for
+from tests.support.snapshots import snapshot
 
 FACTS = {
     "heading": "Medfinansiering av föräldrakurs",
@@ -27,9 +28,14 @@ FACTS = {
 @pytest.fixture
 def world(db_session, clock):
     """An association with office, board, group and auditor; the form is on."""
-    association = create_world(db_session)
-    db_session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
-    db_session.flush()
+    return create_world_with_the_form(db_session)
+
+
+@snapshot
+def create_world_with_the_form(session):
+    association = create_world(session)
+    session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
+    session.flush()
     return association
 
 

@@ -11,7 +11,7 @@ from app.decisions.public_minutes.domain import Kind, Verdict
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
 from tests.integration.decisions.public_minutes.minutes import attest_with_background
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 __all__ = ["world"]
 
@@ -39,7 +39,7 @@ def minutes(db_session, world):
     return make
 
 
-@cached_factory
+@snapshot
 def _decide_all(session, office, meeting):
     for finding in services.load_masking_review(session, meeting.id).left:
         services.decide_finding(
@@ -52,7 +52,7 @@ def _decide_all(session, office, meeting):
         )
 
 
-@cached_factory
+@snapshot
 def _publish(session, office, meeting, unpublish_on=None):
     review = services.load_masking_review(session, meeting.id)
     withdrawals = services.count_withdrawals(queries.list_versions(session, review.version.id))

@@ -11,7 +11,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.services import outcomes, writing
 from tests.factories import cycle
 from tests.factories.people import World
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 SECRET = "811228-9874"
 SENSITIVE_TEXT = (
@@ -45,7 +45,7 @@ def draft_with_background(
     return meeting
 
 
-@cached_factory
+@snapshot
 def attest_with_background(
     session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
 ) -> Meeting:

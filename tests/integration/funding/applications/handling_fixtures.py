@@ -14,7 +14,7 @@ from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applications.handling import DUE, POINTS
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 __all__ = [
     "answer",
@@ -29,10 +29,17 @@ __all__ = [
     "office_actor",
 ]
 
-_create_application = cached_factory(create_application)
+_create_application = snapshot(create_application)
 
 
-@cached_factory
+@snapshot
+def _create_applicant(session):
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    create_seat(session, person, Role.APPLICANT)
+    return create_login(session, person, password=None)
+
+
+@snapshot
 def _request_completion(session, **kwargs):
     return completions.request_completion(session, **kwargs)
 
@@ -46,9 +53,7 @@ def office_actor(world):
 @pytest.fixture
 def fatima(db_session, world):
     """The applicant's login."""
-    person = create_person(db_session, "Fatima Hadad", email="fatima@medlefors.example")
-    create_seat(db_session, person, Role.APPLICANT)
-    return create_login(db_session, person, password=None)
+    return _create_applicant(db_session)
 
 
 @pytest.fixture

@@ -15,8 +15,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application
-from tests.support.kept import cached_factory as copied
 from tests.support.people import make_member
+from tests.support.snapshots import snapshot
 
 AUTOSAVE = {"Accept": "application/json"}
 
@@ -33,7 +33,7 @@ def draft(db_session, writer):
     return application
 
 
-@copied
+@snapshot
 def fill_in_all_sections(session, writer, draft):
     for key, content in VAGEN_VIDARE.items():
         drafts.save_section(session, actor=writer, application_id=draft.id, key=key, version=0, content=content)

@@ -31,7 +31,7 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 
 @pytest.fixture
@@ -46,7 +46,7 @@ def sign_three_days_after_decision(session, world, clock, application: Applicati
     return create_signed_agreement(session, world, application)
 
 
-@cached_factory
+@snapshot
 def create_signed_agreement(session, world, application: Application) -> Agreement:
     actor, application_ref = cycle.office(world), {"application_id": application.id}
     agreement = agreement_services.begin_agreement(session, actor=actor, **application_ref)
@@ -71,7 +71,7 @@ def create_signed_agreement(session, world, application: Application) -> Agreeme
     )
 
 
-@cached_factory
+@snapshot
 def create_decided_application(session, world) -> Application:
     person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
     application = board.create_ready_application(session, world, applicant=person)

@@ -14,7 +14,7 @@ from app.funding.preparation.services import opinions, rounds
 from app.kernel.core.actor import Actor, Role
 from tests.factories.applications import create_application
 from tests.factories.people import World, actor_for
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 
 def director_actor(world: World) -> Actor:
@@ -26,7 +26,7 @@ def member(world: World, index: int) -> Actor:
     return actor_for(world.group_users[index], (Role.MEMBER, world.group.id))
 
 
-@cached_factory
+@snapshot
 def create_application_in_preparation(session: Session, world: World, **values: Any) -> Application:
     """Create an application and assign it to the preparation group."""
     application = create_application(session, state=ApplicationState.REGISTERED)

@@ -19,12 +19,12 @@ from app.meetings.minutes.models import Extract
 from app.meetings.minutes.queries import frozen
 from app.meetings.minutes.services import attestation, changes, freezing
 from tests.factories import cycle
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
 
 
-@cached_factory
+@snapshot
 def attest_with_late_member(session, world):
     """Attest minutes where the vice chair came to § 5 and was recused at § 6."""
     meeting = cycle.create_closed_meeting(session, world)

@@ -16,7 +16,7 @@ from app.meetings.minutes.routes import problems
 from app.meetings.minutes.services import freezing, session, writing
 from tests.factories import cycle
 from tests.factories import meetings as make
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
 ROOT = Path(__file__).parents[4]
@@ -99,7 +99,7 @@ def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world
     assert "9 december" not in page.words
 
 
-@cached_factory
+@snapshot
 def draft_incomplete_minutes(db_session, world):
     """Draft minutes that lack an attester, a decision and a place of attestation."""
     meeting = cycle.create_closed_meeting(db_session, world)

@@ -18,8 +18,8 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
-from tests.support.kept import cached_factory
 from tests.support.page_lint import text_of
+from tests.support.snapshots import snapshot
 
 DAY = "/sammantraden/2016-11-18"
 LEAD = f"{DAY}/motet/led"
@@ -36,7 +36,7 @@ DECIDES = "Samordningsförbundet beslutar:"
 BO, ANN, KENT, MIA, MATS = MEMBERS = ("Bo Almqvist", "Ann Edvall", "Kent Arvidsson", "Mia Brolin", "Mats Lundvall")
 
 
-@cached_factory
+@snapshot
 def summon(session, world):
     actor = cycle.office(world)
     meeting = agenda_services.create_meeting(
@@ -54,7 +54,7 @@ def summon(session, world):
     return meeting, item
 
 
-@cached_factory
+@snapshot
 def open_meeting(session, world, meeting):
     cycle.open_with_duties(session, world, meeting)
 

@@ -14,10 +14,12 @@ from app.kernel.core import clock as time
 from app.kernel.core.state_machine import JobState
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
+from tests.support.snapshots import snapshot
 
 __all__ = ["world"]
 
 
+@snapshot
 def register_delegated_decision(session, world, day: date) -> None:
     """Let the director decide something on delegation."""
     delegated.register_decision(

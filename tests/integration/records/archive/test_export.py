@@ -19,6 +19,7 @@ from app.records.archive import services
 from app.records.archive.services.papers import list_bundles
 from tests.integration.records.archive.conftest import make_pdfs
 from tests.support import page_lint
+from tests.support.snapshots import snapshot
 
 M = "{http://www.loc.gov/METS/}"
 E = "{https://DILCIS.eu/XML/ERMS}"
@@ -28,8 +29,13 @@ XSD = Path(eark_validator.__file__).parent / "ipxml" / "resources" / "schema"
 @pytest.fixture
 def ready(db_session, year):
     """The year with every PDF made."""
-    make_pdfs(db_session, list_bundles(db_session, 2016))
+    make_pdfs_of_the_year(db_session)
     return db_session
+
+
+@snapshot
+def make_pdfs_of_the_year(session):
+    make_pdfs(session, list_bundles(session, 2016))
 
 
 def export(session, out, **values):

@@ -23,7 +23,7 @@ from app.meetings.calendar.domain import NOT_OURS, DutyKind
 from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 from tests.factories.statements import get_row_texts, replace_nbsp
-from tests.support.kept import cached_factory
+from tests.support.snapshots import snapshot
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def office(db_session, clock):
 
 @pytest.fixture
 def last_year(db_session, office):
-    cached_factory(bench_figures.seed_years)(db_session, office, range(2016, 2017), initiatives=2)
+    snapshot(bench_figures.seed_years)(db_session, office, range(2016, 2017), initiatives=2)
 
 
 def get_page_text(client, path):
