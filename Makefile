@@ -1,12 +1,12 @@
 .DEFAULT_GOAL := help
-.PHONY: help run backup test test-system test-all sure sure-static types lint lint-js format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
+.PHONY: help run backup check test test-system test-all sure sure-static types lint lint-js format-js bench kills newest mutants lock update advisories docs handbook-pictures migration first-migration release install base dev
 PYTHON ?= python3
 PYTEST_WORKERS ?= 2
 export PYTHON
 unexport PYTHONDONTWRITEBYTECODE  # without its cache every start of Python takes twice the time
 BIN := .venv/bin
 JS_BIN := .cache/js-tools/node_modules/.bin
-PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal
+PYTEST = $(BIN)/pytest -n $(PYTEST_WORKERS) --dist worksteal --durations 20
 
 help:  ## List the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 24
@@ -18,6 +18,9 @@ run: base  ## Start Klubba with a demonstration association (PORT, DATABASE_URL)
 
 backup: base  ## Back up the database and files (to=DIRECTORY, default var/backup)
 	@$(BIN)/klubba backup $(to)
+
+check: dev  ## Run the linters and tests for what has changed (since=COMMIT, default main)
+	@PYTEST_WORKERS=$(PYTEST_WORKERS) $(BIN)/python -m scripts.check $(since)
 
 test: dev  ## Run the tests that need only Python
 	$(PYTEST) --tier python

@@ -12,7 +12,6 @@ import pytest
 from flask.testing import FlaskClient
 
 from app import create_app
-from app.devtools.demo import loading
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.pdf import libreoffice
 from app.kernel.core import clock
@@ -20,6 +19,7 @@ from app.kernel.core.actor import is_signed_in, permission
 from app.kernel.database import db
 from app.kernel.http import web
 from app.kernel.http.authz import current_actor
+from tests.architecture import shape
 from tests.conftest import build_settings, prepare_app
 from tests.integration.kernel.http.rights import objects
 from tests.integration.kernel.http.rights.people import INVOLVED, STRANGERS, add_strangers, find_user
@@ -54,6 +54,12 @@ def list_routes(app):
     }
 
 
+def list_endpoints(app, packages):
+    """Return the endpoints of some packages, such as "funding/payments"; without any, all endpoints."""
+    modules = tuple(f"app.{package.replace('/', '.')}." for package in packages) or ("",)
+    return {endpoint for endpoint, view in app.view_functions.items() if view.__module__.startswith(modules)}
+
+
 class Trial:
     """The demonstration with everybody signed in. What a request changes is undone."""
 
@@ -61,7 +67,6 @@ class Trial:
         self.app, self.connection, self.snapshot = app, connection, snapshot
         self.words = read_table()
         with app.app_context(), db.new_session() as session:
-            loading.load(session)
             objects.add_missing_objects(session)
             users = add_strangers(session)
             users |= {word: find_user(session, key) for word, key in INVOLVED.items()}
@@ -155,13 +160,15 @@ def skip_repeated_work(app, patch):
 
 
 @pytest.fixture(scope="module")
-def trial(tmp_path_factory):
+def trial(tmp_path_factory, pytestconfig):
     folder = tmp_path_factory.mktemp("rights")
     url, file = demonstration.create_empty_database(folder)
     app = create_app(build_settings(url, folder))
     prepare_app(app)
     app.config["WTF_CSRF_METHODS"] = set()
     (folder / "files").mkdir()
+    is_partial = bool(pytestconfig.getoption("--rights-of"))
+    demonstration.install_demo(app, file, folder / "files", TODAY, may_be_old=is_partial)
     with (
         clock.frozen_at(TODAY),
         closing(sqlite3.connect(file)) as connection,
@@ -180,17 +187,24 @@ def test_the_table_names_every_route_and_nothing_else(app):
     assert {endpoint for endpoint, _ in words} == {key[0] for key in routes}
     known_roles = {"anyone", *INVOLVED}.union(*STRANGERS.values())
     assert set().union(*words.values()) <= known_roles
+    assert set(CLOSED_BY_MARK["routes"].split()) <= list_endpoints(app, ())
+
+
+def test_a_packages_part_of_the_table_is_its_own_routes(app):
+    assert list_endpoints(app, ["decisions/per_capsulam"]) == {e for e in app.view_functions if "per_capsulam." in e}
+    assert list_endpoints(app, [*shape.packages(), "kernel"]) == set(app.view_functions)
 
 
 @pytest.mark.slow
-def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypatch):
+def test_every_route_lets_in_those_of_the_table_and_nobody_else(trial, monkeypatch, pytestconfig):
     routes = list_routes(trial.app)
-    faults = [fault for key, rule in routes.items() for fault in trial.find_faults(*key, rule)]
+    chosen = list_endpoints(trial.app, pytestconfig.getoption("--rights-of"))
+    faults = [fault for key, rule in routes.items() if key[0] in chosen for fault in trial.find_faults(*key, rule)]
     assert faults == [], "\n".join(faults)
 
     trial.mark_every_case()
     readers, others = {"administrator", "auditor", "owner"}, {"substitute", "another applicant"}
-    for endpoint in CLOSED_BY_MARK["routes"].split():
+    for endpoint in sorted(chosen.intersection(CLOSED_BY_MARK["routes"].split())):
         assert trial.list_readers(endpoint, readers | others) == readers, endpoint
 
     # The same test finds a route that is opened too far, and an object that is not checked.

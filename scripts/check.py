@@ -1,0 +1,157 @@
+"""Runs the linters and the tests for what has changed: check.py [COMMIT], by default since main.
+
+Tests are chosen by folder, which anyone can predict. A file that no rule knows runs them all.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+BIN = Path(sys.executable).parent
+EVERYTHING = "tests"
+RIGHTS = "tests/integration/kernel/http/rights/test_rights.py"
+# They test the checks themselves, with planted faults, and run when tests/architecture changes.
+_TESTS_OF_CHECKS = {"test_gates.py", "test_tiers.py"}
+_AREAS = "association|decisions|documents|finance|funding|imports|meetings|records|reporting|site"
+_PACKAGE = re.compile(rf"(?:app|templates)/((?:{_AREAS})/\w+)/")
+_TESTS_BY_PREFIX = {
+    "app/command/": ("tests/server",),
+    "app/fleet/": ("tests/unit/fleet", "tests/integration/fleet"),
+    "app/devtools/": ("tests/integration/devtools",),
+    "templates/devtools/": ("tests/integration/devtools",),
+    "demonstration/": ("tests/integration/devtools",),
+    "docs_templates/": ("tests/unit/documents", "tests/integration/documents", "tests/releases/test_templates.py"),
+    "migrations/": ("tests/migrations", "tests/releases"),
+    "scripts/migration": ("tests/migrations",),
+    "scripts/": ("tests/architecture", "tests/releases/test_making.py", "tests/releases/test_offered.py"),
+    "Makefile": ("tests/architecture", "tests/releases/test_offered.py"),
+    "docs/handbok/": ("tests/integration/site/handbook",),
+    "docs/operations/": ("tests/server", "tests/releases/test_upgrade.py"),
+    "docs/": (),
+    "changelog.d/": (),
+    "static/": (),
+    "biome.jsonc": (),
+    "tsconfig": (),
+}
+
+
+@dataclass
+class Selection:
+    """Folders and files of tests, and the packages whose part of the rights table is tried."""
+
+    tests: set[str] = field(default_factory=set)
+    packages: set[str] = field(default_factory=set)
+
+
+def select_tests(changed: Iterable[str]) -> Selection:
+    """Choose the tests for some changed paths. The quick architecture tests always run."""
+    architecture = (ROOT / "tests/architecture").glob("test_*.py")
+    selection = Selection({f"tests/architecture/{p.name}" for p in architecture if p.name not in _TESTS_OF_CHECKS})
+    for path in changed:
+        if match := _PACKAGE.match(path):
+            selection.packages.add(match[1])
+            selection.tests.update(_list_tests_of_package(match[1]))
+        else:
+            selection.tests.update(_list_tests_of_file(path))
+    existing = {path for path in selection.tests if (ROOT / path).exists()}
+    selection.tests = {path for path in existing if existing.isdisjoint(map(str, Path(path).parents))}
+    if any(Path(RIGHTS).is_relative_to(path) for path in selection.tests):
+        selection.packages.clear()  # the whole table is tried
+    return selection
+
+
+def _list_tests_of_package(package: str) -> list[str]:
+    """Return its folders. One without integration tests of its own is tested by those that import it."""
+    folders = [f"tests/unit/{package}", f"tests/integration/{package}"]
+    return folders if (ROOT / folders[1]).is_dir() else [*folders, *_list_importers(f"app/{package}", "integration")]
+
+
+def _list_tests_of_file(path: str) -> Sequence[str]:
+    file = Path(path)
+    if file.parts[0] == "tests" and file.name.startswith("test_"):
+        return [path]
+    if file.parts[0] == "tests" and file.parts[1] not in {"support", "factories", "data"}:
+        return [str(file.parent), *_list_importers(path.removesuffix(".py"))]
+    if len(file.parts) == 1 and file.suffix == ".md":
+        return []
+    return next((tests for prefix, tests in _TESTS_BY_PREFIX.items() if path.startswith(prefix)), [EVERYTHING])
+
+
+def _list_importers(module: str, folder: str = "") -> list[str]:
+    parent, _, name = module.replace("/", ".").rpartition(".")
+    statement = re.compile(rf"^from {parent}(\.{name}\b| import .*\b{name}\b)", re.MULTILINE)
+    files = (ROOT / "tests" / folder).rglob("test_*.py")
+    return [str(file.relative_to(ROOT)) for file in files if statement.search(file.read_text("utf-8"))]
+
+
+def list_changed_paths(since: str) -> list[str]:
+    """List what differs from the commit where this branch left ``since``, uncommitted and new files included."""
+    changed = _ask_git("diff", "--name-only", "--no-renames", "-z", "--merge-base", since, "--")
+    return sorted({*changed, *_ask_git("ls-files", "--others", "--exclude-standard", "-z")})
+
+
+def _ask_git(*arguments: str) -> list[str]:
+    process = subprocess.run(["git", *arguments], check=False, capture_output=True, text=True)  # noqa: S607
+    if process.returncode:
+        sys.exit(f"{process.stderr.strip()}\nName a commit or a branch to compare with: make check since=origin/main")
+    return process.stdout.split("\0")[:-1]
+
+
+def list_linters(changed: Sequence[str]) -> list[list[str]]:
+    """Return the commands of the static checks that the changed paths concern."""
+    commands = [[f"{BIN}/ruff", "format", "--check", "."], [f"{BIN}/ruff", "check", "."]]
+    if any(path.endswith((".py", ".toml")) and not path.startswith("tests/") for path in changed):
+        commands += [[f"{BIN}/mypy"], [f"{BIN}/lint-imports"]]
+    if templates := [path for path in changed if re.fullmatch(r"templates/.*\.html", path) and (ROOT / path).exists()]:
+        commands.append([f"{BIN}/djlint", "--lint", *templates])
+    if any(path.endswith((".js", ".mjs", ".ts", ".css")) or path.startswith(("biome", "tsconfig")) for path in changed):
+        commands.append(["make", "lint-js"])
+    return commands
+
+
+def build_pytest_command(selection: Selection) -> list[str]:
+    rights = [RIGHTS, *(f"--rights-of={package}" for package in sorted(selection.packages))]
+    workers = os.environ.get("PYTEST_WORKERS", "2")
+    options = ["-n", workers, "--dist", "worksteal", "--tier", "python"]
+    return [f"{BIN}/pytest", *options, *(rights if selection.packages else []), *sorted(selection.tests)]
+
+
+def _run_quietly(command: list[str]) -> str:
+    """Return what the command printed if it failed."""
+    with tempfile.TemporaryFile("w+") as output:
+        if subprocess.run(command, check=False, stdout=output, stderr=output).returncode == 0:
+            return ""
+        output.seek(0)
+        return f"{Path(command[0]).name} failed:\n{output.read()}"
+
+
+def main(since: str) -> int:
+    began = time.monotonic()
+    if not (changed := list_changed_paths(since)):
+        print(f"Nothing has changed since {since}. To check commits that are on it: make check since=HEAD~1")
+        return 0
+    selection = select_tests(changed)
+    tests = sorted(path for path in selection.tests if not path.startswith("tests/architecture/"))
+    rights = [f"the rights of {package}" for package in sorted(selection.packages)]
+    print(f"Changed files: {len(changed)}. Testing", ", ".join(["the architecture", *tests, *rights]), flush=True)
+    with ThreadPoolExecutor(1) as linters:
+        outputs = linters.map(_run_quietly, list_linters(changed))
+        have_tests_failed = subprocess.run(build_pytest_command(selection), check=False).returncode != 0
+        failures = list(filter(None, outputs))
+    verdict = "FAILED" if failures or have_tests_failed else "Passed"
+    print(*failures, f"{verdict} in {time.monotonic() - began:.0f} s.", sep="\n")
+    return int(verdict != "Passed")
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1] if sys.argv[1:] else "main"))
