@@ -41,7 +41,7 @@ _SLOTS = 2
 # Tasks run one after another, on one connection, unless one takes longer than this.
 _HAND_OVER_SECONDS = 1.0
 _LONGEST_HOLD = 5.0  # seconds that a backlog gives way; short, since the awaited job may be another's
-_LISTEN_INTERVAL = 0.25  # seconds
+_LISTEN_INTERVAL = 1.0  # seconds; every bell is checked each time, which an idle fleet pays for
 
 
 class _Slots:

@@ -1,7 +1,7 @@
 """Wakes the worker on this machine when somebody begins to wait for it.
 
 The bell is the modification time of the association's data folder. Listening costs the database
-nothing, so one worker can listen to a whole fleet several times a second. It is only a hint: a
+nothing, so one worker can listen to a whole fleet every second. It is only a hint: a
 worker that does not hear it finds the work in its next round.
 """
 
