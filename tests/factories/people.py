@@ -77,6 +77,12 @@ def _build_person(name: str, **values: object) -> Person:
     return Person(given_name=given_name, family_name=family_name, sort_key=key, **values)
 
 
+@snapshot
+def create_applicant(session: Session) -> Person:
+    """Make Fatima, who has an e-mail address but no login."""
+    return create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+
+
 def create_login(session: Session, person: Person, *, email: str = "", password: str | None = PASSWORD) -> User:
     """Give a person a login with ``PASSWORD`` (hashed once per run), or one without a password."""
     user = _build_user(person, email, password)

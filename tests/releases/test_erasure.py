@@ -1,4 +1,4 @@
-"""What earlier releases stored, when the log still quoted names, is erased without a trace."""
+"""What earlier releases stored is erased without a trace, also where the log still quoted names."""
 
 from __future__ import annotations
 
@@ -32,8 +32,9 @@ def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp
     with empty_app(kind, tmp_path) as app:
         assert run(app, "restore", copy).exit_code == 0
         with app.app_context():
-            places = {"audit_entry.sentence", "file_version.data", "word files"}
-            assert places <= traces.find_traces(*FILENAMES, *PHRASES)
+            places = traces.find_traces(*FILENAMES, *PHRASES)
+            assert {"file_version.data", "word files"} <= places
+            assert ("audit_entry.sentence" in places) == (release.name in {"1.tar.xz", "2.tar.xz"})
             with db.new_transaction() as session:
                 service_args = {"actor": people.actor_of(session, session.get_one(User, 1)), "ground": GROUND}
                 links = select(RecordFile).join(FileVersion).where(FileVersion.filename.in_(FILENAMES))

@@ -26,6 +26,7 @@ from enum import Enum
 from functools import lru_cache, wraps
 from hashlib import sha256
 from pathlib import Path
+from types import FunctionType
 from typing import Any, ParamSpec, TypeVar
 
 import pytest
@@ -142,8 +143,10 @@ def _describe(value: Any) -> str:
     match value:
         case Base():
             return f"{type(value).__name__}{inspect(value).identity}"
-        case None | str() | bytes() | int() | Enum() | date() | time_of_day():
+        case None | str() | bytes() | int() | Enum() | date() | time_of_day() | range():
             return repr(value)
+        case FunctionType() if "<" not in value.__qualname__:  # neither a lambda nor a closure
+            return f"{value.__module__}.{value.__qualname__}"
         case list() | tuple():
             return f"({', '.join(map(_describe, value))})"
         case set() | frozenset():

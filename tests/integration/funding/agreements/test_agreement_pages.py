@@ -22,7 +22,7 @@ from app.funding.ledger.queries import sum_granted
 from app.funding.rulings.services import letters
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_applicant, create_world
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def applicant(db_session) -> Person:
-    return create_person(db_session, "Fatima Hadad", email="fatima@medlefors.example")
+    return create_applicant(db_session)
 
 
 @pytest.fixture

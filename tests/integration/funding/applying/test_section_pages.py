@@ -16,7 +16,6 @@ from app.kernel.core.actor import Role
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application
 from tests.support.people import make_member
-from tests.support.snapshots import snapshot
 
 AUTOSAVE = {"Accept": "application/json"}
 
@@ -33,7 +32,6 @@ def draft(db_session, writer):
     return application
 
 
-@snapshot
 def fill_in_all_sections(session, writer, draft):
     for key, content in VAGEN_VIDARE.items():
         drafts.save_section(session, actor=writer, application_id=draft.id, key=key, version=0, content=content)

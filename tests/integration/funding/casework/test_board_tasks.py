@@ -50,6 +50,7 @@ def test_a_decision_stated_before_a_signed_paragraph_is_asked_for_again(app, db_
     grant = proposals.validate_proposed_ruling(db_session, application, Ruling(DecisionKind.GRANT))
     proposals.write_ruling(db_session, None, application, Stage.DECISION, grant, 0)  # as release 2 did
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["bevilja 500 000 kr"])
+    db_session.commit()
 
     (task,) = _list_task_texts(app, db_session, cycle.office(world))
     page = office.get(f"/ansokningar/{application.id}")

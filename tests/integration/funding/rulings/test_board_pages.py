@@ -17,7 +17,7 @@ from app.kernel.text.parsing import parse_ore
 from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
-from tests.factories.people import create_person, create_world
+from tests.factories.people import create_applicant, create_world
 from tests.support.html_client import form_values
 
 
@@ -29,7 +29,7 @@ def world(db_session, clock):
 
 @pytest.fixture
 def applicant(db_session) -> Person:
-    return create_person(db_session, "Fatima Hadad", email="fatima@medlefors.example")
+    return create_applicant(db_session)
 
 
 @pytest.fixture

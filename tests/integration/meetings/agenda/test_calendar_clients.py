@@ -132,8 +132,12 @@ def get_event(calendar):
     return next(iter(calendar.walk("VEVENT")))
 
 
+def build_reply_url(token):
+    return f"https://klubba.example/svar/{token}"
+
+
 def test_calendar_has_the_reply_link_which_is_unreadable_in_the_database(db_session, world, seed, outbox):
-    make.send_summons(db_session, world, seed, reply_link="https://klubba.example/svar/{}".format)
+    make.send_summons(db_session, world, seed, reply_link=build_reply_url)
 
     message = outbox()[0]
     description = str(get_event(parse_calendars([message])[0])["description"])
