@@ -54,6 +54,7 @@ def create_body(session: Session, name: str = "Styrelsen", kind: BodyKind = Body
     return body
 
 
+@snapshot
 def create_notice_board(session: Session, name: str = "Digital anslagstavla", *, digital: bool = True) -> NoticeBoard:
     """Make a notice board."""
     place = "Förbundets webbplats" if digital else "Kansliets entré"

@@ -147,12 +147,10 @@ def _describe(value: Any) -> str:
             return repr(value)
         case FunctionType() if "<" not in value.__qualname__:  # neither a lambda nor a closure
             return f"{value.__module__}.{value.__qualname__}"
-        case list() | tuple():
-            return f"({', '.join(map(_describe, value))})"
+        case list() | tuple() | dict():
+            return f"({', '.join(map(_describe, value.items() if isinstance(value, dict) else value))})"
         case set() | frozenset():
             return f"{{{', '.join(sorted(map(_describe, value)))}}}"
-        case dict():
-            return _describe(list(value.items()))
         case _ if dataclasses.is_dataclass(value):
             return type(value).__name__ + _describe([getattr(value, f.name) for f in dataclasses.fields(value)])
     raise TypeError(f"A snapshot cannot be named after a {type(value).__name__}.")
