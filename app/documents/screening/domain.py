@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
+PICTURE_ROW = (SensitiveKind.UNREAD, "", "bild")  # the result for every picture
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +43,7 @@ def to_unscreened(sha256: str, name: str) -> Unscreened:
 
 
 def is_picture(media_type: str) -> bool:
-    """Whether the file is a picture, which has no text to scan."""
+    """Whether the file is a picture, whose text the scan cannot read."""
     return media_type.startswith("image/")
 
 

@@ -160,7 +160,7 @@ KIND_LABELS: Mapping[SensitiveKind, str] = {
     SensitiveKind.HIDDEN: "dolt innehåll",
     SensitiveKind.COMMENT: "kommentar",
     SensitiveKind.TRACKED: "spårad ändring",
-    SensitiveKind.UNREAD: "fil som inte kan läsas igenom",
+    SensitiveKind.UNREAD: "innehåll som Klubba inte kan läsa",
 }
 _EXPLANATIONS: Mapping[SensitiveKind, str] = {
     SensitiveKind.PERSONAL_NUMBER: "Ett personnummer får bara visas när det är klart motiverat.",
@@ -168,7 +168,7 @@ _EXPLANATIONS: Mapping[SensitiveKind, str] = {
     SensitiveKind.HIDDEN: "Den som får filen kan ta fram det som inte syns.",
     SensitiveKind.COMMENT: "Kommentaren följer med till den som får filen.",
     SensitiveKind.TRACKED: "Den som får filen ser också den text som har tagits bort.",
-    SensitiveKind.UNREAD: "Klubba kan inte se om något i den behöver prövas.",
+    SensitiveKind.UNREAD: "Innehållet är inte kontrollerat och kan vara känsligt.",
 }
 _ADVICE: Mapping[SensitiveKind, str] = {
     SensitiveKind.PERSONAL_NUMBER: "Ta bort det, eller ange skäl för att ändå skicka.",
@@ -176,7 +176,15 @@ _ADVICE: Mapping[SensitiveKind, str] = {
     SensitiveKind.HIDDEN: "Be om en fil utan det, eller ange skäl för att ändå skicka.",
     SensitiveKind.COMMENT: ("Ta bort den och lägg till filen igen, eller ange skäl för att ändå skicka."),
     SensitiveKind.TRACKED: ("Godkänn ändringarna och lägg till filen igen, eller ange skäl för att ändå skicka."),
-    SensitiveKind.UNREAD: "Läs den själv.",
+    SensitiveKind.UNREAD: "Granska filen själv, och ange skäl om den ändå ska lämnas ut.",
+}
+_REMEDIES: Mapping[SensitiveKind, str] = {
+    SensitiveKind.PERSONAL_NUMBER: "Ta bort det om det inte behövs.",
+    SensitiveKind.SECRECY: _ADVICE[SensitiveKind.SECRECY],
+    SensitiveKind.HIDDEN: "Be om en fil utan det om det inte ska följa med.",
+    SensitiveKind.COMMENT: "Ta bort den och lägg till filen igen om den inte ska följa med.",
+    SensitiveKind.TRACKED: "Godkänn ändringarna och lägg till filen igen om de inte ska synas.",
+    SensitiveKind.UNREAD: "Öppna filen och granska den själv.",
 }
 
 
@@ -213,6 +221,11 @@ class SensitiveFinding:
     @property
     def advice(self) -> str:
         return _ADVICE[self.what]
+
+    @property
+    def remedy(self) -> str:
+        """The advice for a page that also sends without a reason."""
+        return _REMEDIES[self.what]
 
 
 def scan_text(text: str, *, place: str, where: str) -> Iterator[SensitiveFinding]:

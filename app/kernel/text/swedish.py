@@ -1,8 +1,9 @@
 """Format dates, times, lists and counts in Swedish, for pages, documents and logs. Pure."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
 from functools import lru_cache
+from itertools import groupby
 
 from babel.dates import format_date
 
@@ -29,6 +30,15 @@ def join_words(words: Iterable[str], last: str = "och") -> str:
     """Join as "A", "A och B" or "A, B och C". No words give an empty string."""
     parts = list(words)
     return f" {last} ".join(filter(None, [", ".join(parts[:-1]), *parts[-1:]]))
+
+
+def list_ranges(numbers: Iterable[int], write: Callable[[int], str] = str) -> list[str]:
+    """Write 2, 3, 4 and 7 as "2–4" and "7"."""
+    ranges = []
+    for _, group in groupby(enumerate(sorted(numbers)), lambda pair: pair[1] - pair[0]):
+        first, *rest = (number for _, number in group)
+        ranges.append(f"{write(first)}–{write(rest[-1])}" if rest else write(first))
+    return ranges
 
 
 def pluralize(number: int, singular: str, plural: str) -> str:

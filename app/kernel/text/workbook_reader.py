@@ -10,7 +10,6 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, time, timedelta
-from itertools import groupby
 from typing import Any, NamedTuple
 
 from lxml import etree
@@ -19,7 +18,7 @@ from app.kernel.text.cleaning import clean_text
 from app.kernel.text.number_formats import display_value
 from app.kernel.text.office_archive import LimitError, parse_part, read_links
 from app.kernel.text.sheet_objects import SheetObjects, read_objects
-from app.kernel.text.swedish import join_words
+from app.kernel.text.swedish import join_words, list_ranges
 from app.kernel.text.unread import HEADING as UNREAD_HEADING
 
 MAX_ROWS = 20_000  # filled rows in a sheet
@@ -344,11 +343,7 @@ def _simplify_moment(value: Any) -> Any:
 
 def _format_ranges(numbers: Iterable[int], write: Callable[[int], str] = str) -> str:
     """Write 2, 3, 4 and 7 as "2–4 och 7"."""
-    ranges = []
-    for _, group in groupby(enumerate(sorted(numbers)), lambda pair: pair[1] - pair[0]):
-        first, *rest = (number for _, number in group)
-        ranges.append(f"{write(first)}–{write(rest[-1])}" if rest else write(first))
-    return _join_first(ranges)
+    return _join_first(list_ranges(numbers, write))
 
 
 def _join_first(places: list[str]) -> str:

@@ -97,7 +97,12 @@ def map_stored_files(session: Session, sha256s: Collection[str]) -> dict[str, St
         .where(FileVersion.sha256.in_(sha256s))
         .order_by(FileVersion.id)
     )
-    return {file.sha256: file for file in db.fetch_all(session, StoredFile, statement)}
+    return {file.sha256: _drop_outdated_result(file) for file in db.fetch_all(session, StoredFile, statement)}
+
+
+def _drop_outdated_result(file: StoredFile) -> StoredFile:
+    """Earlier releases saved an empty result for a picture, although nothing had been read."""
+    return file._replace(finds=None) if domain.is_picture(file.media_type) and not file.finds else file
 
 
 def _try_scan(file: StoredFile) -> ScanRows | None:
@@ -118,7 +123,7 @@ def scan_stored_file(sha256: str, media_type: str) -> ScanRows:
 
 
 def _read_and_scan(sha256: str, media_type: str) -> ScanRows:
-    return () if domain.is_picture(media_type) else _scan(get_storage().get(sha256), media_type)
+    return (domain.PICTURE_ROW,) if domain.is_picture(media_type) else _scan(get_storage().get(sha256), media_type)
 
 
 _read_and_scan_once = cache_per_app(maxsize=256)(_read_and_scan)  # a page asks several times, and cannot save

@@ -2,26 +2,31 @@
 
 import re
 import zipfile
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import closing
 from io import BytesIO
 from typing import Any
 
 import pikepdf
 import pypdf
+import pypdfium2
 from lxml import etree
 
 from app.documents.files import domain
 from app.documents.files.domain import CSV, PDF
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
-from app.documents.screening.domain import is_picture
+from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.screening.domain import PICTURE_ROW, is_picture
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveKind, scan_text
+from app.kernel.text.swedish import join_words, list_ranges
 from app.kernel.text.word_reader import has_hidden_text
 from app.kernel.text.word_styles import Styles
 
 ScanRow = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
 _MAX_PAGES = 500
+_MAX_FORM_DEPTH = 15  # how deep in nested form objects an image is looked for
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
 _NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
 _TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
@@ -34,12 +39,12 @@ _TEXT_PARTS = re.compile(
 
 
 def scan_file(content: bytes, media_type: str) -> list[ScanRow]:
-    """Return a file's distinct sensitive findings; none for a picture.
+    """Return a file's distinct sensitive findings.
 
-    A file that cannot be parsed, or is of a type without a scanner, gives an UNREAD finding.
+    A picture, a file that cannot be parsed and a type without a scanner each give an UNREAD finding.
     """
     if is_picture(media_type):
-        return []
+        return [PICTURE_ROW]
     try:
         return list(dict.fromkeys(_SCANNERS[media_type](content)))
     except Exception:  # noqa: BLE001 -- a corrupt file can make a parser raise anything
@@ -59,11 +64,31 @@ def _scan_pdf(content: bytes) -> Iterator[ScanRow]:
         for number, page in enumerate(pdf.pages, start=1):
             if any(map(_is_note, page.get("/Annots", ()))):
                 yield SensitiveKind.COMMENT, f"sidan {number}", ""
-    pages = pypdf.PdfReader(BytesIO(flatten_pdf(content))).pages
+    flattened = flatten_pdf(content)
+    pages = pypdf.PdfReader(BytesIO(flattened)).pages
+    without_text = []
     for number, text in enumerate((page.extract_text() for page in pages[:_MAX_PAGES]), start=1):
         yield from _scan_text(text, f"sidan {number}")
+        if not text.strip():
+            without_text.append(number)
+    if scanned := _list_pages_with_images(flattened, without_text):
+        noun = "sidan" if len(scanned) == 1 else "sidorna"
+        yield SensitiveKind.UNREAD, f"{noun} {join_words(list_ranges(scanned))}", "bild eller skannad text"
     if len(pages) > _MAX_PAGES:
         yield SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
+
+
+def _list_pages_with_images(content: bytes, numbers: Sequence[int]) -> list[int]:
+    """Return those of the pages, numbered from 1, that draw an image."""
+    if not numbers:
+        return []
+    with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
+        return [number for number in numbers if _has_image(pdf, number)]
+
+
+def _has_image(pdf: Any, number: int) -> bool:
+    with closing(pdf[number - 1]) as page:
+        return bool(list(page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_IMAGE], max_depth=_MAX_FORM_DEPTH)))
 
 
 def _is_note(annotation: Any) -> bool:

@@ -64,4 +64,4 @@ def _save_missing_scans(session: Session, sha256s: set[str]) -> None:
 
 
 def save_scan(session: Session, sha256: str, rows: queries.ScanRows) -> None:
-    session.add(FileScan(sha256=sha256, looked_at=clock.now(), finds=[list(row) for row in rows]))
+    session.merge(FileScan(sha256=sha256, looked_at=clock.now(), finds=[list(row) for row in rows]))

@@ -74,17 +74,22 @@ def list_person_ids_with_login(session: Session) -> set[int]:
     return set(session.scalars(statement))
 
 
-def compute_withheld(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> Withheld:
+def compute_withheld(
+    session: Session, meeting: Meeting, context: Mapping[str, Any], *, if_approved: bool = False
+) -> Withheld:
     """Return the items and annexes of a summons that need a login to read.
 
     They were marked as secret when sent, are marked now, have unapproved findings or have not been
     scanned. A secrecy mark applies even when somebody has approved e-mailing the summons itself.
+    With ``if_approved`` the answer is what would remain if the findings in the annexes were approved.
     """
     sent_items, summons_annexes = context.get("arenden", ()), list_summons_annexes(context)
     names = {annex.get("sha256", ""): annex["text"] for annex in summons_annexes}
     findings = screening.list_unapproved_findings(
         session, [*scan_summons(context), *screening.list_file_findings(session, names)]
     )
+    if if_approved:
+        findings = [finding for finding in findings if type(finding) is not FileFinding]
     flagged_places = {tuple(finding.place.split(":")[:2]) for finding in findings}
     unscreened = {finding.sha256 for finding in findings if isinstance(finding, Unscreened)}
     secret_item_ids = {item.id for item in load_agenda(session, meeting.id, ()) if item.secrecy}

@@ -183,7 +183,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         convenee for convenee in audience.to_email if convenee.email and convenee.person_id not in ids_with_login
     ]
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
-    packet_obstacle = by_link.find_packet_obstacle(session, meeting, context)
+    packet_obstacle = by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
     return form.render(
         "meetings/agenda/summons.html",
         meeting=meeting,

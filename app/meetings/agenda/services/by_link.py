@@ -81,12 +81,15 @@ def find_link_owner_id(session: Session, meeting: Meeting, token: str, actor: Ac
     return None
 
 
-def find_packet_obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> DomainError | None:
+def find_packet_obstacle(
+    session: Session, meeting: Meeting, context: Mapping[str, Any], *, if_approved: bool = False
+) -> DomainError | None:
     """Return why the packet cannot go with a summons that is about to be sent, or None.
 
     An unscreened annex is no obstacle: the packet's job scans it, and :func:`attach` asks again.
+    With ``if_approved``, nor is a finding in an annex, which the sender can still give a reason for.
     """
-    if by_link.compute_withheld(session, meeting, context).needs_decision:
+    if by_link.compute_withheld(session, meeting, context, if_approved=if_approved).needs_decision:
         return DomainError("summons.packet_secret")
     size = sum(annex.size for annex in agenda.list_annexes(session, meeting.id))
     if size > MAX_PACKET_BYTES:

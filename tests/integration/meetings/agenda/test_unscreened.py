@@ -6,11 +6,13 @@ from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import MAX_BYTES_AT_ONCE, Unscreened
-from app.documents.screening.services import approve_findings
+from app.documents.screening.services import approve_findings, save_scan
 from app.documents.screening.services.scanning import scan_next_file
 from app.meetings.agenda.services import agenda, annexes, by_link
 from tests.factories import meetings as make
+from tests.factories.office_files import scan
 from tests.integration.meetings.agenda.test_by_link import SUMMONS, get_papers_link, set_papers_by_link
+from tests.support.letterheads import LOGOTYPE
 from tests.unit.meetings.packets.test_joining import build_pdf
 
 CLEAN, SENSITIVE = "Budget", "Anna 121212-1212"
@@ -34,6 +36,17 @@ def add(db_session, director, meeting):
     return add_annex
 
 
+@pytest.fixture
+def images(db_session, director, meeting):
+    """Add a picture and a scanned PDF as annexes."""
+    set_papers_by_link(db_session, director, on=True)
+    item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ärendet")
+    return [
+        annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, filename=name, content=content)
+        for name, content in (("Foto.png", LOGOTYPE.read_bytes()), ("Intyg.pdf", scan(SENSITIVE)))
+    ]
+
+
 def run_worker(session):
     session.commit()
     while scan_next_file():
@@ -53,6 +66,37 @@ def test_the_page_scans_small_annexes_itself(add, office, client, world, outbox)
 
     assert office.post(SUMMONS, data=page.form()).status_code == 303
     assert list_statuses(client, get_papers_link(outbox, world.chair), 2) == [404, 200]
+
+
+@pytest.mark.parametrize(("reason", "status"), [("", 404), ("Jag har läst dem", 200)])
+def test_pictures_and_scans_need_a_login_or_a_reason(images, office, client, world, outbox, reason, status):
+    page = office.get(SUMMONS)
+    assert "Bilaga 1, Foto: innehåll som Klubba inte kan läsa (bild)" in page.words
+    assert "Bilaga 2, Intyg, sidan 1: innehåll som Klubba inte kan läsa" in page.words
+    assert "granska den själv. Du kan skicka kallelsen utan att ange skäl. Just de här bilagorna" in page.words
+
+    assert office.post(SUMMONS, data=page.form() | {"release_reason": reason}).status_code == 303
+    assert list_statuses(client, get_papers_link(outbox, world.chair), 2) == [status, status]
+
+
+def test_the_packet_can_go_with_pictures_and_scans_if_a_reason_is_given(db_session, images, office):
+    db_session.commit()
+    page = office.get(SUMMONS)
+    assert "Bifoga hela handlingspaketet som PDF" in page.words
+    form = page.form() | {"with_packet": "y"}
+
+    assert "Handlingspaketet kan inte bifogas" in office.post(SUMMONS, data=form).words
+    assert office.post(SUMMONS, data=form | {"release_reason": "Jag har läst dem"}).status_code == 303
+
+
+def test_an_empty_result_saved_for_a_picture_is_replaced(db_session, images, director):
+    sha256 = images[0].file_version.sha256
+    save_scan(db_session, sha256, [])
+
+    (finding,) = screening.list_file_findings(db_session, {sha256: "Bilaga 1"})
+    approve_findings(db_session, actor=director, findings=[finding], reason="En logotyp")
+
+    assert screening.map_stored_files(db_session, [sha256])[sha256].finds == [["unread", "", "bild"]]
 
 
 def test_large_annexes_are_named_and_need_a_login_until_scanned(db_session, add, office, client, world, outbox):

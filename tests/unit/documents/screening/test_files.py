@@ -16,6 +16,7 @@ from pikepdf import Dictionary, Name
 from app.documents.files.domain import CSV, DOCX, PDF, PPTX, XLSX
 from app.documents.screening.queries.scanners import scan_file
 from app.kernel.text.sensitive import SensitiveKind
+from tests.factories import office_files
 from tests.unit.documents.files.files import presentation
 from tests.unit.documents.pdf.test_shown import layer, layered, saved, words
 
@@ -107,10 +108,28 @@ def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
     assert scan_file("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
 
 
-def test_damaged_pdf_is_flagged_unread_but_an_image_is_not():
+def test_a_damaged_pdf_a_picture_and_an_unknown_type_are_flagged_unread():
     assert scan_file(b"%PDF-1.7 trasig", PDF) == [(SensitiveKind.UNREAD, "", "")]
-    assert scan_file(b"", "image/png") == []
+    assert scan_file(b"", "image/png") == [(SensitiveKind.UNREAD, "", "bild")]
     assert scan_file(b"Text", "application/msword") == [(SensitiveKind.UNREAD, "", "")]
+
+
+@pytest.mark.parametrize(
+    ("layout", "place"), [("S", "sidan 1"), ("TST", "sidan 2"), ("SSSTES", "sidorna 1–3 och 6"), ("TE", None)]
+)
+def test_scanned_pages_are_named_in_one_finding(layout, place):
+    """In ``layout``, S is a scanned page, T a page of text and E an empty page."""
+    pdf, empty = pikepdf.new(), pikepdf.new()
+    empty.add_blank_page()
+    sources = {
+        "S": pikepdf.open(BytesIO(office_files.scan("Intyg"))),
+        "T": pikepdf.open(BytesIO(office_files.pdf("Text"))),
+        "E": empty,
+    }
+    for letter in layout:
+        pdf.pages.append(sources[letter].pages[0])
+
+    assert scan_file(saved(pdf), PDF) == ([(SensitiveKind.UNREAD, place, "bild eller skannad text")] if place else [])
 
 
 def test_pages_past_the_limit_are_pointed_out_as_unread():
