@@ -14,6 +14,7 @@ from lxml import etree
 from app.documents.files import domain as files
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.scans import is_scan
 from app.kernel.text import word_reader
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.parsing import ParseError
@@ -23,8 +24,6 @@ from app.kernel.text.word_reader import PAGE_MARK
 
 MAX_PAGES, MAX_SCANNED_PAGES, MAX_CHARACTERS = 1000, 300, 2_000_000
 _MAX_XML_SIZE = 50 * 1024 * 1024  # bytes, unpacked
-# A signing service stamps a few lines of text on each page of a scan.
-_MAX_STAMP_LENGTH, _MIN_IMAGE_SHARE = 500, 0.25
 _SCAN_DPI, _MAX_SCAN_PIXELS = 300, 5000  # on the longer side
 _RELATIONSHIP_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 _UNREADABLE = "Filen är skadad eller låst med lösenord."
@@ -97,19 +96,7 @@ def _read_pdf_page(pdf: Any, index: int) -> Page:
     with closing(pdf[index]) as page:
         # PDFium puts these in the place of a hyphen that divides a word at the end of a line.
         text = re.sub("[\x02\ufffe]", "", page.get_textpage().get_text_range())
-        return Page(f"sidan {index + 1}", text, _is_scan(page, text.strip()))
-
-
-def _is_scan(page: Any, text: str) -> bool:
-    """Say whether a page needs OCR: graphics without text, or a large image with little."""
-    if not text:  # its letters may also be drawn as outlines
-        return next(page.get_objects(), None) is not None
-    if len(text) > _MAX_STAMP_LENGTH:
-        return False
-    images = page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_IMAGE])
-    bounds = (image.get_bounds() for image in images)
-    area = sum((right - left) * (top - bottom) for left, bottom, right, top in bounds)
-    return bool(area >= _MIN_IMAGE_SHARE * page.get_width() * page.get_height())
+        return Page(f"sidan {index + 1}", text, is_scan(page, text.strip()))
 
 
 def render_scan(content: bytes, number: int) -> bytes:

@@ -2,7 +2,7 @@
 
 import re
 import zipfile
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from io import BytesIO
 from typing import Any
@@ -16,6 +16,7 @@ from app.documents.files import domain
 from app.documents.files.domain import CSV, PDF
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
 from app.documents.pdf.page_images import PDFIUM_LOCK
+from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import PICTURE_ROW, is_picture
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveKind, scan_text
@@ -26,7 +27,6 @@ from app.kernel.text.word_styles import Styles
 ScanRow = tuple[SensitiveKind, str, str]  # kind, location in the file, detail
 
 _MAX_PAGES = 500
-_MAX_FORM_DEPTH = 15  # how deep in nested form objects an image is looked for
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes
 _NOTE_SUBTYPES = {"/Text", "/Highlight", "/Underline", "/StrikeOut", "/Squiggly", "/Caret"}
 _TEXT_TAGS = {"p", "si", "is", "v"}  # "p": Word, PowerPoint, OpenDocument; the rest: Excel
@@ -66,29 +66,25 @@ def _scan_pdf(content: bytes) -> Iterator[ScanRow]:
                 yield SensitiveKind.COMMENT, f"sidan {number}", ""
     flattened = flatten_pdf(content)
     pages = pypdf.PdfReader(BytesIO(flattened)).pages
-    without_text = []
-    for number, text in enumerate((page.extract_text() for page in pages[:_MAX_PAGES]), start=1):
+    texts = {number: page.extract_text() for number, page in enumerate(pages[:_MAX_PAGES], start=1)}
+    for number, text in texts.items():
         yield from _scan_text(text, f"sidan {number}")
-        if not text.strip():
-            without_text.append(number)
-    if scanned := _list_pages_with_images(flattened, without_text):
+    if scanned := _list_scanned_pages(flattened, texts):
         noun = "sidan" if len(scanned) == 1 else "sidorna"
         yield SensitiveKind.UNREAD, f"{noun} {join_words(list_ranges(scanned))}", "bild eller skannad text"
     if len(pages) > _MAX_PAGES:
         yield SensitiveKind.UNREAD, f"från sidan {_MAX_PAGES + 1}", ""
 
 
-def _list_pages_with_images(content: bytes, numbers: Sequence[int]) -> list[int]:
-    """Return those of the pages, numbered from 1, that draw an image."""
-    if not numbers:
-        return []
+def _list_scanned_pages(content: bytes, texts: Mapping[int, str]) -> list[int]:
+    """Return the numbers of the scanned pages, given each page's text by its number."""
     with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
-        return [number for number in numbers if _has_image(pdf, number)]
+        return [number for number, text in texts.items() if _is_scanned_page(pdf, number, text)]
 
 
-def _has_image(pdf: Any, number: int) -> bool:
+def _is_scanned_page(pdf: Any, number: int, text: str) -> bool:
     with closing(pdf[number - 1]) as page:
-        return bool(list(page.get_objects([pypdfium2.raw.FPDF_PAGEOBJ_IMAGE], max_depth=_MAX_FORM_DEPTH)))
+        return is_scan(page, text.strip())
 
 
 def _is_note(annotation: Any) -> bool:

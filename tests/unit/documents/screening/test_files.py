@@ -115,14 +115,16 @@ def test_a_damaged_pdf_a_picture_and_an_unknown_type_are_flagged_unread():
 
 
 @pytest.mark.parametrize(
-    ("layout", "place"), [("S", "sidan 1"), ("TST", "sidan 2"), ("SSSTES", "sidorna 1–3 och 6"), ("TE", None)]
+    ("layout", "place"),
+    [("S", "sidan 1"), ("TM", "sidan 2"), ("TST", "sidan 2"), ("SSSTES", "sidorna 1–3 och 6"), ("TE", None)],
 )
 def test_scanned_pages_are_named_in_one_finding(layout, place):
-    """In ``layout``, S is a scanned page, T a page of text and E an empty page."""
+    """In ``layout``, S is a scanned page, M one with a stamp, T a page of text and E an empty page."""
     pdf, empty = pikepdf.new(), pikepdf.new()
     empty.add_blank_page()
     sources = {
         "S": pikepdf.open(BytesIO(office_files.scan("Intyg"))),
+        "M": pikepdf.open(BytesIO(office_files.scan("Intyg", stamp="Signerat 2017-02-15"))),
         "T": pikepdf.open(BytesIO(office_files.pdf("Text"))),
         "E": empty,
     }
