@@ -17,6 +17,7 @@ import fcntl
 import os
 import pickle
 import sqlite3
+import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -98,6 +99,8 @@ def snapshot(factory: Callable[P, R]) -> Callable[P, R]:
 
     @wraps(factory)
     def step(*args: P.args, **kwargs: P.kwargs) -> R:
+        if threading.current_thread() is not threading.main_thread():  # a test of a race, where both must run
+            return factory(*args, **kwargs)
         session, *arguments = args
         is_outermost, _test.is_in_step = not _test.is_in_step, True
         try:
