@@ -38,7 +38,7 @@ def read_sqlite(connection: sqlite3.Connection) -> Tables:
 
 
 def read_schema_version(connection: sqlite3.Connection) -> int:
-    return connection.execute("PRAGMA schema_version").fetchone()[0]
+    return int(connection.execute("PRAGMA schema_version").fetchone()[0])
 
 
 def write_sqlite(engine: Engine, present: Tables, wanted: Tables) -> None:
@@ -55,9 +55,8 @@ def write_sqlite(engine: Engine, present: Tables, wanted: Tables) -> None:
 def get_sqlite_writer(engine: Engine) -> sqlite3.Connection:
     """Return a connection that ignores the triggers which guard append-only tables. It closes with the engine."""
     if engine not in _sqlite_writers:
-        writer = sqlite3.connect(
-            engine.url.database, isolation_level=None, check_same_thread=False, cached_statements=600
-        )
+        file = str(engine.url.database)
+        writer = sqlite3.connect(file, isolation_level=None, check_same_thread=False, cached_statements=600)
         # It reads the schema while the triggers are gone, and does not notice that they come back.
         writer.executescript("""
             PRAGMA synchronous = OFF; PRAGMA secure_delete = ON; PRAGMA writable_schema = ON;
