@@ -13,7 +13,8 @@ from lxml import etree
 
 from app.documents.word import exhibits, pictures, vocabulary
 from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part, qname
-from app.documents.word.prose import spans_xml, split_spans, table_xml
+from app.documents.word.prose import spans_xml, split_spans
+from app.documents.word.tables import table_xml
 from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
