@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Self
 
+from flask import request
 from flask_wtf.file import MultipleFileField
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
@@ -14,13 +16,16 @@ from wtforms.widgets import HiddenInput, URLInput
 
 from app.association.accounts.queries import PersonRow
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
+from app.kernel.database import db
 from app.kernel.http import forms
 from app.kernel.http.widgets import LongSelect
 from app.meetings.agenda.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.domain.headings import MAX_HEADING_LENGTH, MAX_HEADINGS, split_headings
 from app.meetings.agenda.domain.outside import METHOD_CHOICES, OutsideMethod
+from app.meetings.agenda.domain.references import Numbering
 from app.meetings.agenda.models import AgendaItem, Meeting
+from app.meetings.agenda.queries.agenda import map_annex_numbers
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -105,7 +110,26 @@ def _meeting_form_data(meeting: Meeting) -> dict[str, Any]:
     }
 
 
-class ItemForm(forms.ClauseForm, forms.EditForm):
+def _parse_numbering(text: str) -> Numbering:
+    pairs = re.findall(r"\b([0-9]{1,10}):([1-9][0-9]{0,2})\b", text)
+    return {int(annex_id): int(number) for annex_id, number in pairs}
+
+
+class WordingForm(forms.ClauseForm, forms.EditForm):
+    """A form with an item's text. It keeps the annex numbers that its page was opened with (ADR 64)."""
+
+    shown_annexes = HiddenField()  # "id:number id:number"
+
+    @property
+    def shown_numbering(self) -> Numbering:
+        return _parse_numbering(self.shown_annexes.data or "")
+
+    def is_renumbered(self, numbering: Numbering) -> bool:
+        """Return whether an annex has another number than it had when the page was opened."""
+        return any(numbering.get(annex_id, number) != number for annex_id, number in self.shown_numbering.items())
+
+
+class ItemForm(WordingForm):
     """One agenda item with its proposal."""
 
     autosaved = True
@@ -149,7 +173,8 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         cls, item: AgendaItem | None, cases: dict[str, str], *, subordinate: bool = False, **kwargs: Any
     ) -> ItemForm:
         """Return the form filled from an item, or empty for a new one."""
-        stored = {"subordinate": subordinate, "version": 1} if item is None else item_form_data(item)
+        is_posted = "formdata" not in kwargs
+        stored = item_form_data(item, is_posted=is_posted) if item else {"subordinate": subordinate, "version": 1}
         form = cls(data=stored, **kwargs)
         form.case_id.choices = {"0": "Inget ärende i diariet"} | cases
         return form
@@ -161,6 +186,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         return {
             **{name: submitted[name] for name in copied_fields},
             "clauses": self.clause_texts,
+            "shown_annexes": self.shown_numbering,
             "case_id": self.case_id.data or None,
             "details": ItemDetails(**{name: detail for name, detail in details if detail is not None}),
         }
@@ -171,12 +197,20 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         return any(text.strip() for text in self.clause_texts)
 
 
-def item_form_data(item: AgendaItem) -> dict[str, Any]:
-    """Return the form data that corresponds to a saved agenda item."""
-    copied_fields = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
+def item_form_data(item: AgendaItem, *, is_posted: bool = True) -> dict[str, Any]:
+    """Return the form data that corresponds to a saved agenda item.
+
+    For a posted form the text has the annex numbers of its page, so that a renumbering is nobody's edit.
+    """
+    numbering, wording = map_annex_numbers(db.session(), item.id), item.wording
+    if is_posted and "shown_annexes" in request.form:
+        wording = item.read_text(numbering).as_shown(_parse_numbering(request.form["shown_annexes"])).wording
+    copied_fields = ("heading", "kind", "presenter", "subordinate", *ItemDetails.__slots__)
     return {
         **{name: getattr(item, name) for name in copied_fields},
-        "clauses": list(item.free_texts),
+        "background": wording.background,
+        "clauses": list(wording.clauses),
+        "shown_annexes": " ".join(f"{annex_id}:{number}" for annex_id, number in numbering.items()),
         "case_id": item.case_id or _NOBODY,
         "version": item.version_id,
     }
@@ -256,7 +290,7 @@ class AuthorsForm(forms.InlineConflictForm):
     people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.coerce_id, choices={})
 
 
-class AuthorForm(forms.ClauseForm, forms.EditForm):
+class AuthorForm(WordingForm):
     """What a co-author may write: background and proposal."""
 
     autosaved = True

@@ -20,7 +20,9 @@ from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
+from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
 
 
 def _default_day_from_held_on(context: DefaultExecutionContext) -> date:
@@ -115,6 +117,8 @@ class AgendaItem(Base):
     secrecy: Mapped[str] = mapped_column(default="")  # the provision that may apply, else empty
     # The proposed MatterRuling. Its att-satser are the first ones of ``clauses``.
     ruling: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))
+    # Which annex each number in the text means; null if it names none, and in text from earlier releases.
+    annex_references: Mapped[list[dict[str, Any]] | None] = mapped_column(JSON(none_as_null=True))
     version_id: Mapped[int] = mapped_column()
 
     meeting: Mapped[Meeting] = relationship(back_populates="items")
@@ -134,6 +138,14 @@ class AgendaItem(Base):
     def free_texts(self) -> tuple[str, ...]:
         """The att-satser that are edited as text."""
         return tuple(clause.text for clause in self.clauses)[len(self.ruling_texts) :]
+
+    @property
+    def wording(self) -> Wording:
+        return Wording(self.background, self.free_texts, (self.heading, *self.ruling_texts))
+
+    def read_text(self, numbering: Numbering) -> CitingText:
+        """Return the wording with its references. ``numbering`` is the one that it was last stored under."""
+        return CitingText.read(self.wording, parse_references(self.annex_references), numbering)
 
 
 class ItemAuthor(Base):

@@ -119,6 +119,7 @@ MEETING = Format(
             model=AgendaItem,
             parent="meeting_id",
             place="position",
+            omitted={"annex_references": Omitted("they name rows here; the text has the numbers")},
             parts={"clauses": FilePart(model=ProposalClause, parent="agenda_item_id", place="position", only="text")},
         ),
         "annexes": FilePart(model=Annex, parent="meeting_id", order=("number",)),

@@ -165,6 +165,7 @@ SENTENCES = {
         "Ärendet står på en annan dagordning, är avgjort eller bereds på nytt. Lägg det på "
         "dagordningen från ärendets egen sida."
     ),
+    "agenda.annex_gone": "Bilagan finns inte längre i ärendet. Välj en annan bilaga eller ändra texten.",
     "agenda.offer_gone": "Dokumentet föreslås inte längre som bilaga. Ladda om sidan.",
     "agenda.no_heading": "Fyll i ärendets rubrik.",
     "agenda.author_without_login": ("Någon av dem saknar konto. Bjud in personen först, under Personer."),

@@ -12,6 +12,7 @@ from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.agenda import ItemKind
+from app.meetings.agenda.domain.references import Remark
 
 _S, _E = MeetingState, MeetingEvent
 
@@ -191,6 +192,7 @@ class ItemFacts:
     numbered: bool = False  # the heading has what looks like a personnummer
     text: str = ""
     has_annex: bool = False
+    remarks: Sequence[Remark] = ()  # on the annex numbers in the text
 
 
 @dataclass(frozen=True, slots=True)
@@ -317,11 +319,25 @@ def _check_time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
 
 
 def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
-    """Yield a finding for each item whose text mentions an annex but that has none."""
+    """Yield a finding for each item whose text has a doubtful annex number, or mentions an annex that it lacks."""
     for item in facts.items:
-        if not item.has_annex and _NAMES_AN_ANNEX.search(item.text):
+        if doubts := _describe_remarks(item, is_warning=True):
+            yield from doubts
+        elif not item.has_annex and _NAMES_AN_ANNEX.search(item.text):
             text = f"Ärende {item.label} nämner en bilaga, men ingen fil är tillagd"
             yield Lack(text, f"annexes:{item.id}")
+
+
+def list_renumbered_references(facts: AgendaFacts) -> list[Lack]:
+    """List the numbers that Klubba has changed in the items' texts, so that none is changed unseen."""
+    return [line for item in facts.items for line in _describe_remarks(item, is_warning=False)]
+
+
+def _describe_remarks(item: ItemFacts, *, is_warning: bool) -> list[Lack]:
+    texts = dict.fromkeys(remark.text for remark in item.remarks if remark.is_warning is is_warning)
+    return [
+        Lack(f"Ärende {item.label} {text}", f"item:{item.id}", "warning" if is_warning else "info") for text in texts
+    ]
 
 
 def _check_email_addresses(facts: AgendaFacts) -> Iterator[Lack]:

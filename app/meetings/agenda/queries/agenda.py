@@ -18,6 +18,7 @@ from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
 from app.meetings.agenda.domain.agenda import compute_item_labels
+from app.meetings.agenda.domain.references import parse_references
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, ProposalClause, WaitingMatter
 from app.meetings.agenda.queries.budget import adopts_budget
 from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, list_meetings_where
@@ -81,6 +82,12 @@ def list_item_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
     return session.scalars(select(Annex).where(Annex.agenda_item_id == item.id).order_by(Annex.number)).all()
 
 
+def map_annex_numbers(session: Session, item_id: int) -> dict[int, int]:
+    """Return the numbers of an item's annexes by their ids."""
+    statement = select(Annex.id, Annex.number).where(Annex.agenda_item_id == item_id).order_by(Annex.number)
+    return {row.id: row.number for row in session.execute(statement)}
+
+
 @prepared
 def _select_item_rows(*, meeting_id: int) -> Statement:
     """Select one row for each proposed clause, and one for an agenda item without clauses."""
@@ -102,6 +109,8 @@ def _select_item_rows(*, meeting_id: int) -> Statement:
             AgendaItem.sent_as,
             func.coalesce(func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, "").label("secrecy"),
             AgendaItem.marked_up,
+            AgendaItem.annex_references,
+            AgendaItem.ruling,
             ProposalClause.text.label("clause"),
             adopts_budget().label("adopts_budget"),
             *(getattr(AgendaItem, name).label(f"own_{name}") for name in ItemDetails.__slots__),
@@ -138,6 +147,8 @@ def load_agenda(session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow
             details = {name: fields.pop(f"own_{name}") for name in ItemDetails.__slots__}
             words, blocks = fields.pop("background_words"), fields.pop("background_blocks")
             background = AgendaItem.background.read(words, blocks, marked=fields.pop("marked_up"))
+            fields["references"] = parse_references(fields.pop("annex_references"))
+            fields["ruled"] = len(ruling["clauses"]) if (ruling := fields.pop("ruling")) else 0
             fields_by_item[row_item_id] = fields | {"details": ItemDetails(**details), "background": background}
         if clause is not None:
             clauses[row_item_id] = (*clauses.get(row_item_id, ()), clause)

@@ -25,7 +25,9 @@ from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import describe_election
+from app.meetings.agenda.domain.mentions import Wording
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
+from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
 from app.meetings.agenda.models import Meeting
 
 
@@ -92,6 +94,22 @@ class ItemRow(NamedTuple):
     secrecy: str = ""  # the provision that may apply to it or its case, else empty
     frozen: bool = False  # read from a summons: the background is blocks as JSON, see `blocks`
     at: str = ""  # "ca kl. 10.15", as a summons says it
+    references: tuple[Reference, ...] = ()
+    ruled: int = 0  # how many of the first att-satser come from a proposed ruling
+
+    @property
+    def numbering(self) -> Numbering:
+        return {annex.id: annex.number for annex in self.annexes}
+
+    @property
+    def citing_text(self) -> CitingText:
+        wording = Wording(self.background, self.clauses[self.ruled :], (self.heading, *self.clauses[: self.ruled]))
+        return CitingText.read(wording, self.references, self.numbering)
+
+    @property
+    def remarks(self) -> list[Remark]:
+        """What to tell the writer about the annex numbers in the text."""
+        return self.citing_text.list_remarks(self.numbering)
 
     @property
     def blocks(self) -> list[Any]:

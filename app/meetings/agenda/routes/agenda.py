@@ -22,7 +22,7 @@ from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_sta
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.routes import parts, sheet
+from app.meetings.agenda.routes import parts, references, sheet
 from app.meetings.agenda.services import agenda as agenda_services
 from app.meetings.agenda.services import annexes, offers, waiting
 from app.meetings.minutes.queries.frozen import is_signer_for_annex
@@ -179,8 +179,9 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
     """
     if web.wants_json():
         url = url_for("meetings.item", day=meeting.day, item_id=item.id)
-        regions = sheet.render_regions(meeting)
+        regions = sheet.render_regions(meeting) | references.render_region(form, item)
         return web.autosave_ok(form, version=item.version_id, address=url, regions=regions)
+    references.apply_button(form, item)
     if any(request.files.getlist("file")):
         annex_form = forms.AnnexForm()
         if not _save_uploaded_annexes(annex_form, meeting, item.id):
@@ -361,10 +362,13 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         meeting=meeting,
         item_id=item_id,
         clauses=form.clause_texts,
+        shown_annexes=form.shown_numbering,
         autosaved=web.wants_json(),
     ):
         if web.wants_json():
-            return web.autosave_ok(form, version=item.version_id)
+            return web.autosave_ok(form, version=item.version_id, regions=references.render_region(form, item))
+        references.apply_button(form, item)
+        form.flash_errors()
         message = f"Ärendet ”{item.heading}” är sparat."
         return web.flash_and_redirect(message, "meetings.write_item", day=day, item_id=item_id)
     if form.summary_errors and web.wants_json():
@@ -375,7 +379,7 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         meeting=meeting,
         item=item,
         lead=organisation_queries.get_charter(session).proposal_words,
-        annexes=[p for p in item_queries.list_annexes(session, meeting.id) if p.item_id == item.id],
+        row=_get_item_row_or_404(meeting, item_id),
         entries=item_queries.list_item_events(session, item),
     )
 

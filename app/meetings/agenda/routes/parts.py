@@ -74,6 +74,7 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
         has_annex=bool(item.annexes),
+        remarks=item.remarks,
     )
 
 

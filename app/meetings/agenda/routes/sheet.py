@@ -97,6 +97,7 @@ def render_sheet(
         kinds=KIND_WORDS,
         since=parts.get_changes_since_summons(whole),
         offers=offers,
+        doubtful_ids={item.id for item in items if any(remark.is_warning for remark in item.remarks)},
         waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
         last_day=domain.last_summons_day(meeting.day, charter.summons_days),
@@ -138,11 +139,12 @@ def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
     if journey.awaits_record(meeting.state, meeting.hours.last_day, facts.today):
         return parts.add_fix_links(meeting, journey.check_before_meeting(facts))
     checks = parts.add_fix_links(meeting, journey.summarize_before_sending(facts))
+    renumbered = parts.add_fix_links(meeting, journey.list_renumbered_references(facts))
     minutes = [item.details.planned_minutes for item in whole.items]
     if overrun := compute_overrun_minutes(meeting.hours.minutes, minutes):
         text = f"Ärendena beräknas ta {overrun} minuter längre än sammanträdet"
         checks.append(PanelLack(text, url_for("meetings.edit", day=meeting.day), "warning"))
-    return [*checks, *_check_recipients(session, whole)]
+    return [*checks, *renumbered, *_check_recipients(session, whole)]
 
 
 def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLack]:

@@ -166,6 +166,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     changed = previous_summons is None or bool(context["andringar"])
     summons_days = organisation_queries.get_charter(session).summons_days
     whole = sending.load_meeting_whole(session, meeting)
+    facts = parts.build_agenda_facts(whole, summons_days)
     form.version.data = editing.content_version(context)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
@@ -199,9 +200,10 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         recipients=audience.to_email,
         removed=audience.removed,
         missing=[
-            *parts.add_fix_links(meeting, journey.check_before_sending(parts.build_agenda_facts(whole, summons_days))),
+            *parts.add_fix_links(meeting, journey.check_before_sending(facts)),
             *(lack for panel in services.workspace_panels(session, meeting, require_actor()) for lack in panel.lacks),
         ],
+        renumbered=parts.add_fix_links(meeting, journey.list_renumbered_references(facts)),
         # Those without an address are already in the list of what is missing.
         send_check=check_before_send(
             session, (person.person_id for person in audience.to_email if person.email), with_own_link=link_reader_ids

@@ -22,8 +22,11 @@ from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import domain, models, queries
 from app.meetings.agenda.domain import agenda
 from app.meetings.agenda.domain.agenda import StandingItem
+from app.meetings.agenda.domain.mentions import Wording
+from app.meetings.agenda.domain.references import CitingText, Numbering
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import list_meetings_of_body
+from app.meetings.agenda.services import references
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
@@ -119,19 +122,37 @@ def build_standing_item_entity(
     )
 
 
-def renumber_annexes(session: Session, meeting: models.Meeting) -> None:
-    """Number the annexes in agenda order; does nothing once the summons is sent."""
-    if meeting.state not in domain.UNSENT:
-        return
+@contextmanager
+def changing_annexes(session: Session, meeting: models.Meeting, *, added: models.Annex | None = None) -> Iterator[None]:
+    """Wrap a change to the annexes or to the agenda's order; then number them, and let the texts follow."""
+    before = _map_numberings(item_queries.list_annex_entities(session, meeting.id))
+    yield
     session.flush()
     annexes = item_queries.list_annex_entities(session, meeting.id)
-    numbers_by_id = {annex.id: number for number, annex in enumerate(annexes, start=1)}
-    misnumbered = [annex for annex in annexes if annex.number != numbers_by_id[annex.id]]
+    if meeting.state in domain.UNSENT:  # a number that has been sent is kept
+        _number_in_order(session, annexes)
+    after = _map_numberings(annexes)
+    for changed_id in sorted({*before, *after}):
+        old_numbering = before.get(changed_id, {})
+        if old_numbering != after.get(changed_id) and (item := session.get(models.AgendaItem, changed_id)):
+            added_id = added.id if added and added.agenda_item_id == item.id else None
+            references.follow_annexes(session, item, item.read_text(old_numbering), added_id=added_id)
+
+
+def _map_numberings(annexes: Iterable[models.Annex]) -> dict[int, dict[int, int]]:
+    numberings: dict[int, dict[int, int]] = {}
+    for annex in annexes:
+        if annex.agenda_item_id is not None:
+            numberings.setdefault(annex.agenda_item_id, {})[annex.id] = annex.number
+    return numberings
+
+
+def _number_in_order(session: Session, annexes: Sequence[models.Annex]) -> None:
+    misnumbered = [(annex, number) for number, annex in enumerate(annexes, start=1) if annex.number != number]
     for sign in (-1, 1):  # go through negative numbers, since the numbers are unique
-        for annex in misnumbered:
-            session.execute(
-                update(models.Annex).where(models.Annex.id == annex.id).values(number=sign * numbers_by_id[annex.id])
-            )
+        for annex, number in misnumbered:
+            annex.number = sign * number
+        session.flush()
 
 
 def next_annex_number(session: Session, meeting: models.Meeting) -> int:
@@ -216,6 +237,7 @@ def add_item(
     added_late: bool = False,
     once: str = "",
     former_id: int | None = None,
+    shown_annexes: Numbering | None = None,
     ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
@@ -223,7 +245,7 @@ def add_item(
 
     ``once`` identifies the submitted form, so that a double submit can be detected. A restored item
     passes its ``former_id``, by which a summons knows it. ``clauses`` follow those of the
-    ``ruling``.
+    ``ruling``. ``shown_annexes`` is as in ``edit_item``.
 
     Raises:
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
@@ -239,6 +261,7 @@ def add_item(
         item.id = former_id
     item.ruling = ruling_to_json(ruling)
     item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
+    item.annex_references = CitingText(Wording(""), ()).edit(item.wording, shown_annexes, {}).to_json()
     _insert_item(session, meeting, item, last=columns.get("subordinate", False))
     origin = {"item": item.id, "form": once} if once else {}
     _record_audit(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
@@ -330,12 +353,14 @@ def edit_item(
     version: int,
     clauses: Iterable[str] | None = None,
     autosaved: bool = False,
+    shown_annexes: Numbering | None = None,
     ruling: MatterRuling | None = None,
     **values: Unpack[ItemValues],
 ) -> models.AgendaItem:
     """Save the given fields of an item; the earlier wording is kept in the audit log.
 
     ``clauses`` are the free att-satser. Those of a proposed ruling change only with the ``ruling``.
+    ``shown_annexes`` has the annexes' numbers on the page where the text was typed, if it was.
 
     Raises:
         NotFound: when the item is not on this meeting's agenda.
@@ -353,13 +378,18 @@ def edit_item(
     if item.ruling and columns["kind"] is not domain.ItemKind.DECISION:
         raise DomainError("agenda.has_ruling", field="kind")
     free_clauses = item.free_texts if clauses is None else split_att_clauses(clauses)
-    proposal = (*(ruling.clauses if ruling else item.ruling_texts), *free_clauses)
-    texts = editing.pair_clauses(free_clauses, item.free_texts)
+    ruled = ruling.clauses if ruling else item.ruling_texts
     if ruling:
         columns["ruling"] = ruling.to_json()
-    saved = editing.save(session, item, columns, version=version, labels=_LABELS, texts=texts)
+    wording = Wording(columns["background"], tuple(free_clauses), (columns["heading"], *ruled))
+    with references.editing_text(session, item, wording, shown_annexes) as text:
+        columns["background"] = text.wording.background
+        texts = editing.pair_clauses(text.wording.clauses, item.free_texts)
+        saved = editing.save(session, item, columns, version=version, labels=_LABELS, texts=texts)
     if not saved:
         return item
+    item.annex_references = text.to_json()
+    proposal = (*ruled, *text.wording.clauses)
     if old_clauses != proposal:
         _write_clauses(session, item, proposal)
     audit_details = {
@@ -372,6 +402,17 @@ def edit_item(
     if old_values["case_id"] != item.case_id:
         notify_case_of_agenda_change(session, actor=actor, case_id=old_values["case_id"])
     return item
+
+
+def settle_reference(
+    session: Session, *, actor: Actor | None, item: models.AgendaItem, key: str, annex_id: int | None
+) -> None:
+    """Answer a remark: name the annex that is meant, or with None keep the text. A second press does nothing."""
+    ensure_agenda_open(session, actor, item.meeting)
+    numbering = item_queries.map_annex_numbers(session, item.id)
+    if annex_id is not None and annex_id not in numbering:
+        raise DomainError("agenda.annex_gone")
+    references.follow_annexes(session, item, item.read_text(numbering).settle(key, annex_id, numbering), actor=actor)
 
 
 def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
@@ -405,17 +446,14 @@ def order_items(session: Session, *, actor: Actor | None, meeting: models.Meetin
 
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
-    """Write the items' positions and renumber the annexes, without bumping versions.
-
-    A move therefore causes no edit conflict.
-    """
-    for position, item_id in enumerate(order, start=1):
-        session.execute(
-            update(models.AgendaItem)
-            .where(models.AgendaItem.id == item_id, models.AgendaItem.position != position)
-            .values(position=position)
-        )
-    renumber_annexes(session, meeting)
+    """Write the items' positions without bumping versions, so that a move causes no edit conflict."""
+    with changing_annexes(session, meeting):
+        for position, item_id in enumerate(order, start=1):
+            session.execute(
+                update(models.AgendaItem)
+                .where(models.AgendaItem.id == item_id, models.AgendaItem.position != position)
+                .values(position=position)
+            )
 
 
 def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int) -> None:
@@ -443,12 +481,14 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: models.Meetin
         annexes=[annex.title for annex in annexes],
         matters=[matter.id for matter in matters],
         papers=[[annex.title, annex.file_version_id, annex.secrecy] for annex in annexes],
+        annex_ids=[annex.id for annex in annexes],
+        annex_references=item.read_text({annex.id: annex.number for annex in annexes}).to_json(),
     )
-    for annex in annexes:
-        session.delete(annex)
-    requeue_matters(session, matters)
-    session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
     case_id = item.case_id
-    session.delete(item)
-    renumber_annexes(session, meeting)
+    with changing_annexes(session, meeting):
+        for annex in annexes:
+            session.delete(annex)
+        requeue_matters(session, matters)
+        session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
+        session.delete(item)
     notify_case_of_agenda_change(session, actor=actor, case_id=case_id)

@@ -11,7 +11,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services.agenda import ensure_agenda_open, next_annex_number, renumber_annexes
+from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_open, next_annex_number
 
 _record_audit = audit_log.Recorder("agenda")
 
@@ -55,8 +55,8 @@ def _insert_annex(session: Session, actor: Actor | None, meeting: Meeting, item_
     """Add an annex with the next number, renumber the annexes, and log it."""
     annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
     annex.number = next_annex_number(session, meeting)
-    session.add(annex)
-    renumber_annexes(session, meeting)
+    with changing_annexes(session, meeting, added=annex):
+        session.add(annex)
     _audit_annex(session, actor, meeting, annex, "annex_added", "lade till")
     return annex
 
@@ -104,8 +104,8 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     """Remove an annex from the meeting; its file is kept only if it has been sent."""
     ensure_agenda_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
-    session.delete(annex)
-    renumber_annexes(session, meeting)
+    with changing_annexes(session, meeting):
+        session.delete(annex)
     _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")
     files.files_detached(session, actor, [annex.file_version_id])
 

@@ -11,10 +11,11 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
+from app.meetings.agenda.domain import UNSENT, ItemDetails, ItemKind, StandingPart
+from app.meetings.agenda.domain.references import CitingText, parse_references
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services import agenda, annexes, references
 from app.meetings.minutes.services import writing
 
 
@@ -79,7 +80,11 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
         ids_above = details["order"][: details["order"].index(details["item_id"])]
         order.insert(max((order.index(n) + 1 for n in ids_above if n in order), default=0), item.id)
         agenda.order_items(session, actor=actor, meeting=meeting, order=order)
-        _restore_sent_numbers(session, meeting, item, details["item_id"])
+        with agenda.changing_annexes(session, meeting):
+            _restore_sent_numbers(session, meeting, item, details["item_id"])
+    source = CitingText(item.wording, parse_references(details.get("annex_references")))
+    files = dict(zip(details.get("annex_ids", ()), (file_id for _, file_id, _ in papers), strict=False))
+    references.carry_references(session, item, source, files)
 
 
 def _restore_sent_numbers(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
@@ -92,5 +97,5 @@ def _restore_sent_numbers(session: Session, meeting: Meeting, item: AgendaItem, 
                 (sent_annex["titel"], sent_annex.get("sha256")): int(sent_annex["nr"])
                 for sent_annex in sent_item["bilagor"]
             }
-            for annex in item_queries.list_item_annexes(session, item):
+            for annex in item_queries.list_item_annexes(session, item) if meeting.state not in UNSENT else ():
                 annex.number = numbers.pop((annex.title, annex.file_version.sha256), annex.number)

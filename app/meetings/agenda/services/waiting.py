@@ -1,7 +1,7 @@
 """Agenda items from elsewhere (cases, waiting matters, copies), and their co-authors."""
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import date
 from typing import Any
@@ -22,7 +22,7 @@ from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services import agenda, annexes, references
 from app.meetings.legacy_minutes import queries as legacy_queries
 
 
@@ -129,7 +129,14 @@ def copy_item(
     source = item_queries.get_item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
     papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
-    return _add_item_from(session, actor, meeting, source, clauses, agenda.get_item_details(source), papers)
+    item = _add_item_from(session, actor, meeting, source, clauses, agenda.get_item_details(source), papers)
+    text = source.read_text(item_queries.map_annex_numbers(session, source.id))
+    references.carry_references(session, item, text, _map_files(papers))
+    return item
+
+
+def _map_files(source_annexes: Sequence[Annex]) -> dict[int, int]:
+    return {annex.id: annex.file_version_id for annex in source_annexes}
 
 
 def _add_item_from(
@@ -237,6 +244,11 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
         papers = item_queries.list_item_annexes(session, earlier_item) if earlier_item else ()
         item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers)
+        if earlier_item:  # the matter has the text of its §, which was written beside these annexes
+            numbering = {annex.id: annex.number for annex in papers}
+            earlier_text = earlier_item.read_text(numbering)
+            text = earlier_text.edit(item.wording, numbering, numbering)
+            references.carry_references(session, item, text, _map_files(papers))
     matter.agenda_item_id = item.id
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
@@ -374,7 +386,7 @@ def copy_agenda(
 def _add_item_from_row(
     session: Session, actor: Actor | None, meeting: Meeting, row: ItemRow, *, with_texts: bool
 ) -> AgendaItem:
-    return agenda.add_item(
+    item = agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
@@ -386,3 +398,5 @@ def _add_item_from_row(
         clauses=row.clauses if with_texts else (),
         details=replace(row.details, secrecy=row.secrecy),  # its case's mark too
     )
+    references.carry_references(session, item, row.citing_text, {})
+    return item

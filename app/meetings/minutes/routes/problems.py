@@ -30,6 +30,8 @@ ANCHORS = {
     "no_attestation_place": "attestation_place",
     "no_attestation_time": "attestation_on",
     "no_decision": "clauses",
+    "annex": "background",
+    "annex_in_clause": "clauses",
     "empty": "background",
     "empty_clause": "clauses",
     "untouched": "clauses",

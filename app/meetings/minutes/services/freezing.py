@@ -40,6 +40,7 @@ from app.meetings.minutes.domain.terms import Problem, counter_name, format_labe
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
 from app.meetings.minutes.queries.frozen import list_items_left_out, list_unnumbered_paragraphs, list_versions
+from app.meetings.minutes.queries.references import warn_of_references
 from app.meetings.minutes.services import access, attestation, rulings
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.review import notifications as review_notifications
@@ -58,12 +59,14 @@ def list_freezing_problems(
     left_out = list_items_left_out(session, facts.meeting_id)
     immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
-    return [*freezing.freezing_problems(facts, left_out), *effects, *immediate]
+    references = warn_of_references(session, facts, facts.paragraphs)
+    return [*freezing.freezing_problems(facts, left_out), *effects, *immediate, *references]
 
 
 def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
-    return [*immediate_problems(facts, paragraph), *_effect_problems(session, facts, [paragraph])]
+    references = warn_of_references(session, facts, [paragraph])
+    return [*immediate_problems(facts, paragraph), *_effect_problems(session, facts, [paragraph]), *references]
 
 
 def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:

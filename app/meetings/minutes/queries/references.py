@@ -1,0 +1,51 @@
+"""The annex numbers in the §§ that may lead a reader to the wrong document (ADR 64)."""
+
+from collections.abc import Iterator, Sequence
+
+from sqlalchemy.orm import Session
+
+from app.kernel.text.swedish import join_words
+from app.meetings.agenda.domain.mentions import Wording, find_mentions
+from app.meetings.agenda.domain.references import CitingText
+from app.meetings.agenda.queries import ItemRow
+from app.meetings.agenda.queries.agenda import load_agenda
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Problem
+
+
+def warn_of_references(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
+    """Warn of numbers that are not a §'s own annexes, and of what was doubtful on the agenda.
+
+    No annex gets another number once the minutes are begun, so a § stores no references.
+    """
+    citing = [p for p in paragraphs if p.immediate_version is None and find_mentions(_get_wording(p))]
+    items = load_agenda(session, facts.meeting_id) if citing else ()
+    return [warning for p in citing for warning in _check_paragraph(p, list(_iter_source_items(facts, p, items)))]
+
+
+def _get_wording(paragraph: ParagraphFacts) -> Wording:
+    return Wording(paragraph.background, paragraph.clauses, (paragraph.heading, paragraph.notes))
+
+
+def _iter_source_items(facts: MinutesFacts, paragraph: ParagraphFacts, items: Sequence[ItemRow]) -> Iterator[ItemRow]:
+    """Yield the §'s item, and those under it that became part of its text."""
+    with_paragraph = {other.agenda_item_id for other in facts.paragraphs}
+    owner_id = 0
+    for item in items:
+        if item.id in with_paragraph or not item.subordinate:
+            owner_id = item.id
+        if owner_id == paragraph.agenda_item_id:
+            yield item
+
+
+def _check_paragraph(paragraph: ParagraphFacts, items: Sequence[ItemRow]) -> Iterator[Problem]:
+    numbering = {annex.id: annex.number for annex in paragraph.annexes}
+    numbering |= {annex.id: annex.number for item in items for annex in item.annexes}
+    known = [reference for item in items for reference in item.references]
+    remarks = CitingText.read(_get_wording(paragraph), known, numbering).list_remarks(numbering)
+    own = f"Ärendet har bilaga {join_words(map(str, sorted(numbering.values())))}." if numbering else ""
+    in_clauses = {mention.context for mention in find_mentions(Wording("", paragraph.clauses))}
+    for remark in remarks:
+        if remark.is_warning:
+            sentence = f"texten {remark.text}: ”{remark.mention.quote}”. {own or 'Ärendet har inga bilagor.'}"
+            yield paragraph.warning("annex_in_clause" if remark.mention.context in in_clauses else "annex", sentence)
