@@ -1,15 +1,16 @@
 """Keep dashes, stars and tabs typed in plain fields from being read as notation. Pure.
 
 Stored text must keep its reading, so the notation cannot change. The typed text is adjusted
-instead, in spaces only: a narrow space beside a sign makes it an ordinary letter, and a short row
-gets the tabs that hold its cells in their columns.
+instead, in spaces only: a narrow space beside a sign makes it an ordinary letter, a short row
+gets the tabs that hold its cells in their columns, and a blank line keeps a list out of a table.
 """
 
 import re
 from collections.abc import Container, Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 
 from app.kernel.text.cleaning import BULLET
+from app.kernel.text.notation import separate_lists
 from app.kernel.text.rich_text import unquote_cells
 
 _NARROW_SPACE = "\u202f"
@@ -27,8 +28,21 @@ def protect_signs(typed: str, stored: str = "") -> str:
     """
     old_lines = set(stored.splitlines())
     lines = unquote_cells(typed.replace("\r\n", "\n")).split("\n")
+    lines = list(_end_tables(lines, old_lines))
     lines = list(_protect_markers(list(_pad_heads(lines, old_lines)), old_lines))
     return "\n".join(line if line in old_lines else _protect_stars(line) for line in lines)
+
+
+def _end_tables(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:
+    """Put a blank line between a table and a list, unless they were stored side by side."""
+    for has_tabs, group in groupby(lines, lambda line: "\t" in line):
+        alike = list(group)
+        runs = separate_lists(alike) if has_tabs else [alike]
+        yield from runs[0]
+        for above, run in pairwise(runs):
+            if above[-1] not in old_lines or run[0] not in old_lines:
+                yield ""
+            yield from run
 
 
 def _pad_heads(lines: Sequence[str], old_lines: Container[str]) -> Iterator[str]:

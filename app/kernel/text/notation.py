@@ -2,8 +2,8 @@
 
 A block is ``{"stycke": …}``, ``{"punkt": …}`` or ``{"mellanrubrik": …}``. The value is always plain
 text, so that search, masking and comparisons can read it. Everything else is in sibling keys:
-``utseende`` (bold, italic and link ranges), ``nummer``, ``bokstav`` and ``niva`` for a list item,
-and ``tabell`` for a table, whose text has tabs between cells and one line per row.
+``utseende`` (bold, italic, link and line break ranges), ``nummer``, ``bokstav`` and ``niva`` for a
+list item, and ``tabell`` for a table, whose text has tabs between cells and one line per row.
 
 Inline markup is parsed by markdown-it-py with only ``MARKDOWN_RULES`` enabled. Everything else,
 including HTML, is literal text. Stored text must keep its reading, so these rules do not change.
@@ -104,6 +104,7 @@ _TAB_SIZE = 4
 _PIPE = re.compile(r"(?:^|\s)\|(?:\s|$)")
 _HEADER_RULE = re.compile(r"[\s|:-]*--[\s|:-]*")  # |---|--:| below a table's header row
 YEAR = re.compile(r"(?:19|20)\d\d")
+_ITEM_CELLS = 2  # a label and its text
 _MIN_CELLS = 3  # to count a single row as a table, or a plain first row as a header
 
 
@@ -139,6 +140,35 @@ def parse_literal_table(lines: Sequence[str]) -> Block | None:
     width = max(map(len, rows))
     text = "\n".join("\t".join(row + [""] * (width - len(row))) for row in rows)
     return {"stycke": text, "tabell": {"rubrikrad": _has_header_row(rows)}}
+
+
+def separate_lists(lines: Sequence[str]) -> list[list[str]]:
+    """Divide newly typed lines with tabs into tables and the lists beside them.
+
+    A label and its text is no row of a wider table, nor of one with amounts where that text would be.
+    ``static/js/editor/plain-text.js`` does the same.
+    """
+    rows = [[cell.strip() for cell in line.split("\t")] for line in lines]
+    width = max(map(len, rows))
+    runs: list[list[str]] = []
+    was_item = False
+    for index, row in enumerate(rows):
+        follows_amounts = index > 1 and _has_text_after_amount(rows[index - 1], row)
+        is_item = _is_labelled(row) and (len(row) < width or (width == _ITEM_CELLS and (was_item or follows_amounts)))
+        if not runs or is_item != was_item:
+            runs.append([])
+        runs[-1].append(lines[index])
+        was_item = is_item
+    return runs
+
+
+def _is_labelled(row: Sequence[str]) -> bool:
+    filled = list(filter(None, row))
+    return len(filled) == _ITEM_CELLS and not _strip_label(f"{filled[0]}\t")
+
+
+def _has_text_after_amount(above: Sequence[str], row: Sequence[str]) -> bool:
+    return not _is_labelled(above) and is_amount(above[-1]) and not is_amount(row[-1])
 
 
 def _parse_plain(text: str) -> Block:

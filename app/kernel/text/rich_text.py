@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import groupby
 from string import ascii_lowercase
 from typing import Any, Self, TypeGuard
 
 from app.kernel.text.editor_tree import get_kind, normalize_blocks
-from app.kernel.text.notation import Block, Notation, parse_literal_table, parse_notation
+from app.kernel.text.notation import Block, Notation, parse_literal_table, parse_notation, separate_lists
 
 Replacement = Callable[[re.Match[str]], str]
 
@@ -175,8 +175,8 @@ def _match_blocks(lines: Iterable[str], blocks: Iterable[Block]) -> Iterator[Blo
         unused[folded].append(block)
         if "tabell" in block:
             heads[folded[:1]] = block["tabell"]
-    for has_tabs, group in groupby(lines, lambda line: "\t" in line):
-        run = list(group)
+    for run in _group_lines(lines, set(unused)):
+        has_tabs = "\t" in run[0]
         folded = _fold_lines("\n".join(run))
         is_prose = all(unused[line,] for line in folded)  # paragraphs may have tabs in them
         if has_tabs and not is_prose and unused[folded]:
@@ -187,6 +187,13 @@ def _match_blocks(lines: Iterable[str], blocks: Iterable[Block]) -> Iterator[Blo
             for line in filter(str.strip, run):
                 same = unused[_fold_lines(line)]
                 yield same.popleft() if same else {"stycke": line.strip()}
+
+
+def _group_lines(lines: Iterable[str], known: Container[tuple[str, ...]]) -> Iterator[list[str]]:
+    """Yield the runs of lines with tabs and without. A table that is ``known`` stays whole."""
+    for has_tabs, group in groupby(lines, lambda line: "\t" in line):
+        run = list(group)
+        yield from separate_lists(run) if has_tabs and _fold_lines("\n".join(run)) not in known else [run]
 
 
 def _substitute_in_block(block: Block, pattern: re.Pattern[str], replace: Replacement) -> Block:

@@ -37,6 +37,19 @@ def test_heads_stay_over_their_columns():
     assert table["stycke"] == "\t2026\t2027\nLön\t1\t2"
 
 
+TABLE_AND_LIST = "Grupp\tKvinnor\tMän\nNorsjö\t31\t44\n1.\tKartläggning\n2.\tPraktik"
+
+
+def test_a_list_after_a_table_ends_the_table_unless_it_was_stored_so():
+    assert read(TABLE_AND_LIST) == [
+        {"stycke": "Grupp\tKvinnor\tMän\nNorsjö\t31\t44", "tabell": {"rubrikrad": True}},
+        {"punkt": "Kartläggning", "nummer": 1},
+        {"punkt": "Praktik", "nummer": 2},
+    ]
+    [stored_table] = read(TABLE_AND_LIST, TABLE_AND_LIST)
+    assert stored_table["stycke"].endswith("\n1.\tKartläggning\t\n2.\tPraktik\t")
+
+
 def test_stored_lines_keep_their_reading():
     stored = "2026\t2027\nLön\t1\t2\n- 3 mål\nkr*tim*vecka"
     assert protect_signs(f"{stored}\nMer", stored) == f"{stored}\nMer"
