@@ -14,7 +14,7 @@ from markupsafe import Markup, escape
 from app.documents.word.vocabulary import TEXT_TAG, RenderState, Value
 from app.documents.word.vocabulary import escape as xml_escape
 from app.kernel.text.cleaning import remove_unprintable
-from app.kernel.text.editor_tree import get_kind
+from app.kernel.text.editor_tree import find_line_breaks, get_kind
 from app.kernel.text.notation import YEAR, Notation, is_amount, is_valid_link, normalize_link, parse_notation
 from app.kernel.text.rich_text import RichText
 
@@ -34,13 +34,21 @@ class Span(NamedTuple):
 
 
 def split_spans(text: str, formats: Sequence[Mapping[str, Any]] = ()) -> Iterator[Span]:
-    """Split text wherever its formatting changes. Bare URLs and e-mail addresses become links."""
+    """Split text wherever its formatting changes. Bare URLs and e-mail addresses become links.
+
+    A line break is a span of its own, whose text is a newline.
+    """
     all_formats = [*formats, *_find_bare_links(text, formats)]
     if text and not all_formats:
         yield Span(text)
         return
     edges = sorted({0, len(text), *(edge for fmt in all_formats for edge in (fmt["fran"], fmt["till"]))})
+    breaks = find_line_breaks(text, formats)
     for start, end in pairwise(edges):
+        if start in breaks:
+            yield Span("\n")
+        if breaks.get(start) or breaks.get(start - 1) == end:
+            continue
         active = [fmt for fmt in all_formats if fmt["fran"] <= start and end <= fmt["till"]]
         link = next((fmt["lank"] for fmt in active if is_valid_link(fmt.get("lank", ""))), "")
         bold, italic = (any(fmt.get(key) for fmt in active) for key in ("fet", "kursiv"))
@@ -80,7 +88,7 @@ class ProseTable:
     def caption(self) -> str:
         """The table's name for screen readers."""
         labels = ", ".join(filter(None, map(cell_text, self.heads)))
-        return f"Tabell: {labels}" if labels else "Tabell"
+        return f"Tabell: {labels}".replace("\n", " ") if labels else "Tabell"
 
 
 def cell_text(cell: Cell) -> str:
@@ -187,16 +195,18 @@ PageBlock: TypeAlias = Mapping[str, Any]
 def layout_blocks(blocks: Sequence[Any] | None) -> list[PageBlock]:
     """Group blocks for HTML: ``heading``, ``text``, ``table``, or the ``points`` of one list."""
     parts: list[PageBlock] = []
-    open_lists: list[list[ListItem]] = []  # the lists that the next item may continue
+    open_lists: list[tuple[int, list[ListItem]]] = []  # the lists that the next item may continue, by level
     for block in map(line_to_block, blocks or ()):
         if block.get("punkt"):
             list_item = ListItem(_block_html(block, "punkt"), block.get("nummer"), "bokstav" in block)
-            del open_lists[block.get("niva", 0) + 1 :]
-            if not open_lists or (len(open_lists) == 1 and _is_other_list_type(open_lists[0], list_item)):
-                open_lists = [[]]
-                parts.append({"points": open_lists[0]})
-            open_lists[-1].append(list_item)
-            open_lists.append(list_item.inside)
+            level = block.get("niva", 0)
+            open_lists = [(depth, items) for depth, items in open_lists if depth <= level]
+            if open_lists and open_lists[-1][0] < level:
+                open_lists.append((level, open_lists[-1][1][-1].inside))
+            elif not open_lists or (len(open_lists) == 1 and _is_other_list_type(open_lists[0][1], list_item)):
+                open_lists = [(level, [])]
+                parts.append({"points": open_lists[0][1]})
+            open_lists[-1][1].append(list_item)
             continue
         open_lists = []
         if block.get("tabell"):
@@ -236,7 +246,14 @@ def _table_context(block: Mapping[str, Any]) -> PageBlock:
     return {
         "caption": table.caption,
         "headed": bool(table.heads),
-        "columns": [{"label": cell_text(head), "num": index in table.amounts} for index, head in enumerate(heads)],
+        "columns": [
+            {
+                "label": cell_text(head),
+                "heading": _spans_html(Span(span.text) for span in head),
+                "num": index in table.amounts,
+            }
+            for index, head in enumerate(heads)
+        ],
         "rows": [[_spans_html(cell) for cell in row] for row in table.rows],
     }
 

@@ -2,9 +2,13 @@
 
 The tree is ProseMirror's JSON for the schema in ``static/js/editor/schema.js``. Positions are
 counted here, since the browser counts some letters as two.
+
+A second line in a block or cell is stored as a space with the format ``radbrytning``, so that
+search, masking and every other reader of the words need not know of it.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby, repeat
 from operator import itemgetter
 from typing import Any
@@ -21,6 +25,10 @@ _KINDS = {node_type: kind for kind, node_type in _NODE_TYPES.items()}
 _FORMAT_KEYS = ("lank", "fet", "kursiv")  # in the order of Marks
 _PLAIN: Marks = ("", False, False)
 _MAX_NUMBER = 9999
+_BREAK = "\u2028"  # a line break among letters; never stored
+_BREAK_WITH_SPACES = re.compile(rf"(?<!\s)\s*{_BREAK}\s*")
+_BETWEEN_NUMBERS = re.compile(rf"(?<=[0-9]){_BREAK}(?=[-–−+]? ?[0-9])")
+_SPACE, _NUMBER_SEPARATOR = " ", "; "  # 100 above 200 must not read 100 200
 _get_character, _get_marks = itemgetter(0), itemgetter(1)
 
 
@@ -32,6 +40,15 @@ def get_kind(block: Block) -> str:
     """Return the key that holds a block's text."""
     [kind] = _NODE_TYPES.keys() & block.keys()
     return kind
+
+
+def find_line_breaks(text: str, formats: Iterable[Mapping[str, Any]]) -> dict[int, int]:
+    """Return the end, by the start, of each separator that is shown as a line break.
+
+    Masking can leave such a format on other words, and those must stay visible.
+    """
+    ranges = ((fmt["fran"], fmt["till"]) for fmt in formats if fmt.get("radbrytning"))
+    return {start: end for start, end in ranges if text[start:end] in (_SPACE, _NUMBER_SEPARATOR)}
 
 
 def build_tree(blocks: Iterable[Block]) -> Node:
@@ -55,14 +72,17 @@ def _build_node(block: Block) -> Node:
     return node
 
 
-def _list_letters(text: str, formats: Iterable[Block]) -> list[Letter]:
+def _list_letters(text: str, formats: Sequence[Block]) -> list[Letter]:
     """Pair each character of the text with its link, bold and italic marks."""
     columns: dict[str, list[Any]] = {key: [plain] * len(text) for key, plain in zip(_FORMAT_KEYS, _PLAIN, strict=True)}
     for fmt in formats:
         span = slice(fmt["fran"], fmt["till"])
         for key in fmt.keys() & columns.keys():
             columns[key][span] = [fmt[key]] * len(text[span])
-    return list(zip(text, zip(*columns.values(), strict=True), strict=True))
+    letters = list(zip(text, zip(*columns.values(), strict=True), strict=True))
+    for start, end in sorted(find_line_breaks(text, formats).items(), reverse=True):
+        letters[start:end] = [(_BREAK, letters[start][1])]
+    return letters
 
 
 def _join_text(letters: Iterable[Letter]) -> str:
@@ -88,8 +108,9 @@ def _build_text_node(node_type: str, letters: Iterable[Letter]) -> Node:
     for (link, bold, italic), run in groupby(letters, _get_marks):
         marks: list[Node] = [{"type": "link", "attrs": {"href": link}}] if link else []
         marks += [{"type": name} for name, is_on in (("bold", bold), ("italic", italic)) if is_on]
-        text = _join_text(run)
-        runs.append({"type": "text", "text": text, **({"marks": marks} if marks else {})})
+        for text in filter(None, re.split(f"({_BREAK})", _join_text(run))):
+            inline: Node = {"type": "line_break"} if text == _BREAK else {"type": "text", "text": text}
+            runs.append(inline | ({"marks": marks} if marks else {}))
     return {"type": node_type, **({"content": runs} if runs else {})}
 
 
@@ -155,11 +176,13 @@ def _parse_point(attrs: Node) -> Block:
 
 
 def _parse_letters(node: Node, node_type: str) -> list[Letter]:
-    """Return the letters of a paragraph, heading or point, without spaces at the ends."""
+    """Return the letters of a paragraph, heading or point, without empty lines or spaces at the lines' ends."""
     letters: list[Letter] = []
     for run in _get_children(node, node_type):
         marks = _parse_marks(run.get("marks", ()))
-        letters += zip(clean_inline(run["text"]), repeat(marks))
+        letters += zip(_BREAK if run.get("type") == "line_break" else clean_inline(run["text"]), repeat(marks))
+    for gap in reversed([*_BREAK_WITH_SPACES.finditer(_join_text(letters))]):
+        letters[gap.start() : gap.end()] = [letters[gap.start() + gap[0].index(_BREAK)]]
     text = _join_text(letters)
     return letters[len(text) - len(text.lstrip()) : len(text.rstrip())]
 
@@ -175,9 +198,27 @@ def _parse_marks(marks: Iterable[Node]) -> Marks:
 
 
 def _build_block(kind: str, letters: Sequence[Letter]) -> Block:
-    formats = sorted(_list_formats(letters), key=lambda fmt: fmt["fran"])
+    letters, breaks = _spell_out_breaks(letters)
+    formats = sorted([*_list_formats(letters), *breaks], key=lambda fmt: fmt["fran"])
     text = _join_text(letters)
     return {kind: text, **({"utseende": formats} if formats else {})}
+
+
+def _spell_out_breaks(letters: Sequence[Letter]) -> tuple[Sequence[Letter], list[Block]]:
+    """Return the letters with a separator for each line break, and the formats of those separators."""
+    text = _join_text(letters)
+    if _BREAK not in text:
+        return letters, []
+    spelled: list[Letter] = []
+    breaks = []
+    for index, (character, marks) in enumerate(letters):
+        if character == _BREAK:
+            separator = _NUMBER_SEPARATOR if _BETWEEN_NUMBERS.match(text, index) else _SPACE
+            breaks.append({"fran": len(spelled), "till": len(spelled) + len(separator), "radbrytning": True})
+            spelled += zip(separator, repeat(marks))
+        else:
+            spelled.append((character, marks))
+    return spelled, breaks
 
 
 def _list_formats(letters: Sequence[Letter]) -> Iterator[Block]:

@@ -7,7 +7,7 @@ from difflib import get_close_matches
 from itertools import pairwise
 from typing import Any
 
-from app.documents.word.prose import cell_text, parse_prose, parse_table
+from app.documents.word.prose import cell_text, parse_prose, parse_table, split_spans
 from app.kernel.text.rich_text import substitute
 from app.kernel.text.swedish import join_words
 
@@ -117,5 +117,6 @@ def _has_typed_table(text: str) -> bool:
         cells = (cell_text(cell) for row in table.rows for cell in row[1:])
         if table.amounts or any(character.isdigit() for character in "".join(cells)):
             return True
-    rows = (_ENDS_IN_NUMBER.search(block.get("stycke") or block.get("punkt", "")) for block in blocks)
+    spans = (split_spans(block.get("stycke") or block.get("punkt", ""), block.get("utseende", ())) for block in blocks)
+    rows = (_ENDS_IN_NUMBER.search(line) for block in spans for line in cell_text(tuple(block)).split("\n"))
     return any(above and below for above, below in pairwise(rows))

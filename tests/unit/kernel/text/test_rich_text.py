@@ -66,6 +66,34 @@ def test_typed_cells_stay_in_their_columns():
     assert table["stycke"] == 'Insats\tBelopp\t\nAlfa "A"\t100\tpreliminärt\nBeta\t2\t'
 
 
+@pytest.mark.parametrize(
+    ("table", "before", "after"),
+    [
+        ("Grupp\tKvinnor\tMän\nNorsjö\t31\t44", [], ["1.\tKartläggning", "2.\tPraktik"]),
+        ("Grupp\tKvinnor\tMän\nNorsjö\t31\t44", ["•\tFörst"], ["a)\tSedan"]),
+        ("Post\tKr\nLön\t500", [], ["1.\tKartläggning", "2.\tPraktik"]),
+        ("Nr\tMoment\n1.\tKartläggning\n2.\tPraktik", [], []),
+        ("Nr\tMoment\tKr\n1.\tKartläggning\t\n2.\tPraktik\t5", [], []),
+    ],
+)
+def test_a_list_beside_a_typed_table_is_no_part_of_it(table, before, after):
+    blocks = RichText().retype("\n".join([*before, table, *after])).blocks
+    assert [block["stycke"] for block in blocks] == [*before, table, *after]
+    assert [block["stycke"] for block in blocks if "tabell" in block] == [table]
+
+
+def test_a_line_break_follows_its_words_and_never_hides_others():
+    line_break = {"fran": 4, "till": 5, "radbrytning": True}
+    text = RichText.from_blocks([{"punkt": "Anna Berg", "utseende": [line_break]}])
+
+    def show(block):
+        return "".join(span.text for span in split_spans(block["punkt"], block.get("utseende", ())))
+
+    assert show(*text.replace("Anna", "Annika").blocks) == "Annika\nBerg"
+    assert show(*text.replace("Anna Berg", "[namn]").blocks) == "[namn]"
+    assert show({"punkt": "[namn]", "utseende": [line_break | {"fran": 0, "till": 6}]}) == "[namn]"  # as masked
+
+
 def test_replaced_words_take_the_look_of_the_old():
     assert TEXT.replace("Hela", "Nästan hela").blocks == [
         {"stycke": "Nästan hela planen", "utseende": [{"fran": 0, "till": 11, "fet": True}]},
