@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
@@ -89,6 +90,16 @@ def paste(page: Page, html: str, text: str = "ord") -> None:
     editor.evaluate(PASTE, [html, text])
 
 
+def write(page: Page, keys: str) -> None:
+    """Type text, and press the keys that are named in angle brackets."""
+    for index, part in enumerate(re.split("[<>]", keys)):
+        (page.keyboard.press if index % 2 else page.keyboard.type)(part)
+
+
+def line_break(start: int, length: int = 1) -> dict:
+    return {"fran": start, "till": start + length, "radbrytning": True}
+
+
 def read_blocks(page: Page) -> list[dict]:
     field = get_host(page).locator("[name=background-tree]")
     return parse_tree(field.evaluate("field => JSON.parse(field.value)"))
@@ -120,7 +131,7 @@ def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
         {"punkt": "Avsluta", "nummer": 2, "bokstav": True},
         {"punkt": "Tre", "nummer": 3},
         *({"stycke": line} for line in ("3.1 Del", "II. Två", "- 120 000 kr", "2*12*40 000")),
-        {"stycke": "Post\tVem\nLön och OB\tAda", "tabell": {"rubrikrad": True}},
+        {"stycke": "Post\tVem\nLön och OB\tAda", "utseende": [line_break(12)], "tabell": {"rubrikrad": True}},
         {"stycke": "A\tB", "tabell": {"rubrikrad": False}},
     ]
     expect(status).to_contain_text("kommentarer, dold text, bilder och överstruken text (”600 000”)")
@@ -149,11 +160,15 @@ def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
         {"punkt": "c", "nummer": 3, "bokstav": True, "niva": 1},
         *({"stycke": line} for line in ("I. Ett", "1) Först", "Ingen länk")),
     ]
-    expect(status).to_be_empty()
+    expect(status).to_have_text("Det här togs inte med: länkar som inte är webbadresser.")
 
     paste(page, "", '\tBelopp\r\n"Lön\nsamordnare"\t100\tpreliminärt\r\n\r\n- 120 000 kr\r\n')
     from_plain_text = [
-        {"stycke": "\tBelopp\t\nLön samordnare\t100\tpreliminärt", "tabell": {"rubrikrad": True}},
+        {
+            "stycke": "\tBelopp\t\nLön samordnare\t100\tpreliminärt",
+            "utseende": [line_break(12)],
+            "tabell": {"rubrikrad": True},
+        },
         {"stycke": "- 120 000 kr"},
     ]
     assert read_blocks(page) == from_plain_text
@@ -162,6 +177,75 @@ def test_a_paste_keeps_what_would_print_and_names_the_rest(page, app):
     expect(status).to_contain_text("högst 100 000 tecken")
     assert read_blocks(page) == from_plain_text
     get_host(page).get_by_role("textbox").blur()
+    expect_saved(page, app)
+
+
+LOSSES = {  # by what is pasted: the words that are kept, and the message
+    "<p>Ett <u>viktigt</u> <mark>ord</mark></p>": (
+        "Ett viktigt ord",
+        "togs inte med: understrykning och färgmarkering.",
+    ),
+    "<p><span style='background:yellow;mso-highlight:yellow'>Gult</span> <font color=red>rött</font></p>": (
+        "Gult rött",
+        "togs inte med: färgmarkering och textfärg.",
+    ),
+    "<input type=checkbox checked> Ja <input type=checkbox> Nej": ("☒ Ja ☐ Nej", "blev vanlig text: kryssrutor."),
+    "Beslut: <select><option>Bifall<option selected>Avslag</select> <input value='480 000'>kr": (
+        "Beslut: Avslag 480 000 kr",
+        "blev vanlig text: listrutor och formulärfält.",
+    ),
+    word_item("þ", "Klart") + word_item("☐", "Kvar"): ("☑ Klart\n☐ Kvar", ""),
+    "<p>Klart till <meter value=0.7></meter> <blink>nu</blink></p>": (
+        "Klart till nu",
+        "togs inte med: annat innehåll och annan formatering.",
+    ),
+    "<p>A<span style='mso-tab-count:1'>dolt ord</span>B</p>": ("A\tB", "togs inte med: annan text (”dolt ord”)."),
+    # What browsers and Word put on all text is no loss.
+    "<p style='color:rgb(32,33,34);background-color:rgb(255,255,255);font-variant-caps:normal;text-transform:none;"
+    "text-decoration-color:initial'><span style='color:windowtext;border:none windowtext 1.0pt'>Se</span> <a "
+    "href='https://x.example'><span style='color:blue;text-decoration:underline'><u>här</u></span></a><o:p/></p>": (
+        "Se här",
+        "",
+    ),
+}
+FROM_PDF = """Styrelsen föreslås bevilja insatsen Vägen in ett bidrag om högst 1 250
+000 kr för år 2027. Medlen ska användas till två tjänster inom verksam-
+heten och till lokaler.
+Beslutet gäller från årsskiftet."""
+
+
+def test_a_paste_names_every_loss_and_keeps_the_meaning(page, app):
+    host = get_host(page)
+    for html, (words, message) in LOSSES.items():
+        paste(page, html)
+        expect(host.locator("textarea")).to_have_value(words)
+        expect(host.get_by_role("status")).to_have_text(message and f"Det här {message}")
+
+    paste(page, "<ol><li>Ett<br>rad två<p>rad tre</p><ul><li>under</li></ul></li><li>Två</li></ol>")
+    assert read_blocks(page) == [
+        {"punkt": "Ett rad två rad tre", "utseende": [line_break(3), line_break(11)], "nummer": 1},
+        {"punkt": "under", "niva": 1},
+        {"punkt": "Två", "nummer": 2},
+    ]
+
+    paste(page, "", "Ord")
+    host.get_by_role("textbox").evaluate(PASTE, ["", " till\nNästa "])
+    write(page, "rad")
+    assert read_blocks(page) == [{"stycke": "Ord till"}, {"stycke": "Nästa rad"}]
+
+    paste(page, "", f"{FROM_PDF}\nGrupp\tKvinnor\tMän\nNorsjö\t31\t44\n1.\tKartläggning\n2.\tPraktik")
+    assert read_blocks(page) == [
+        {
+            "stycke": "Styrelsen föreslås bevilja insatsen Vägen in ett bidrag om högst 1 250 000 kr för år 2027. "
+            "Medlen ska användas till två tjänster inom verksamheten och till lokaler."
+        },
+        {"stycke": "Beslutet gäller från årsskiftet."},
+        {"stycke": "Grupp\tKvinnor\tMän\nNorsjö\t31\t44", "tabell": {"rubrikrad": True}},
+        {"punkt": "Kartläggning", "nummer": 1},
+        {"punkt": "Praktik", "nummer": 2},
+    ]
+    expect(host.get_by_role("status")).to_contain_text("har fogats ihop")
+    host.get_by_role("textbox").blur()
     expect_saved(page, app)
 
 
@@ -180,11 +264,11 @@ def test_lists_links_and_tables_are_written_by_keyboard(page, app, axe):
     expect(host.get_by_role("button", name="Bokstavslista", pressed=True)).to_be_visible()
     keys.type("Ett\nTvå\n\n")
     host.get_by_role("button", name="Tabell", exact=True).click()
-    keys.type("Post\nKr\nHyra\n100")
+    write(page, "Post<Tab>Kr<Tab>Hyra<Tab>100")
     for name in ("Ny rad", "Ny kolumn", "Rubrikrad", "Ta bort rad", "Ta bort tabell", "Ångra"):
         host.get_by_role("button", name=name).click()
     axe(page)
-    keys.press("Tab")
+    write(page, "<Escape><Tab>")
     expect(host.locator(":focus")).to_have_count(0)
 
     assert read_blocks(page) == [

@@ -42,11 +42,15 @@ export function gridOf(table, readCell, empty) {
   return grid.map((line) => Array.from(line, (cell) => cell ?? empty));
 }
 
-/** @param {string} text as a spreadsheet copies it @returns {string} with each cell on one line */
-export const unquoteCells = (text) =>
+/**
+ * @param {string} text as a spreadsheet copies it
+ * @param {string} separator replaces the line breaks within a cell
+ * @returns {string} with each cell on one line
+ */
+export const unquoteCells = (text, separator = " ") =>
   text.replace(QUOTED_CELL, (match, before, cell, offset) => {
     const isCell = cell.includes("\n") && (before === "\t" || text[offset + match.length] === "\t");
-    return isCell ? before + cell.replace(/\s*\n\s*/g, " ").replaceAll('""', '"') : match;
+    return isCell ? before + cell.replace(/\s*\n\s*/g, separator).replaceAll('""', '"') : match;
   });
 
 /** @param {string} url @returns {boolean} whether a document may link to it */

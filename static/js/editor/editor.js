@@ -8,13 +8,14 @@ import { KEYS } from "./commands.js";
 import { arrange, layout } from "./layout.js";
 import { commands, EditorState, EditorView, history, keymap, Selection, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
+import { listTyping } from "./list-typing.js";
 import { pasting } from "./paste.js";
 import { formatWords, makeParagraph, parseWords } from "./plain-text.js";
 import { schema } from "./schema.js";
 import { createToolbar } from "./toolbar.js";
 
 const DEFAULT_LIMIT = 100_000;
-const UNPOSTED_ATTRIBUTES = new Set(["colspan", "rowspan", "colwidth", "fixed"]);
+const UNPOSTED_ATTRIBUTES = new Set(["colspan", "rowspan", "colwidth", "series", "first"]);
 
 /** @param {string} words @param {string} tree */
 function readDocument(words, tree) {
@@ -24,16 +25,18 @@ function readDocument(words, tree) {
   } catch {
     /* fall back to the plain text */
   }
-  const blocks = parseWords(words, storedBlocks).map((block) =>
-    block.type === "point" ? { ...block, attrs: { ...block.attrs, fixed: true } } : block,
-  );
+  const blocks = parseWords(words, storedBlocks);
   const doc = schema.nodeFromJSON({ type: "doc", content: blocks.length ? blocks : [makeParagraph("")] });
   return arrange(EditorState.create({ doc }).tr).doc;
 }
 
-/** Keys for the page, which the library would otherwise consume. @param {KeyboardEvent} event */
-const isPageKey = (event) =>
-  event.key === "Escape" ||
+/**
+ * Keys for the page, which the library would otherwise consume.
+ * @param {KeyboardEvent} event
+ * @param {import("prosemirror-state").EditorState} state
+ */
+const isPageKey = (event, state) =>
+  (event.key === "Escape" && !tables.isInTable(state)) ||
   (event.key === "Enter" && (event.ctrlKey || event.metaKey)) ||
   (event.altKey && !event.shiftKey && ["ArrowUp", "ArrowDown"].includes(event.key));
 
@@ -73,7 +76,8 @@ export function createEditor(host) {
   const status = Object.assign(document.createElement("p"), { className: "writing-status", role: "status" });
   const plugins = [
     history.history(),
-    keymap({ ...KEYS, "Mod-k": editLink }),
+    listTyping,
+    keymap({ ...KEYS, "Mod-k": editLink, "Alt-F10": () => toolbar.focus() }),
     keymap(commands.baseKeymap),
     pasting(Number(host.dataset.limit) || DEFAULT_LIMIT, (message) => {
       status.textContent = message;
@@ -94,7 +98,7 @@ export function createEditor(host) {
   const view = new EditorView(frame, {
     state,
     attributes,
-    handleDOMEvents: { keydown: (_, event) => isPageKey(event) },
+    handleDOMEvents: { keydown: ({ state }, event) => isPageKey(event, state) },
     dispatchTransaction(tr) {
       const before = view.state.doc;
       view.updateState(view.state.apply(tr));

@@ -3,26 +3,21 @@
  * line to type on next to every table.
  */
 import { Decoration, DecorationSet, Plugin } from "./library.js";
-import { isAmount, isYear } from "./plain-text.js";
+import { listItems } from "./lists.js";
+import { countItems } from "./numbering.js";
+import { isAmount, isBlank, isYear } from "./plain-text.js";
 import { DEEPEST_LEVEL, nodes } from "./schema.js";
 
 const EMPTY_CELLS = new Set(["", "-", "–", "—", "−"]);
 
-/** Clears `fixed` on a number that counting gives anyway. */
 function numberListItems(tr) {
-  let above = []; // the latest list item on each level
-  tr.doc.forEach((node, position) => {
-    if (node.type !== nodes.point) {
-      if (node.content.size) above = [];
-      return;
-    }
-    const { list } = node.attrs;
-    const level = Math.min(node.attrs.level, above.length, DEEPEST_LEVEL);
-    const expectedNumber = above[level]?.list === list ? above[level].number + 1 : 1;
-    const fixed = list !== "bullet" && node.attrs.fixed && node.attrs.number !== expectedNumber;
-    const attrs = { level, list, fixed, number: fixed ? node.attrs.number : list === "bullet" ? null : expectedNumber };
-    above = [...above.slice(0, level), attrs];
-    for (const [name, value] of Object.entries(attrs))
+  const items = listItems(tr.doc);
+  const counted = countItems(
+    items.map(({ node }) => ({ ...node.attrs, isEmpty: isBlank(node.textContent) })),
+    DEEPEST_LEVEL,
+  );
+  items.forEach(({ node, position }, index) => {
+    for (const [name, value] of Object.entries(counted[index]))
       if (node.attrs[name] !== value) tr.setNodeAttribute(position, name, value);
   });
 }
@@ -71,6 +66,8 @@ function decorate(doc) {
   const decorations = [];
   doc.forEach((node, position) => {
     if (node.type === nodes.table) decorations.push(decorateTable(node, position));
+    if (node.type === nodes.point && isBlank(node.textContent))
+      decorations.push(Decoration.node(position, position + node.nodeSize, { class: "writing-uncounted" }));
   });
   return DecorationSet.create(doc, decorations.flat());
 }
@@ -80,6 +77,6 @@ export const layout = new Plugin({
   props: { decorations: (state) => layout.getState(state) },
   appendTransaction(transactions, _, state) {
     const tr = transactions.some(({ docChanged }) => docChanged) ? arrange(state.tr) : null;
-    return tr?.docChanged ? tr : null;
+    return tr?.docChanged ? tr.setStoredMarks(state.storedMarks) : null; // a step would turn bold off
   },
 });

@@ -40,7 +40,7 @@ export function editLink(state, dispatch, view) {
   if (!state.selection.$from.parent.isTextblock) return false;
   if (!dispatch) return true;
   const { from, to, href } = findRange(state);
-  const selected = state.doc.textBetween(from, to);
+  const selected = state.doc.textBetween(from, to, "", " ");
   const dialog = Object.assign(document.createElement("dialog"), { className: "writing-dialog", innerHTML: DIALOG });
   dialog.setAttribute("aria-labelledby", "link-dialog-title");
   const [address, words] = dialog.querySelectorAll("input");

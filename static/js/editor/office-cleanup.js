@@ -39,15 +39,18 @@ export function createStyleReader(html) {
 }
 
 /** @param {string[]} parts */
-const joinWords = (parts) => [parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" och ");
+export const joinWords = (parts) => [parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" och ");
 
-/** @param {string[]} struck */
-function describeStruckText(struck) {
-  const texts = struck.map((text) => text.replace(/\s+/g, " ").trim());
+/** @param {string} name @param {string[]} passages @returns {string[]} the name with the first quotations, if any */
+export function describePassages(name, passages) {
+  if (!passages.length) return [];
+  const texts = passages.map((text) => text.replace(/\s+/g, " ").trim());
   const quotes = texts
     .slice(0, MAX_QUOTES)
     .map((text) => `”${text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text}”`);
-  return `överstruken text (${joinWords(texts.length > MAX_QUOTES ? [...quotes, `${texts.length - MAX_QUOTES} ställen till`] : quotes)})`;
+  return [
+    `${name} (${joinWords(texts.length > MAX_QUOTES ? [...quotes, `${texts.length - MAX_QUOTES} ställen till`] : quotes)})`,
+  ];
 }
 
 /** Excel hides a column in its <col>, and not in the cells. */
@@ -85,7 +88,23 @@ const SYMBOL_FONTS = {
     S: "Σ",
     D: "Δ",
   },
-  wingdings: { à: "→", è: "→", ß: "←", ç: "←", á: "↑", â: "↓", ü: "✓", û: "✗", J: "☺", L: "☹" },
+  wingdings: {
+    à: "→",
+    è: "→",
+    ß: "←",
+    ç: "←",
+    á: "↑",
+    â: "↓",
+    ü: "✓",
+    û: "✗",
+    J: "☺",
+    L: "☹",
+    "¨": "☐",
+    o: "☐",
+    þ: "☑",
+    ý: "☒",
+    x: "☒",
+  },
 };
 
 /**
@@ -108,7 +127,7 @@ function translateSymbols(element, styleOf) {
 /**
  * @param {HTMLElement} body modified in place
  * @param {(element: Element) => string} styleOf
- * @returns {string} a message that lists what was removed, or ""
+ * @returns {string[]} the names of what was removed
  */
 export function removeUnprinted(body, styleOf) {
   const removedKinds = new Set();
@@ -151,6 +170,5 @@ export function removeUnprinted(body, styleOf) {
   }
 
   visit(body);
-  const parts = [...removedKinds, ...(struck.length ? [describeStruckText(struck)] : [])];
-  return parts.length ? `Det här togs inte med: ${joinWords(parts)}.` : "";
+  return [...removedKinds, ...describePassages("överstruken text", struck)];
 }

@@ -2,8 +2,9 @@
  * Turns the HTML that Word, Excel, Outlook or a web page puts on the clipboard into the editor's blocks.
  */
 import { bodyOf, gridOf, isPrintableLink } from "../core/clipboard.js";
-import { createStyleReader, removeUnprinted } from "./office-cleanup.js";
+import { createStyleReader, describePassages, joinWords, removeUnprinted } from "./office-cleanup.js";
 import { createListReader, takeWordLabel } from "./office-lists.js";
+import { listLostLooks, listUnreadText, replaceControls } from "./office-losses.js";
 import { formatLabel, guessHead, makeTable, textOf } from "./plain-text.js";
 
 const HEADINGS = "h1, h2, h3, h4, h5, h6, [role=heading], .MsoTitle";
@@ -50,37 +51,29 @@ function trimRuns(runs) {
   return trimmed;
 }
 
-/**
- * Joins blocks into a cell's single line. Adjacent numbers get a semicolon, or 100 and 200 would read 100 200.
- * @param {Node[]} blocks
- * @returns {Node}
- */
+/** Joins blocks into the lines of one cell or list item. @param {Node[]} blocks @returns {Node} */
 export function joinBlocks(blocks) {
-  const runsOf = (node) =>
-    node.text
-      ? [node]
-      : [
-          { type: "text", text: "\t" },
-          { type: "text", text: node.type === "point" ? formatLabel(node.attrs) : "" },
-          ...(node.content ?? []).flatMap(runsOf),
-        ];
-  const runs = blocks.flatMap(runsOf);
-  const join = (part) => part.map(({ text }) => text).join("");
-  const joined = runs.map((run, index) => {
-    if (run.text !== "\t") return run;
-    const separatesNumbers =
-      /\d *$/.test(join(runs.slice(Math.max(index - 4, 0), index))) &&
-      /^\s*[-–−]?\s*\d/.test(join(runs.slice(index + 1, index + 6)));
-    return { ...run, text: separatesNumbers ? "; " : " " };
-  });
-  return { type: "paragraph", content: trimRuns(joined) };
+  /** @type {(node: Node) => Node[][]} */
+  const linesOf = (node) => {
+    const content = node.content ?? [];
+    if (["table", "row", "cell"].includes(node.type)) return content.flatMap(linesOf);
+    return [node.type === "point" ? [{ type: "text", text: formatLabel(node.attrs) }, ...content] : content];
+  };
+  const lines = blocks.flatMap(linesOf).filter((line) => line.length);
+  return { type: "paragraph", content: lines.flatMap((line) => [{ type: "line_break" }, ...line]).slice(1) };
 }
+
+/** @param {string} lead @param {string[]} names */
+const makeSentence = (lead, names) => (names.length ? `${lead}: ${joinWords([...new Set(names)])}.` : "");
 
 /** @param {string} html @returns {{blocks: Node[], message: string}} the message says what was left out */
 export function readOffice(html) {
   const styleOf = createStyleReader(html);
   const body = bodyOf(html, { keepDeleted: true });
-  const message = removeUnprinted(body, styleOf);
+  const removed = removeUnprinted(body, styleOf);
+  const controls = replaceControls(body);
+  const lostLooks = listLostLooks(body, styleOf);
+  const readTexts = new Set();
   const readListItem = createListReader(html, styleOf);
 
   /** @param {HTMLTableElement} table @param {Format} format @returns {Node[]} */
@@ -93,12 +86,16 @@ export function readOffice(html) {
     // Mail and web pages use tables for layout too.
     const isLayout =
       grid.every((row) => row.length === 1) && (grid.length === 1 || grid.some(([cell]) => cell.length > 1));
-    if (isLayout || grid.flat(2).some(({ type }) => type === "table")) return [...caption, ...grid.flat(2)];
+    const hasInnerTable = grid.flat(2).some(({ type }) => type === "table");
+    if (hasInnerTable && grid.some((row) => row.length > 1)) lostLooks.push("tabell runt en annan tabell");
+    if (isLayout || hasInnerTable) return [...caption, ...grid.flat(2)];
+    if ([...table.rows].some((row) => [...row.cells].some((cell) => cell.colSpan > 1 || cell.rowSpan > 1)))
+      lostLooks.push("sammanfogning av celler");
     if (!grid.length) return caption;
     const rows = grid.map((row) => row.map(joinBlocks));
     const isBold = (row) =>
       row.every((cell) =>
-        cell.content.every((run) => !run.text.trim() || run.marks?.some(({ type }) => type === "bold")),
+        cell.content.every((run) => !run.text?.trim() || run.marks?.some(({ type }) => type === "bold")),
       );
     const isMarked = Boolean(table.tHead) || [...table.rows[0].cells].every((cell) => cell.matches("th"));
     const head = isMarked || (rows.length > 1 && isBold(rows[0])) || guessHead(rows.map((row) => row.map(textOf)));
@@ -110,20 +107,24 @@ export function readOffice(html) {
   function readBlocks(root, rootFormat) {
     const blocks = [];
     let runs = [];
-    let item = null; // the list item that is waiting for its first line
+    let item = null; // the list item that is being read, with its `block` once it has a line
     let headingDepth = 0;
 
     function endLine() {
       const content = trimRuns(runs);
       runs = [];
       if (!content.length) return;
-      if (item?.label) content.unshift({ type: "text", text: `${item.label} ` });
-      if (item?.attrs) blocks.push({ type: "point", attrs: item.attrs, content });
+      if (item?.label && !item.block) content.unshift({ type: "text", text: `${item.label} ` });
+      if (item?.attrs && item.block === blocks.at(-1) && item.block) {
+        item.block.content.push({ type: "line_break" }, ...content);
+        return;
+      }
+      if (item?.attrs && !item.block) blocks.push({ type: "point", attrs: item.attrs, content });
       else
         blocks.push(
           headingDepth ? { type: "heading", content: content.map(withoutBold) } : { type: "paragraph", content },
         );
-      item = null;
+      if (item) item.block ??= blocks.at(-1);
     }
 
     function addText(text, { bold, italic, href, script }) {
@@ -135,11 +136,14 @@ export function readOffice(html) {
       const normalized = text
         .replace(/(?:(?![\x80-\x9f])[ \p{Cc}\u2028\u2029])+/gu, " ")
         .replace(/ ?\u00a0[ \u00a0]+/g, " ");
-      runs.push({ type: "text", text: script ? applyScript(normalized, script) : normalized, marks });
+      const shown = script ? applyScript(normalized, script) : normalized;
+      if (script && /[\p{L}\d]/u.test(shown)) lostLooks.push(script === "super" ? "upphöjning" : "nedsänkning");
+      runs.push({ type: "text", text: shown, marks });
     }
 
     function visit(node, outer) {
       if (node instanceof Text) {
+        readTexts.add(node);
         (outer.keepsLines ? node.data.split("\n") : [node.data]).forEach((line, index) => {
           if (index) endLine();
           addText(line, outer);
@@ -171,7 +175,13 @@ export function readOffice(html) {
     return blocks;
   }
 
-  return { blocks: readBlocks(body, {}), message };
+  const blocks = readBlocks(body, {});
+  const unread = describePassages("annan text", listUnreadText(body, readTexts));
+  const sentences = [
+    makeSentence("Det här togs inte med", [...lostLooks, ...removed, ...unread]),
+    makeSentence("Det här blev vanlig text", controls),
+  ];
+  return { blocks, message: sentences.join(" ").trim() };
 }
 
 /** Header rows and headings are already bold by their style. @param {Node} run */

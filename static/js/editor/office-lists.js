@@ -29,6 +29,8 @@ const TYPES = {
   "lower-roman": "i",
   "upper-roman": "I",
 };
+/** A box as a label says something that a bullet does not. The letters are Wingdings. */
+const BOXES = { __proto__: null, "☐": "☐", "☑": "☑", "☒": "☒", "¨": "☐", þ: "☑", ý: "☒" };
 
 /** @param {number} number */
 function toRoman(number) {
@@ -48,8 +50,9 @@ function formatNumber(type, number) {
 /** @param {string} label as printed @param {number} level from 0 @returns {ListItem} */
 function readLabel(label, level) {
   const [, digits, letter] = /^(?:(\d{1,3})\.|([a-z])\))$/.exec(label) ?? [];
-  if (digits) return { attrs: { level, list: "number", number: Number(digits), fixed: true } };
-  if (letter) return { attrs: { level, list: "letter", number: letter.charCodeAt(0) - 96, fixed: true } };
+  if (digits) return { attrs: { level, list: "number", number: Number(digits) } };
+  if (letter) return { attrs: { level, list: "letter", number: letter.charCodeAt(0) - 96 } };
+  if (label in BOXES) return { label: BOXES[label] };
   // Symbol fonts draw their bullets from letters.
   return /^(?:[^\p{L}\p{N}]?|[oØüqvnl])$/u.test(label) ? { attrs: { level, list: "bullet" } } : { label };
 }

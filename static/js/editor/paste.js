@@ -1,11 +1,12 @@
 /**
- * Pasting and dropping in the editor: office-html.js or plain-text.js parses the content, and a message reports what
+ * Pasting and dropping in the editor: office-html.js or pasted-text.js parses the content, and a message reports what
  * was left out.
  */
 import { bodyOf } from "../core/clipboard.js";
 import { Fragment, Plugin, Slice, tables } from "./library.js";
 import { joinBlocks, readOffice } from "./office-html.js";
-import { formatWords, makeParagraph, parseWords, textOf } from "./plain-text.js";
+import { readPastedText } from "./pasted-text.js";
+import { formatWords, makeParagraph, textOf } from "./plain-text.js";
 import { OWN_MARK, schema } from "./schema.js";
 
 const MAX_HTML_LENGTH = 10_000_000;
@@ -29,26 +30,36 @@ function checkSize(blocks, state, limit) {
     : "";
 }
 
+/** Items that are pasted in a list of their kind are counted with it, as in Word. */
+function joinListAtCaret(blocks, { selection: { $from } }) {
+  const { list, level, series, first } = $from.parent.attrs;
+  const end = blocks.findIndex(({ type }) => type !== "point");
+  return blocks.map((block, index) =>
+    series && (end < 0 || index < end) && block.attrs.list === list && block.attrs.level === level
+      ? { ...block, attrs: { ...block.attrs, series, first } }
+      : block,
+  );
+}
+
 /** A first paragraph and a last line join the text around the caret. */
 function toSlice(blocks, state) {
   const isOneTable = blocks.length === 1 && blocks[0].type === "table";
   const lineBelow = blocks.at(-1).type === "table" ? [makeParagraph("")] : []; // or the next paste would fill its cells
   const inCell = isOneTable ? blocks : [joinBlocks(blocks)];
-  const fitted = tables.isInTable(state) ? inCell : [...blocks, ...lineBelow];
+  const fitted = tables.isInTable(state) ? inCell : [...joinListAtCaret(blocks, state), ...lineBelow];
   const fragment = Fragment.from(fitted.map((block) => schema.nodeFromJSON(block)));
   return new Slice(fragment, Number(fitted[0].type === "paragraph"), Number(fitted.at(-1).type === "paragraph"));
 }
 
 /** Keeps the space between pasted words and the text around them. */
 function keepEdgeSpaces(blocks, plainText) {
-  if (blocks.length !== 1 || blocks[0].type !== "paragraph") return blocks;
   const space = (isNeeded) => (isNeeded ? [{ type: "text", text: " " }] : []);
-  return [
-    {
-      type: "paragraph",
-      content: [...space(plainText.startsWith(" ")), ...blocks[0].content, ...space(plainText.endsWith(" "))],
-    },
-  ];
+  return blocks.map((block, index) => {
+    if (block.type !== "paragraph") return block;
+    const before = space(index === 0 && /^[ \u00a0]/.test(plainText));
+    const after = space(index === blocks.length - 1 && /[ \u00a0]$/.test(plainText));
+    return { ...block, content: [...before, ...block.content, ...after] };
+  });
 }
 
 /**
@@ -60,11 +71,13 @@ export function pasting(limit, showMessage) {
   let incoming = null;
   let plainText = "";
   let isRefused = false;
+  let hasHtml = false; // then the source knows its paragraphs, and each line is one
   return new Plugin({
     props: {
       handleDOMEvents: {
         paste(_, { clipboardData }) {
           [plainText, isRefused] = [clipboardData?.getData("text/plain") ?? "", false];
+          hasHtml = Boolean(clipboardData?.types.includes("text/html"));
           showMessage(
             clipboardData?.files.length && !plainText
               ? "Bilder och filer kan inte klistras in i texten. Lägg dem som bilagor."
@@ -72,7 +85,7 @@ export function pasting(limit, showMessage) {
           );
         },
         drop() {
-          [plainText, isRefused] = ["", false];
+          [plainText, isRefused, hasHtml] = ["", false, false];
         },
       },
       transformPastedHTML(html) {
@@ -83,7 +96,7 @@ export function pasting(limit, showMessage) {
         return "";
       },
       transformPastedText(text) {
-        incoming = { blocks: text.trim() ? parseWords(text) : [], message: "" };
+        incoming = readPastedText(text, { mayBeWrapped: !hasHtml });
         return text.trim() ? "" : text;
       },
       transformPasted(slice, { state, dragging }) {
@@ -96,7 +109,10 @@ export function pasting(limit, showMessage) {
         isRefused = Boolean(errorMessage) || !blocks.some(textOf);
         if (isRefused) return Slice.empty;
         if (parsed) return toSlice(keepEdgeSpaces(blocks, plainText), state);
-        const isSeveralLines = blocks.length > 1 && !blocks.every(({ type }) => type === "row" || type === "cell");
+        const isSeveralLines =
+          blocks.length > 1 &&
+          slice.content.firstChild.isBlock &&
+          !blocks.every(({ type }) => type === "row" || type === "cell");
         return tables.isInTable(state) && isSeveralLines ? toSlice(blocks, state) : slice;
       },
       // Pasting an empty slice would delete the selection.

@@ -16,10 +16,16 @@ const ownAttributes = { [OWN_MARK]: "" };
  */
 const point = {
   group: "block",
-  content: "text*",
+  content: "inline*",
   defining: true,
-  // A number that is `fixed` was pasted or stored, and is not what counting would give.
-  attrs: { level: { default: 0 }, list: { default: "bullet" }, number: { default: null }, fixed: { default: false } },
+  // Items of one `series` are counted together from `first`, which gives each its `number` (numbering.js).
+  attrs: {
+    level: { default: 0 },
+    list: { default: "bullet" },
+    number: { default: null },
+    series: { default: null },
+    first: { default: 1 },
+  },
   parseDOM: [
     {
       tag: "ul, ol",
@@ -28,11 +34,12 @@ const point = {
         level: Number(dataset.level) || 0,
         list: { 1: "number", a: "letter" }[type] ?? "bullet",
         number: start ?? null,
-        fixed: "fixed" in dataset,
+        series: dataset.series ?? null,
+        first: Number(dataset.first ?? 1),
       }),
     },
   ],
-  toDOM: ({ attrs: { level, list, number, fixed } }) =>
+  toDOM: ({ attrs: { level, list, number, series, first } }) =>
     list === "bullet"
       ? ["ul", { ...ownAttributes, "data-level": level }, ["li", 0]]
       : [
@@ -40,7 +47,8 @@ const point = {
           {
             ...ownAttributes,
             "data-level": level,
-            "data-fixed": fixed ? "" : null,
+            "data-series": series,
+            "data-first": first,
             start: number,
             type: list === "letter" ? "a" : "1",
           },
@@ -51,10 +59,10 @@ const point = {
 export const schema = new Schema({
   nodes: {
     doc: { content: "block+" },
-    paragraph: { group: "block", content: "text*", parseDOM: [{ tag: "p" }], toDOM: () => ["p", ownAttributes, 0] },
+    paragraph: { group: "block", content: "inline*", parseDOM: [{ tag: "p" }], toDOM: () => ["p", ownAttributes, 0] },
     heading: {
       group: "block",
-      content: "text*",
+      content: "inline*",
       defining: true,
       parseDOM: [{ tag: "h3" }],
       toDOM: () => ["h3", ownAttributes, 0],
@@ -78,7 +86,15 @@ export const schema = new Schema({
       parseDOM: [{ tag: "td" }],
       toDOM: () => ["td", 0],
     },
-    text: {},
+    text: { group: "inline" },
+    line_break: {
+      group: "inline",
+      inline: true,
+      selectable: false,
+      leafText: () => "\n",
+      parseDOM: [{ tag: "br" }],
+      toDOM: () => ["br"],
+    },
   },
   marks: {
     link: {

@@ -6,7 +6,12 @@ import { closestTo } from "../core/dom.js";
 import * as commands from "./commands.js";
 import { history, tables } from "./library.js";
 import { editLink } from "./link-dialog.js";
+import { undo } from "./list-typing.js";
+import * as lists from "./lists.js";
 import { marks } from "./schema.js";
+import { deleteColumn, deleteRow, hasHead, insertTable, toggleHead } from "./tables.js";
+
+const TABLE_KEYS = "Tabb går till nästa cell, Esc lämnar tabellen och Alt+F10 går till knapparna.";
 
 /** @typedef {import("prosemirror-state").EditorState} EditorState */
 /**
@@ -23,8 +28,8 @@ const tableTool = (label, command, isPressed) => ({ label, command, isPressed, i
 const listTool = (sign, label, name) => ({
   sign,
   label,
-  command: commands.toggleList(name),
-  isPressed: commands.isInList(name),
+  command: lists.toggleList(name),
+  isPressed: lists.isInList(name),
 });
 
 /** @type {Tool[]} */
@@ -35,19 +40,21 @@ const TOOLS = [
   listTool("•", "Punktlista", "bullet"),
   listTool("1.", "Numrerad lista", "number"),
   listTool("a)", "Bokstavslista", "letter"),
-  { label: "Tabell", command: commands.insertTable },
+  { label: "Tabell", command: insertTable },
   { label: "Länk", command: editLink },
-  { label: "Ångra", command: history.undo },
+  { label: "Ångra", command: undo },
 ];
 /** @type {Tool[]} shown below the text, so that it does not move when the caret enters a list or a table */
 const CONTEXT_TOOLS = [
-  { label: "Minska indrag", command: commands.indent(-1), isShown: commands.isPoint },
-  { label: "Öka indrag", command: commands.indent(1), isShown: commands.isPoint },
+  { label: "Minska indrag", command: lists.indent(-1), isShown: lists.isPoint },
+  { label: "Öka indrag", command: lists.indent(1), isShown: lists.isPoint },
+  { label: "Fortsätt numreringen", command: lists.continueNumbering, isShown: lists.continueNumbering },
+  { label: "Börja om numreringen", command: lists.restartNumbering, isShown: lists.restartNumbering },
   tableTool("Ny rad", tables.addRowAfter),
   tableTool("Ny kolumn", tables.addColumnAfter),
-  tableTool("Rubrikrad", commands.toggleHead, commands.hasHead),
-  tableTool("Ta bort rad", commands.deleteRow),
-  tableTool("Ta bort kolumn", commands.deleteColumn),
+  tableTool("Rubrikrad", toggleHead, hasHead),
+  tableTool("Ta bort rad", deleteRow),
+  tableTool("Ta bort kolumn", deleteColumn),
   tableTool("Ta bort tabell", tables.deleteTable),
 ];
 
@@ -58,13 +65,13 @@ function createButton(view, { sign, tag = "span", label, command }) {
   if (sign) Object.assign(button, { ariaLabel: label, title: label });
   button.addEventListener("click", () => {
     view.focus();
-    const dispatchAlone = (tr) => view.dispatch(command === history.undo ? tr : history.closeHistory(tr)); // one step to undo
+    const dispatchAlone = (tr) => view.dispatch(command === undo ? tr : history.closeHistory(tr)); // one step to undo
     command(view.state, dispatchAlone, view);
   });
   return button;
 }
 
-/** @returns {{element: HTMLElement, update: () => void}} update follows the editor's state */
+/** @returns {{element: HTMLElement, update: () => void, focus: () => boolean}} update follows the editor's state */
 export function createToolbar(view) {
   const element = Object.assign(document.createElement("div"), {
     className: "writing-toolbar",
@@ -81,6 +88,8 @@ export function createToolbar(view) {
     row.append(...buttons.filter((button) => group.includes(tools.get(button))));
     element.append(row);
   }
+  const hint = Object.assign(document.createElement("p"), { className: "writing-hint", ariaLive: "polite" });
+  element.lastElementChild.append(hint);
   const setTabStop = (stop) =>
     buttons.forEach((button) => {
       button.tabIndex = button === stop ? 0 : -1;
@@ -88,6 +97,7 @@ export function createToolbar(view) {
 
   element.addEventListener("mousedown", (event) => event.preventDefault()); // the selection stays
   element.addEventListener("keydown", (event) => {
+    if (event.key === "Escape") view.focus();
     const visibleButtons = buttons.filter((button) => !button.hidden);
     const index = visibleButtons.indexOf(closestTo(event, "button", HTMLButtonElement));
     const next = { ArrowRight: (index + 1) % visibleButtons.length, ArrowLeft: index - 1, Home: 0, End: -1 }[event.key];
@@ -104,7 +114,18 @@ export function createToolbar(view) {
       if (isPressed) button.ariaPressed = String(isPressed(view.state));
     }
     if (!buttons.some((button) => button.tabIndex === 0 && !button.hidden)) setTabStop(buttons[0]);
+    const keys = tables.isInTable(view.state) ? TABLE_KEYS : "";
+    if (hint.textContent !== keys) hint.textContent = keys; // or it is read aloud at every key
   }
+
+  /** Goes to the buttons of the list or table that the caret is in, since Tab is taken there. */
+  function focus() {
+    const button = buttons.slice(TOOLS.length).find(({ hidden }) => !hidden) ?? buttons[0];
+    setTabStop(button);
+    button.focus();
+    return true;
+  }
+
   update();
-  return { element, update };
+  return { element, update, focus };
 }
