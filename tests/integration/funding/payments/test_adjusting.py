@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from app.funding.agreements.domain import SignedAgreement
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
 from tests.factories.economy import KR, RENT, STAFF
@@ -191,6 +192,17 @@ def test_a_voided_claim_leaves_the_release_of_a_payment_with_the_same_id(cashier
         cashier.adjust(adjusting.void_entry, row=cashier.claim(1_000))
 
     assert cashier.list_changes() == [("Personal", 2_000, None, True)]
+
+
+def test_signing_an_agreement_voids_a_release_that_its_cut_overrules(cashier):
+    cashier.release(staff=50_000)
+    agreement = cashier.agreement
+    agreement.cuts = {"Personal": {"2017": 40_000 * KR}}
+
+    signed = SignedAgreement(agreement.id, agreement.application_id, TODAY)
+    adjusting.on_agreement_signed(cashier.session, cashier.director, signed)
+
+    assert cashier.list_changes() == [("Personal", 50_000, None, False)]
 
 
 def test_an_overruled_year_loses_its_releases_once_and_keeps_its_moves(cashier):

@@ -191,6 +191,9 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     story.offer(change)
     with pytest.raises(DomainError, match="agreement_out"):
         move()
+    entry = adjusting.Adjustment(story.actor, initiative, queries.get_account_version(session, initiative), "Fel")
+    with pytest.raises(DomainError, match="agreement_out"):
+        adjusting.void_entry(session, entry, row=queries.list_line_changes(session, initiative)[-1])
     assert story.sign(change).status_code == 303
 
     text = word_text(story.office.get(f"/ansokningar/{change.id}/overenskommelse/word"))

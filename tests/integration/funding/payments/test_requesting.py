@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import io
 from datetime import date
 
+import docx
 import pytest
 from sqlalchemy import select
 
@@ -47,6 +49,27 @@ def test_each_save_is_logged_and_makes_earlier_pages_stale(cashier):
     assert (request.amounts, request.files) == ({STAFF: 30_000 * KR}, [])
     with cashier.refused("payment.changed"):
         cashier.save(version=seen)
+
+
+def test_a_file_that_is_removed_from_a_draft_is_erased_and_the_other_stays(cashier):
+    request = cashier.save(uploads=[*INVOICE, ("Fel.csv", b"c;d")])
+    kept, removed = (attachment.file_version for attachment in request.files)
+
+    cashier.save(version=request.version_id, removed=[request.files[1].id])
+
+    assert (kept.is_erased, removed.is_erased) == (False, True)
+
+
+def test_a_returned_request_prints_what_is_typed_and_a_withdrawn_one_what_was_sent(cashier):
+    def print_request():
+        return docx.Document(io.BytesIO(requesting.render_request_document(cashier.session, request)[1])).element.xml
+
+    request = cashier.step(requesting.return_request, cashier.send(purpose="Löner i mars"), note="Fel period")
+    cashier.save(version=request.version_id, purpose="Löner i april")
+    assert ("Löner i mars" in print_request(), "Löner i april" in print_request()) == (False, True)
+
+    cashier.step(requesting.withdraw_request, request, cashier.owner)
+    assert ("Löner i mars" in print_request(), "Löner i april" in print_request()) == (True, False)
 
 
 @pytest.mark.parametrize("is_owner", [True, False])

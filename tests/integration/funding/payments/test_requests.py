@@ -9,12 +9,13 @@ import openpyxl
 import pytest
 from docx import Document
 from openpyxl import load_workbook
-from sqlalchemy import text, update
+from sqlalchemy import select, text, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import Seat
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
+from app.association.reminders.models import Arrival
 from app.association.reminders.services import send_due_reminders
 from app.funding.payments import queries
 from app.funding.payments.models import PaymentRequest
@@ -133,6 +134,7 @@ def test_rule_pay_chair_approves_when_office_has_one_person(desk, outbox):
     assert recipients.count(desk.world.chair.person.email) == 2
     assert "Attestera rekvisition 1" in desk.chair.get(desk.home).words
     assert "är attesterad" in desk.step(desk.chair, "approve").words
+    assert list(desk.session.scalars(select(Arrival.place))) == ["/utbetalningar"]
 
 
 def test_rule_pay_author_cannot_approve_even_if_another_saved_last(desk):
