@@ -89,7 +89,7 @@ handbook-pictures: dev  ## Take the pictures in docs/handbok/bilder from the dem
 migration: dev  ## Generate the next migration from the models: make migration m="add case number"
 	$(BIN)/python -m scripts.migration "$(m)" $(renamed)
 
-release: dev  ## Prepare a release for review and commit: make release version=0.2.0
+release: dev  ## Prepare a release for review and commit: make release version=0.4.0
 	$(BIN)/python -m scripts.release "$(version)"
 
 first-migration:
