@@ -68,8 +68,10 @@ MOVED = {
     "writing-toolbar.js": "editor/toolbar.js",
 }
 _RENAMED_EXPORTS = {"alive.js": "{ startModules as enliven }"}
+_SPLIT_OFF = {"writing-commands.js": ("editor/lists.js", "editor/tables.js")}
 
 
 def build_forwarding_module(old_name: str) -> str:
     """Return a module that re-exports the moved one. Unlike a redirect, it can be cached for offline reading."""
-    return f'export {_RENAMED_EXPORTS.get(old_name, "*")} from "./{MOVED[old_name]}";\n'
+    exports = _RENAMED_EXPORTS.get(old_name, "*")
+    return "".join(f'export {exports} from "./{name}";\n' for name in (MOVED[old_name], *_SPLIT_OFF.get(old_name, ())))
