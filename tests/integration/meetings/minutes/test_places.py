@@ -21,7 +21,11 @@ from tests.support.snapshots import snapshot
 DAY = "/sammantraden/2016-11-18"
 ROOT = Path(__file__).parents[4]
 DOMAIN = ROOT / "app/meetings/minutes/domain"
-SERVICES = ("app/meetings/minutes/services/rulings.py", "app/decisions/assignments/services.py")
+SERVICES = (
+    "app/meetings/minutes/queries/references.py",
+    "app/meetings/minutes/services/rulings.py",
+    "app/decisions/assignments/services.py",
+)
 FOCUSABLE_TAGS = ("input", "select", "textarea", "button", "a")
 
 

@@ -1,4 +1,4 @@
-"""Collects the labels of the interface from its templates and modules.
+"""Collects the labels of the interface from its templates, modules and scripts.
 
 A label is a whole string or the whole text of an element. "…" stands for a value that is filled in.
 """
@@ -18,13 +18,18 @@ _BREAK = "\0"
 _NOT_A_LABEL = re.compile(r'<(em|strong|i)>.*?</\1>|<span class="visually-hidden">.*?</span>', re.DOTALL)
 # Skips comments and docstrings, and captures strings. Parsing every module would take seconds.
 _PYTHON_TOKEN = re.compile(r'''#.*|"""[\s\S]*?"""|'(?:\\.|[^'\n])*'|"((?:\\.|[^"\n])*)"''')
+_SCRIPT_LABEL = re.compile(r'\blabel: "([^"]*)"')
 _NOT_INTERFACE = {"devtools", "kinds", "handbook", "notifications", "notifications.py", "cli.py"}
 
 
 @cache
 def collect_labels() -> frozenset[str]:
     texts = []
-    for pattern, extract in (("templates/**/*.html", extract_from_template), ("app/**/*.py", extract_from_module)):
+    for pattern, extract in (
+        ("templates/**/*.html", extract_from_template),
+        ("app/**/*.py", extract_from_module),
+        ("static/js/**/*.js", _SCRIPT_LABEL.findall),
+    ):
         for path in ROOT.glob(pattern):
             if _NOT_INTERFACE.isdisjoint(path.relative_to(ROOT).parts):
                 texts += extract(path.read_text("utf-8"))
