@@ -46,7 +46,7 @@ class ClauseRow(wtforms.Form):
     """One att-sats with the id of its row."""
 
     id = wtforms.HiddenField()
-    text = LongTextField("Att-sats", "Skriv vad som ska beslutas, eller ta bort raden.")
+    text = LongTextField("Att-sats", "Skriv vad som ska beslutas, eller ta bort raden.", plain="clause")
 
 
 class ExampleForm(Form):
@@ -61,7 +61,9 @@ class ExampleForm(Form):
     ends_at = TimeField("Slutar")
     amount = MoneyField("Belopp", [Optional()], description="Hela kronor, till exempel 600 000.")
     copies = WholeNumberField("Antal exemplar", [Optional()])
-    background = LongTextField("Bakgrund", description="Skrivs i kallelsen under rubriken. Fältet växer med texten.")
+    background = LongTextField(
+        "Bakgrund", plain="statement", description="Skrivs i kallelsen under rubriken. Fältet växer med texten."
+    )
     mode = wtforms.RadioField("Så hålls sammanträdet", choices=_MODES)
     receivers = wtforms.SelectMultipleField("Protokollsutdrag till", choices=_RECEIVERS)
     confidential = wtforms.BooleanField(

@@ -20,7 +20,7 @@ class CommissionForm(Form):
         "Uppdraget ges till", limit=200, description="Som det ska stå i beslutet, till exempel förbundschefen."
     )
     person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=coerce_id)
-    what = LongTextField("Att", "Skriv vad som ska göras.", limit=2000)
+    what = LongTextField("Att", "Skriv vad som ska göras.", plain="clause", limit=2000)
     due_on = DateField("Redovisas senast")
 
     @classmethod
@@ -40,6 +40,6 @@ class CommissionForm(Form):
 class ReportForm(Form):
     """The report of a commission and its date."""
 
-    text = PrintedTextField("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
+    text = PrintedTextField("Vad har gjorts?", "Skriv vad som har gjorts.", plain="statement", limit=20_000)
     reported_on = DateField("Redovisat den", "Ange vilken dag uppdraget redovisades.")
     register = BooleanField("Registrera redovisningen i ärendet")

@@ -35,7 +35,9 @@ class DecisionForm(ClauseForm):
             "Också ett brådskande beslut kräver en delegation från styrelsen."
         ),
     )
-    urgency = PrintedTextField("Skäl till brådskan", limit=4000, description="Behövs i ett brådskande beslut.")
+    urgency = PrintedTextField(
+        "Skäl till brådskan", plain="reason", limit=4000, description="Behövs i ett brådskande beslut."
+    )
     background = RichTextField("Bakgrund")
     clauses = forms.clauses_field()
     case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect())

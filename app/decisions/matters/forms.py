@@ -16,6 +16,7 @@ class CloseFindingsForm(forms.Form):
     shown = HiddenField()  # the keys of the findings that were read
     note = forms.LongTextField(
         "Anteckning",
+        plain="reason",
         limit=2000,
         required="Skriv vad du har kontrollerat, och vad som har gjorts.",
         description="Vad du har kontrollerat, och vad som har gjorts. Anteckningen står i loggen.",

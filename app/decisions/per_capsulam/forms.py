@@ -41,6 +41,7 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
     reason = PrintedTextField(
         "Skäl till att frågan inte kan vänta till ett sammanträde",
         "Skriv varför frågan inte kan vänta till ett sammanträde.",
+        plain="reason",
         limit=4000,
     )
     background = RichTextField("Bakgrund")
@@ -96,7 +97,7 @@ class CallInForm(Form):
 class WithdrawForm(Form):
     """The reason for withdrawing a question."""
 
-    reason = LongTextField("Skäl", "Skriv varför frågan återkallas.", limit=1000)
+    reason = LongTextField("Skäl", "Skriv varför frågan återkallas.", plain="reason", limit=1000)
 
 
 class AnswerForm(ReauthForm):
@@ -113,7 +114,7 @@ class AnswerForm(ReauthForm):
         choices={str(value): word for value, word in MATTER_WORDS.items()},
         validate_choice=False,
     )
-    statement = LongTextField("Yttrande", limit=4000)
+    statement = LongTextField("Yttrande", plain="statement", limit=4000)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

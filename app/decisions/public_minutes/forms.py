@@ -18,7 +18,7 @@ class VerdictForm(Form):
     provision = TextField(
         "Bestämmelse", limit=200, description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad."
     )
-    reason = LongTextField("Skäl för att inte maska uppgiften", limit=_LIMIT)
+    reason = LongTextField("Skäl för att inte maska uppgiften", plain="reason", limit=_LIMIT)
 
     @classmethod
     def about(cls, finding: SecrecyFinding, mark: str, *, sent: bool) -> Self:
@@ -85,6 +85,7 @@ class UnpublishForm(Form):
     reason = LongTextField(
         "Skäl",
         "Skriv varför protokollet avpubliceras.",
+        plain="reason",
         limit=_LIMIT,
         description="Skälet står i loggen och visas inte för allmänheten.",
     )

@@ -43,11 +43,14 @@ class BudgetForm(EditForm):
 
     comment = PrintedTextField(
         "Kommentar till styrelsen",
+        plain="statement",
         limit=_LONG_TEXT_LIMIT,
         description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
     )
     pasted = LongTextField(
-        "Rader från Excel", description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över."
+        "Rader från Excel",
+        plain="rows",
+        description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över.",
     )
     whole = BooleanField("Tabellen är hela budgeten: töm de rader som inte finns med", default=True)
 
@@ -255,7 +258,7 @@ class RequestForm(VersionForm):
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={giro_kind: giro_kind for giro_kind in GIROS})
     giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME_LIMIT)
-    message = PrintedTextField("Egen text i begäran", limit=_MESSAGE_LIMIT)
+    message = PrintedTextField("Egen text i begäran", plain="message", limit=_MESSAGE_LIMIT)
 
     def build_request(self, shares: Iterable[MemberShare]) -> Request:
         """Build the payment request, leaving out members without an amount."""
@@ -300,6 +303,7 @@ class SendOutForm(ConfirmForm):
     due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
     message = LongTextField(
         "Meddelande till medlemmarna",
+        plain="message",
         limit=_MESSAGE_LIMIT,
         description="Till exempel tid och plats, om ni också träffas.",
     )
@@ -332,7 +336,10 @@ class AnswerForm(InlineConflictForm):
         "Svar", [InputRequired("Välj ett svar.")], choices={str(key): label for key, label in STANCE_LABELS.items()}
     )
     text = LongTextField(
-        "Synpunkter", limit=_LONG_TEXT_LIMIT, description="Svaret går till styrelsen och är allmän handling."
+        "Synpunkter",
+        plain="statement",
+        limit=_LONG_TEXT_LIMIT,
+        description="Svaret går till styrelsen och är allmän handling.",
     )
     answered_by = TextField("Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME_LIMIT)
 

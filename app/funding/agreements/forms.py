@@ -39,9 +39,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
     costs: FieldList[Any]
     reports = FieldList(FormField(ReportRow), "Rapporter")
     payments = FieldList(FormField(PaymentRow), "Utbetalningar")
-    terms = forms.PrintedTextField(
-        "Villkor", description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik."
-    )
+    terms = forms.ProseField("Villkor")
     owner_signatory = forms.TextField("Undertecknar för insatsägaren", description="Namn och titel.")
     our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
 

@@ -14,6 +14,8 @@ from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application, unique_per_application
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 
 
 class Agreement(Base):
@@ -37,7 +39,9 @@ class Agreement(Base):
     budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
     # Its budget, report dates and payments replace those of all earlier agreements.
     restates: Mapped[bool] = mapped_column(default=False)
-    terms: Mapped[str] = mapped_column(default="")
+    terms = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
+    terms_words: Mapped[str] = mapped_column("terms", default="")
+    terms_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     owner_signatory: Mapped[str] = mapped_column(default="")
     our_signatory: Mapped[str] = mapped_column(default="")
     signed_on: Mapped[date | None]
@@ -99,6 +103,7 @@ freeze_once_set(
     "state",
     "application_id",
     "terms",
+    "terms_blocks",
     "file_version_id",
     "signed_file_version_id",
     unless="moved_in",

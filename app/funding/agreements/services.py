@@ -45,6 +45,8 @@ from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, editing
 from app.kernel.mail.templating import render_email
+from app.kernel.text.notation import Notation
+from app.kernel.text.stored_text import join_texts
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
 
@@ -77,7 +79,7 @@ def build_default_terms(session: Session, application: Application) -> Terms:
             if report.due_on > last_earlier_report
         ),
         payments=domain.build_default_payments(by_year, starts_on),
-        terms="\n\n".join(filter(None, (_format_conditions(session, application), form.terms or domain.USUAL_TERMS))),
+        terms=join_texts((_format_conditions(session, application), form.terms or domain.USUAL_TERMS), Notation.PASTED),
         owner_signatory=signatory_text,
         our_signatory=queries.get_last_signatory(session),
     )
@@ -97,7 +99,7 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
         budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=() if is_cancellation else reports,
         payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
-        terms="\n\n".join(filter(None, texts)),
+        terms=join_texts(texts, Notation.PASTED),
         owner_signatory=old_terms.owner_signatory,
         our_signatory=old_terms.our_signatory,
     )
@@ -208,7 +210,7 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     agreement.reports, agreement.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
     write_terms(agreement, terms)
-    flag_modified(agreement, "terms")  # other reports or payments alone are a new version too
+    flag_modified(agreement, "terms_words")  # other reports or payments alone are a new version too
     services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement
 

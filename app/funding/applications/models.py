@@ -20,6 +20,8 @@ from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.rich_text import RichTextAttribute, blocks_column
+from app.kernel.text.notation import Notation
 
 
 def unique_per_application(name: str, where: str) -> Index:
@@ -39,8 +41,12 @@ class Call(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     title: Mapped[str]
-    text: Mapped[str] = mapped_column(default="")  # what can be applied for
-    criteria: Mapped[str] = mapped_column(default="")  # what is weighed
+    text = RichTextAttribute(Notation.PASTED)  # what can be applied for
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
+    criteria = RichTextAttribute(Notation.PASTED)  # what is weighed
+    criteria_words: Mapped[str] = mapped_column("criteria", default="")
+    criteria_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     opens_on: Mapped[date]
     closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
     open_to_all: Mapped[bool]  # on the public page, or only by invitation
@@ -321,7 +327,9 @@ class CompletionRequest(Base):
     number: Mapped[int]
     state: Mapped[domain.CompletionState] = mapped_column(default=domain.CompletionState.OPEN)
     due_on: Mapped[date]
-    message: Mapped[str] = mapped_column(default="")
+    message = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
+    message_words: Mapped[str] = mapped_column("message", default="")
+    message_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     sent_at: Mapped[datetime]
     sent_by: Mapped[str]
     reminded_at: Mapped[datetime | None]
@@ -347,7 +355,9 @@ class CompletionPoint(Base):
     request_id: Mapped[int] = mapped_column(ForeignKey("completion_request.id"))
     position: Mapped[int]
     key: Mapped[str]  # the section
-    text: Mapped[str]
+    text = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
+    text_words: Mapped[str] = mapped_column("text")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
 
 
 class GroupMeeting(Base):
@@ -362,7 +372,9 @@ class GroupMeeting(Base):
     place: Mapped[str] = mapped_column(default="")
     present: Mapped[str] = mapped_column(default="")  # one name a line
     absent: Mapped[str] = mapped_column(default="")  # one name a line
-    other_points: Mapped[str] = mapped_column(default="")
+    other_points = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
+    other_points_words: Mapped[str] = mapped_column("other_points", default="")
+    other_points_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     version_id: Mapped[int] = mapped_column()
 
@@ -395,10 +407,14 @@ class Preparation(Base):
     due_on: Mapped[date | None]  # the last day for opinions
     meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
-    notes: Mapped[str] = mapped_column(default="")  # what was said in the group's meeting
+    notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting
+    notes_words: Mapped[str] = mapped_column("notes", default="")
+    notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position: Mapped[domain.Stance | None]
     position_ore: Mapped[int | None] = mapped_column(BigInteger)
-    position_text: Mapped[str] = mapped_column(default="")
+    position_text = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
+    position_text_words: Mapped[str] = mapped_column("position_text", default="")
+    position_text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position_at: Mapped[datetime | None]
     closed_at: Mapped[datetime | None]
     version_id: Mapped[int] = mapped_column()
@@ -501,7 +517,9 @@ class Opinion(Base):
     state: Mapped[domain.OpinionState] = mapped_column(default=domain.OpinionState.OPEN)
     stance: Mapped[domain.Stance | None]
     ore: Mapped[int | None] = mapped_column(BigInteger)
-    text: Mapped[str] = mapped_column(default="")
+    text = RichTextAttribute(Notation.NONE, shown_as_typed=True)
+    text_words: Mapped[str] = mapped_column("text", default="")
+    text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     ground: Mapped[str] = mapped_column(default="")  # of the recusal (rule K12)
     given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     given_by: Mapped[str] = mapped_column(default="")
@@ -538,6 +556,7 @@ freeze_once_set(
     "stance",
     "ore",
     "text",
+    "text_blocks",
     "ground",
     "given_by_id",
     "given_by",

@@ -27,6 +27,7 @@ from app.funding.applying.domain import completions
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.core.money import NBSP, format_kronor
+from app.kernel.text.stored_text import unpack_texts
 from app.kernel.text.swedish import capfirst, format_datetime, format_day
 
 ASSOCIATION_LABEL = "Samordningsförbundet"
@@ -166,7 +167,7 @@ def build_section_parts(section: Section, answers: Mapping[str, Any] | None) -> 
 
     An unanswered question reads "—" if it is required, and is otherwise left out.
     """
-    page_answers = answers or {}
+    page_answers = unpack_texts(answers or {})
     if section.key == BUDGET:
         has_costs = any(field.name == "costs" for field in section.fields)
         return build_budget_parts(page_answers) if has_costs else _build_applied_table(read_budget(page_answers))

@@ -16,6 +16,8 @@ from app.funding.calls.domain.questions import RHYTHM_WORDS
 from app.funding.calls.domain.word_form import OPTIONAL, list_printed_pages
 from app.funding.calls.queries import mask_call
 from app.kernel.core import clock
+from app.kernel.text.notation import Notation
+from app.kernel.text.stored_text import join_texts
 from app.kernel.text.swedish import format_day
 
 _INSTRUCTIONS = (
@@ -41,7 +43,9 @@ def build_blank_form_context(session: Session, form: TailoredForm, call: Call | 
     """Build the ANSOKNINGSBLANKETT template data for a blank application form."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
-    terms = "" if form.start is FormPreset.IDEA else f"{form.terms or USUAL_TERMS}\n{reports}"
+    terms = (
+        "" if form.start is FormPreset.IDEA else join_texts((form.terms or USUAL_TERMS, reports), Notation.SIMPLE, "\n")
+    )
     heading = mask_call(session, call).title if call else "Ansökan om medfinansiering"
     return {
         # Not today: the same questions give the same bytes, by which their PDF is found.

@@ -8,7 +8,7 @@ from wtforms.validators import InputRequired
 
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.calls.services import CallFacts
-from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, PrintedTextField, TextField
+from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, ProseField, TextField
 
 
 class FilledInForm(Form):
@@ -36,13 +36,8 @@ class CallForm(EditForm):
     """What the office writes about a call."""
 
     title = TextField("Rubrik", "Skriv vad utlysningen heter.", limit=200, description="Till exempel Insatser 2027.")
-    text = PrintedTextField(
-        "Ändamål",
-        "Skriv vad man kan söka medel för. Texten publiceras.",
-        limit=10_000,
-        description="En tom rad delar stycken. Börja en rad med - för en punkt.",
-    )
-    criteria = PrintedTextField(
+    text = ProseField("Ändamål", "Skriv vad man kan söka medel för. Texten publiceras.", limit=10_000)
+    criteria = ProseField(
         "Bedömningskriterier",
         limit=10_000,
         description="Det som styrelsen och beredningen ser till när de bedömer ansökningarna.",
@@ -69,4 +64,4 @@ class ReopenForm(Form):
     """Until when a draft may be sent after the last day, and why."""
 
     until = DateField("Öppen till och med", "Fyll i vilken dag ansökan senast ska vara inskickad.")
-    reason = LongTextField("Skäl", "Skriv skälet. Det antecknas i loggen.", limit=2000)
+    reason = LongTextField("Skäl", "Skriv skälet. Det antecknas i loggen.", plain="reason", limit=2000)

@@ -32,13 +32,17 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, exchange, text_search
 from app.kernel.database.exchange import transfer
+from app.kernel.database.rich_text import is_storable
 from app.kernel.text import cleaning
 from app.kernel.text.json_files import JsonProblem
+from app.kernel.text.stored_text import BLOCKS_SUFFIX
 
 _TEXT: exchange.Json = {"type": "string"}
 _WORDS: exchange.Json = {"$ref": "#/$defs/words"}
 _ORE: exchange.Json = {"type": "integer", "minimum": 0}
 _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
+_BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
+_BLOCKS_VERSION = 4
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
@@ -50,7 +54,7 @@ def build_sections_schema() -> exchange.Json:
     pattern_schemas = {f"^{MORE}$": schemas.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
     pattern_schemas[f"^{CHANGE}$"] = _build_saved_section_schema(
-        exchange.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
+        exchange.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ()) | {"patternProperties": _BLOCKS}
     )
     cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
     pattern_schemas[f"^{AMOUNTS}$"] = _build_saved_section_schema(
@@ -60,7 +64,7 @@ def build_sections_schema() -> exchange.Json:
 
 
 def _build_section_schema(section: Section) -> exchange.Json:
-    custom_questions = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
+    custom_questions = {"patternProperties": {f"^{OWN_NAME}$": _OWN, **_BLOCKS}}
     return _build_saved_section_schema(
         _build_budget_schema() if section.key == BUDGET else _build_fields_schema(section.fields) | custom_questions
     )
@@ -235,7 +239,17 @@ APPLICATION = exchange.Format(
         "application_decision.clauses": 3,
         "application_decision.former_record_id": 3,
         "application_decision.signed_for": 3,
+        "agreement.terms_blocks": _BLOCKS_VERSION,
+        "application_call.text_blocks": _BLOCKS_VERSION,
+        "application_call.criteria_blocks": _BLOCKS_VERSION,
+        "completion_point.text_blocks": _BLOCKS_VERSION,
+        "completion_request.message_blocks": _BLOCKS_VERSION,
+        "group_meeting.other_points_blocks": _BLOCKS_VERSION,
+        "opinion.text_blocks": _BLOCKS_VERSION,
+        "preparation.notes_blocks": _BLOCKS_VERSION,
+        "preparation.position_text_blocks": _BLOCKS_VERSION,
     },
+    version_of_content=lambda document: _BLOCKS_VERSION if any(_find_blocks(document)) else 1,
 )
 
 
@@ -280,7 +294,7 @@ def import_application(session: Session, *, actor: Actor | None, content: bytes 
         session,
         APPLICATION,
         content,
-        rules=(_check_forms, _check_summary_matches_answers),
+        rules=(_check_blocks, _check_forms, _check_summary_matches_answers),
         here=lambda parsed: _check_case_number_free(session, parsed),
     )
     application: models.Application = transfer.Importer(session, actor, APPLICATION, document).run()
@@ -300,6 +314,26 @@ def _check_case_number_free(session: Session, document: exchange.Json) -> Iterat
     if case and register_queries.find_case(session, case["number"]) is not None:
         message = f"diarienumret {case['number']} finns redan här."
         yield JsonProblem("$.application.case.number", message)
+
+
+def _find_blocks(value: Any, path: str = "$") -> Iterator[tuple[str, str, Any]]:
+    """Yield the path, the words and the blocks of every text that has blocks, at any depth."""
+    if isinstance(value, list):
+        for index, inner in enumerate(value):
+            yield from _find_blocks(inner, f"{path}[{index}]")
+    elif isinstance(value, dict):
+        for name, inner in value.items():
+            if isinstance(inner, str) and (stored := value.get(name + BLOCKS_SUFFIX)) is not None:
+                yield f"{path}.{name}{BLOCKS_SUFFIX}", inner, stored
+            elif not name.endswith(BLOCKS_SUFFIX):
+                yield from _find_blocks(inner, f"{path}.{name}")
+
+
+def _check_blocks(document: exchange.Json) -> Iterator[JsonProblem]:
+    """Report blocks that cannot be printed, or that differ from their words."""
+    for path, words, stored in _find_blocks(document):
+        if not is_storable(stored, words):
+            yield JsonProblem(path, "väntade samma text som i fältet utan _blocks, så som Klubba skriver den.")
 
 
 def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:

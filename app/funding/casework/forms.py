@@ -24,6 +24,7 @@ class DismissForm(NumbersForm):
     reason = LongTextField(
         "Skäl",
         "Skriv varför ansökan avskrivs. Den sökande får läsa det.",
+        plain="reason",
         limit=_MAX_REASON_LENGTH,
         description="Den sökande får skälet med e-post, och det står i ärendet.",
     )
@@ -35,6 +36,7 @@ class PartiesForm(Form):
     reason = LongTextField(
         "Skäl",
         "Skriv varför det räcker med ett slags part.",
+        plain="reason",
         limit=_MAX_REASON_LENGTH,
         description="Skälet står i ansökans händelser.",
     )

@@ -79,7 +79,7 @@ class CheckForm(AccountForm):
 class NoteForm(StepForm):
     """A step that requires a reason."""
 
-    note = LongTextField("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
+    note = LongTextField("Skäl", "Skriv skälet.", plain="reason", limit=_NOTE, description=_MAILED)
 
 
 class StopForm(NoteForm):
@@ -151,6 +151,7 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     purpose = PrintedTextField(
         "Vad beloppet avser",
         "Skriv vad beloppet avser.",
+        plain="statement",
         limit=4000,
         description="Period och kostnader, till exempel: löner och hyra januari–juni.",
     )

@@ -22,6 +22,8 @@ from app.funding.rulings.documents import format_amounts_by_year, format_compari
 from app.funding.rulings.domain import Ruling, build_clauses
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.kernel.core import clock, money
+from app.kernel.text.notation import Notation
+from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
 
 _MAX_OPINION_CHARS = 280  # Per opinion in the brief; the whole opinion is in the case.
@@ -130,12 +132,12 @@ def _build_summary(session: Session, application: Application, answers: dict[str
     """Build the application's summary; for a change, what would change and why."""
     table = ruling_queries.build_comparison(session, application)
     if table is None:
-        return parse_prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
+        return parse_prose(read_value(answers.get("initiative", {}), "summary") or "", pasted=True)
     return [
         {"mellanrubrik": "Sökta ändringar"},
         *format_comparison(table),
         {"mellanrubrik": "Insatsägarens skäl"},
-        *parse_prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
+        *parse_prose(read_value(answers.get(CHANGE, {}), "reason") or "", pasted=True),
     ]
 
 
@@ -150,7 +152,7 @@ def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[
         ("Inriktning", application.direction_words),
         ("Tid", "" if application.topic else _format_period(application)),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
-        ("Målgrupp", answers.get("target_group", {}).get("description") or ""),
+        ("Målgrupp", spell_out_links(read_value(answers.get("target_group", {}), "description") or "")),
         ("Sökt belopp", describe_applied_amount(application.applied_ore).capitalize()),
     )
     return build_labelled_rows(pairs)
@@ -215,7 +217,7 @@ def _format_reasons(opinion: Opinion) -> str:
         return ""
     if opinion.state is OpinionState.RECUSED:
         return f"{GROUND_WORDS[Ground(opinion.ground)]}."
-    return _shorten_for_cell(opinion.text)
+    return _shorten_for_cell(spell_out_links(opinion.text))
 
 
 def _shorten_for_cell(text: str) -> str:
@@ -273,7 +275,7 @@ def build_official_letter_context(
         "sokt_per_ar": format_amounts_by_year(read_budget(answers.get("budget")).applied),
         "sammanfattning": _build_summary(session, application, answers),
         "beredning": parse_prose(
-            f"{position_text}\n\n{preparation.position_text if preparation else ''}".strip(), pasted=True
+            join_texts((position_text, preparation.position_text if preparation else ""), Notation.PASTED), pasted=True
         ),
         "ram": _build_frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
         "skal": parse_prose(ruling.reasons, pasted=True),

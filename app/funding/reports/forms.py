@@ -12,20 +12,22 @@ from app.kernel.http.forms import (
     Form,
     LongTextField,
     MoneyField,
-    PrintedTextField,
+    ProseField,
     TextField,
     ValidationError,
     VersionForm,
     WholeNumberField,
 )
+from app.kernel.text.stored_text import unpack_texts
 
 _MAX_COUNT = 100_000
+_MAX_TEXT_LENGTH = 10_000
 
 
 class ReportActionForm(VersionForm):
     """An action on the version of a report that was shown, with an optional reason."""
 
-    reason = LongTextField("Skäl", limit=2_000)
+    reason = LongTextField("Skäl", plain="reason", limit=2_000)
 
     def require_reason(self, label: str) -> None:
         """Label the reason field for this action, and show it as required."""
@@ -37,7 +39,7 @@ class ExtensionForm(Form):
     """A new last day for a report."""
 
     day = DateField("Ny sista dag", "Skriv den nya sista dagen.")
-    reason = LongTextField("Skäl", "Skriv varför dagen flyttas.", limit=2_000)
+    reason = LongTextField("Skäl", "Skriv varför dagen flyttas.", plain="reason", limit=2_000)
 
 
 class ReportForm(EditForm):
@@ -76,12 +78,14 @@ class _AmountField(MoneyField):
         return ore
 
 
-def _build_field(question: Question) -> Any:
+def _build_field(question: Question, *, is_running_text: bool) -> Any:
+    if is_running_text:
+        return ProseField(question.label, limit=_MAX_TEXT_LENGTH)
     if question.choices:
         field_class = SelectField if question.sort is AnswerType.MEASURE else RadioField
         return field_class(question.label, [Optional()], choices=dict(question.choices))
     if question.sort is AnswerType.TEXT:
-        return PrintedTextField(question.label, limit=10_000)
+        return LongTextField(question.label, plain="cell", limit=_MAX_TEXT_LENGTH)
     return {AnswerType.COUNT: _CountField, AnswerType.MONEY: _AmountField, AnswerType.LINE: TextField}[question.sort](
         question.label
     )
@@ -89,8 +93,10 @@ def _build_field(question: Question) -> Any:
 
 def build_report_form(sheet: Sheet, version: int) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
-    fields = {name: _build_field(question) for name, question in sheet.questions.items()}
-    form = ReportForm.with_fields(fields, data=sheet.answers, version=version)
+    fields = {
+        name: _build_field(question, is_running_text=name in sheet.texts) for name, question in sheet.questions.items()
+    }
+    form = ReportForm.with_fields(fields, data=unpack_texts(sheet.answers), version=version)
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
     return form

@@ -28,6 +28,7 @@ from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.kernel.text.sensitive import truncated_personal_numbers
+from app.kernel.text.stored_text import pack_texts, spell_out_links
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -89,7 +90,7 @@ def save_report(
     filled_answers = {name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))}
     for name, value in filled_answers.items():
         if isinstance(value, str):
-            _require_no_personal_numbers(value, name)
+            _require_no_personal_numbers(spell_out_links(value), name)
     texts = [
         (
             name,
@@ -101,7 +102,7 @@ def save_report(
         if not question.choices
     ]
     row = _get_or_create_row(session, schedule, number)
-    editing.save(session, row, {"answers": filled_answers}, version=version, texts=texts)
+    editing.save(session, row, {"answers": pack_texts(filled_answers)}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
     latest = [(entry.action, entry.user_id) for entry in audit_log.list_entries(session, row, limit=1)]

@@ -34,14 +34,19 @@ class RulingForm(NumbersForm, forms.EditForm):
     )
     conditions = forms.LongTextField(
         "Villkor",
+        plain="list",
         limit=_MAX_TEXT_LENGTH,
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
     reasons = forms.PrintedTextField(
-        "Skäl", limit=_MAX_TEXT_LENGTH, description="Behövs vid avslag. Står i beslutet och i brevet till sökanden."
+        "Skäl",
+        plain="reason",
+        limit=_MAX_TEXT_LENGTH,
+        description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
     )
     refer_to = forms.LongTextField(
         "Syftet med återremissen",
+        plain="clause",
         limit=_MAX_TEXT_LENGTH,
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",

@@ -7,7 +7,8 @@ from sqlalchemy.orm import MappedColumn, mapped_column
 
 from app.kernel.text.editor_tree import normalize_blocks
 from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText, has_words
+from app.kernel.text.rich_text import RichText, has_own_blocks, has_words
+from app.kernel.text.stored_text import needs_blocks
 
 
 def blocks_column() -> MappedColumn[Any]:
@@ -30,10 +31,14 @@ class RichTextAttribute:
     Without blocks the words are read in ``notation``, or as ``Notation.MARKED`` if the boolean
     column named by ``marked`` is set. Blocks are stored only if that would read differently, so
     that older versions can import the files of ordinary meetings.
+
+    ``shown_as_typed`` is for a text that pages show line by line when it has no blocks. Then a list
+    or a table from the editor always gets them.
     """
 
-    def __init__(self, notation: Notation, *, marked: str = "") -> None:
+    def __init__(self, notation: Notation, *, marked: str = "", shown_as_typed: bool = False) -> None:
         self._notation, self._marked = notation, marked
+        self._shown_as_typed = shown_as_typed
 
     def __set_name__(self, owner: type, name: str) -> None:
         self._words, self._blocks = f"{name}_words", f"{name}_blocks"
@@ -59,7 +64,8 @@ class RichTextAttribute:
         is_marked = bool(self._marked) and text.own_blocks is None
         is_marked = is_marked and text.notation is Notation.MARKED
         words, blocks = str(text), None
-        if self.read(words, None) == text:
+        keeps_blocks = self._shown_as_typed and has_own_blocks(text) and needs_blocks(text)
+        if self.read(words, None) == text and not keeps_blocks:
             is_marked = False
         elif not is_marked:
             words, blocks = text.words, {"blocks": text.normalized}

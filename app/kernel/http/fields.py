@@ -3,7 +3,7 @@
 import datetime as dt
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, Literal
 
 from werkzeug.datastructures import FileStorage
 from wtforms import (
@@ -55,6 +55,7 @@ class _CleanedTextField(StringField):
 
     default_limit: int  # characters; ``limit`` overrides it
     normalize: Callable[[str], str]
+    length_validator: type[Length] = Length
 
     def __init__(
         self,
@@ -67,7 +68,7 @@ class _CleanedTextField(StringField):
     ) -> None:
         limit = limit or self.default_limit
         presence = DataRequired(required) if required else Optional(strip_whitespace=True)
-        max_length = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
+        max_length = self.length_validator(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
         chain = [no_control_characters, presence, max_length, *validators]
         super().__init__(label, chain, filters=[lambda text: text and self.normalize(text)], **kwargs)
 
@@ -78,7 +79,29 @@ class TextField(_CleanedTextField):
     default_limit, normalize = 300, staticmethod(cleaning.clean_line)
 
 
-class LongTextField(_CleanedTextField, TextAreaField):
+PlainReason = Literal[
+    "address",  # the lines of a postal address
+    "list",  # one name or value on each line, which Klubba reads one by one
+    "rows",  # cells pasted from a spreadsheet, which Klubba reads as figures
+    "clause",  # an att-sats, or words that become part of a sentence
+    "cell",  # printed in one cell of a table, where a list or a table has no room
+    "reason",  # a few sentences on why, quoted in the log, a notice or a decision
+    "message",  # a few sentences in a plain e-mail, a comment or a private note
+    "statement",  # a few sentences that a page or a document prints at a fixed place
+    "quotation",  # compared word for word with another text
+]
+"""Why a field of several lines is not running text, which is written in a ``RichTextField``."""
+
+
+class PlainTextArea(TextAreaField):
+    """Several lines without the editor. A test requires ``plain`` wherever one is declared."""
+
+    def __init__(self, *args: Any, plain: PlainReason | None = None, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.plain = plain
+
+
+class LongTextField(_CleanedTextField, PlainTextArea):
     """Text of several lines."""
 
     default_limit, normalize = MAX_TEXT_LENGTH, staticmethod(cleaning.clean_text)
@@ -102,7 +125,7 @@ class ApprovalReasonField(LongTextField):
 
     def __init__(self, **kwargs: Any) -> None:
         help_text = "Gäller allt som räknas upp här och sparas i loggen. Lämna tomt annars."
-        super().__init__("Skäl för att ändå skicka", limit=500, description=help_text, **kwargs)
+        super().__init__("Skäl för att ändå skicka", plain="reason", limit=500, description=help_text, **kwargs)
 
 
 class MultiCheckboxField(SelectMultipleField):

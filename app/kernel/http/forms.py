@@ -39,6 +39,7 @@ from app.kernel.http.fields import (
     format_fields,
     no_control_characters,
 )
+from app.kernel.http.rich_text_field import ProseField as ProseField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.rich_text_field import RichTextField as RichTextField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.web import ViewResponse, wants_json
 from app.kernel.text.swedish import join_words
@@ -561,7 +562,7 @@ class InlineConflictForm(EditForm):
 
 def clauses_field() -> Any:
     """Create the ``clauses`` field of a ``ClauseForm``, so each form can choose its position."""
-    return FieldList(LongTextField("Att-sats", limit=_MAX_CLAUSE_LENGTH), "Beslut", min_entries=1)
+    return FieldList(LongTextField("Att-sats", plain="clause", limit=_MAX_CLAUSE_LENGTH), "Beslut", min_entries=1)
 
 
 class ClauseForm(Form):

@@ -4,12 +4,13 @@ import json
 from typing import Any
 
 from wtforms.utils import unset_value
-from wtforms.validators import StopValidation
+from wtforms.validators import Length, StopValidation, ValidationError
 
 from app.kernel.http.fields import LongTextField
 from app.kernel.text import cleaning, editor_tree
 from app.kernel.text.notation import Block, Notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich_text import RichText, has_words
+from app.kernel.text.stored_text import count_characters, is_plain
 
 TREE_SUFFIX = "-tree"
 MAX_COLUMNS = 30
@@ -23,6 +24,14 @@ _TOO_LARGE = (
 _TOO_MANY_FORMATS = "Ett stycke eller en tabell har för mycket formatering. Dela upp texten."
 
 
+class _VisibleLength(Length):
+    """Limits the characters that the writer sees."""
+
+    def __call__(self, _form: Any, field: Any) -> None:
+        if count_characters(field.data or "") > self.max:
+            raise ValidationError(self.message)
+
+
 class RichTextField(LongTextField):
     """Text with headings, lists, tables, links and emphasis. Its data is a ``RichText``.
 
@@ -32,6 +41,8 @@ class RichTextField(LongTextField):
 
     data: str | None
     object_data: str | None
+    length_validator = _VisibleLength
+    parts_paragraphs = False
 
     def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
         super().__init__(label, required, **kwargs)
@@ -71,13 +82,18 @@ class RichTextField(LongTextField):
         if not valuelist:
             return
         stored, words = self._text, _clean_words(valuelist[0])
-        if len(words) > self.limit:  # refused at once, as it was posted
+        if len(words) > 2 * self.limit:  # too long whatever its labels: refused at once, as it was posted
             self.data = words
             return
         displayed_text = self._read_tree() if self._posted_tree else stored
         if words == stored and displayed_text.normalized == stored.normalized:
             return  # older text, posted with its signs
+        is_from_editor = bool(self._posted_tree) and has_words(displayed_text.blocks, words)
+        if not (is_from_editor or self._problem) and words in (stored, stored.words):
+            return  # the saved text, which the conflict page posts beside the writer's own tree
         text = displayed_text.retype(words)
+        if is_from_editor and self.parts_paragraphs and is_plain(text.blocks):
+            text = RichText("\n\n".join(block["stycke"] for block in text.blocks), text.blocks)
         if text.normalized != stored.normalized or text != cleaning.remove_unprintable(text):
             self.data = text
             self._problem = self._problem or next(filter(None, map(_check_size, text.blocks)), "")
@@ -95,6 +111,19 @@ class RichTextField(LongTextField):
     def pre_validate(self, _form: Any) -> None:
         if self._problem:
             raise StopValidation(self._problem)
+
+
+class ProseField(RichTextField):
+    """Running text that pages show as it was typed when it has no blocks (``running_text``).
+
+    The editor's plain paragraphs need none: blank lines part them. A plain string is read as older
+    forms stored it.
+    """
+
+    parts_paragraphs = True
+
+    def process_data(self, value: str | None) -> None:
+        self.data = value and RichText.from_text(value, Notation.PASTED)
 
 
 def _clean_words(text: str) -> str:

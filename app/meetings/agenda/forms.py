@@ -60,7 +60,10 @@ class MeetingForm(forms.EditForm):
         "Plats", "Fyll i var sammanträdet hålls.", description="Lokal, gatuadress och ort, som det ska stå i kallelsen."
     )
     details = forms.LongTextField(
-        "Detaljer", limit=2000, description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls."
+        "Detaljer",
+        plain="statement",
+        limit=2000,
+        description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
     )
     digital_link = forms.TextField(
         "Länk för den som deltar på distans",
@@ -236,7 +239,7 @@ class HeadingForm(forms.EditForm):
 class NewHeadingsForm(forms.Form):
     """The agenda's new row: a heading on each line."""
 
-    headings = forms.LongTextField("Nytt ärende", "Fyll i ärendets rubrik.", id="nytt-arende")
+    headings = forms.LongTextField("Nytt ärende", "Fyll i ärendets rubrik.", plain="list", id="nytt-arende")
 
     @property
     def lines(self) -> tuple[str, ...]:
@@ -265,7 +268,7 @@ class WishForm(forms.Form):
 class DropForm(forms.Form):
     """The reason for dropping a waiting matter."""
 
-    reason = forms.LongTextField("Skäl", "Skriv varför ärendet stryks.", limit=2000)
+    reason = forms.LongTextField("Skäl", "Skriv varför ärendet stryks.", plain="reason", limit=2000)
 
 
 class CopyForm(forms.Form):
@@ -367,7 +370,7 @@ class OutsideSummonsForm(forms.Form):
 class CancelForm(forms.Form):
     """Why the meeting is cancelled."""
 
-    reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
+    reason = forms.LongTextField("Skäl", "Skriv varför sammanträdet ställs in.", plain="reason", limit=2000)
 
 
 PART_WORDS = {InviteePart.OTHER: "Kallas (Övriga)", InviteePart.FOR_INFORMATION: "För kännedom"}
@@ -383,5 +386,8 @@ class ReplyForm(forms.InlineConflictForm):
         coerce=ReplyAnswer,
     )
     comment = forms.LongTextField(
-        "Meddelande till kansliet", limit=500, description="Till exempel att du kommer senare. Bara kansliet läser det."
+        "Meddelande till kansliet",
+        plain="message",
+        limit=500,
+        description="Till exempel att du kommer senare. Bara kansliet läser det.",
     )

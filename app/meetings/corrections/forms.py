@@ -16,10 +16,11 @@ class CorrectionForm(Form):
 
     was = LongTextField(
         "Vad är fel i paragrafen?",
+        plain="quotation",
         limit=MAX_TEXT_LENGTH,
         description="Skriv av det ordagrant ur paragrafen, bara det som är fel.",
     )
-    should_be = LongTextField("Vad ska det stå?", limit=MAX_TEXT_LENGTH)
+    should_be = LongTextField("Vad ska det stå?", plain="quotation", limit=MAX_TEXT_LENGTH)
     leaves_ruling = BooleanField("Rättelsen av texten ändrar inte belopp, villkor eller utgång")
     reason = TextField(
         "Varför är det ett uppenbart fel?",

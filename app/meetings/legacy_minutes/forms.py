@@ -1,9 +1,9 @@
 """The form in which the office confirms or corrects one § of earlier minutes."""
 
-from wtforms import BooleanField, StringField, TextAreaField
+from wtforms import BooleanField, StringField
 from wtforms.validators import Optional
 
-from app.kernel.http.forms import EditForm
+from app.kernel.http.forms import EditForm, PlainTextArea
 from app.kernel.text.cleaning import clean_line
 
 
@@ -12,9 +12,10 @@ class ParagraphForm(EditForm):
 
     heading = StringField("Rubrik", [Optional()])
     case_number = StringField("Diarienummer", [Optional()])
-    decision = TextAreaField(
+    decision = PlainTextArea(
         "Beslutets lydelse",
         [Optional()],
+        plain="clause",
         description="Skriv som det står i protokollet, med en att-sats eller mening på varje rad.",
     )
     confirmed = BooleanField("Visa som beslut")

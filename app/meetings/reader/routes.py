@@ -45,7 +45,7 @@ pages = Blueprint("reading", __name__, url_prefix="/sammantraden")
 class NoteForm(Form):
     """A note and the version that it builds on."""
 
-    text = LongTextField("Min anteckning")
+    text = LongTextField("Min anteckning", plain="message")
     version = VersionField()
 
 

@@ -12,7 +12,7 @@ class CommentForm(Form):
 
     prevent_double_submit = True
     place = HiddenField()
-    text = LongTextField("Din kommentar", "Skriv en kommentar.", limit=5000)
+    text = LongTextField("Din kommentar", "Skriv en kommentar.", plain="message", limit=5000)
 
     def bind_to_place(self, place: int, label: str) -> CommentForm:
         """Give the form ids and a label for one §, since a page has a form for each."""
@@ -35,6 +35,7 @@ class RefusalForm(Form):
     reason = LongTextField(
         "Vad behöver rättas?",
         "Skriv varför protokollet skickas tillbaka, så att det kan rättas.",
+        plain="reason",
         limit=2000,
         description="Skälet sparas i historiken och skickas till kansliet.",
     )

@@ -28,6 +28,7 @@ class UnlockForm(Form):
     reason = LongTextField(
         "Varför behöver protokollet låsas upp?",
         "Skriv varför protokollet låses upp. Skälet sparas i historiken.",
+        plain="reason",
         limit=1000,
     )
 
@@ -133,4 +134,4 @@ class ReplaceForm(_FileForm):
         [FileRequired("Välj den skannade sidan.")],
         description="PDF, JPEG eller PNG. Den förra filen finns kvar här.",
     )
-    reason = LongTextField("Varför byts filen?", "Skriv varför filen byts.", limit=1000)
+    reason = LongTextField("Varför byts filen?", "Skriv varför filen byts.", plain="reason", limit=1000)

@@ -34,7 +34,7 @@ def read_uploads(field: UploadsField) -> list[Upload]:
 
 class RequestForm(Form):
     prevent_double_submit = True
-    subject = LongTextField("Vad begärs?", "Skriv vad som begärs.", limit=_TEXT_LIMIT)
+    subject = LongTextField("Vad begärs?", "Skriv vad som begärs.", plain="statement", limit=_TEXT_LIMIT)
     received_on = DateField("Inkom", "Fyll i när begäran kom in.", default=clock.today)
     name = TextField("Namn", description="Bara om personen själv har uppgett det.")
     email = EmailField("E-postadress")
@@ -65,7 +65,7 @@ class AnswerForm(_DeliveryForm):
         description="Dina egna maskade kopior, eller handlingar som inte finns i diariet.",
     )
     provision = TextField("Bestämmelse", description=f"Behövs när allt inte lämnas ut. {_PROVISION_HELP}")
-    message = LongTextField("Meddelande", limit=_TEXT_LIMIT)
+    message = LongTextField("Meddelande", plain="message", limit=_TEXT_LIMIT)
     release_reason = ApprovalReasonField()
 
 
@@ -78,6 +78,7 @@ class DecisionForm(_DeliveryForm):
     reasons = LongTextField(
         "Skäl",
         "Skriv skälen för beslutet.",
+        plain="reason",
         limit=_TEXT_LIMIT,
         description="Förklara varför bestämmelsen gäller här, utan att röja det som är hemligt.",
     )

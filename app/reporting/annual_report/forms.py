@@ -116,6 +116,7 @@ class ExplainForm(forms.InlineConflictForm):
     key = HiddenField()
     text = PrintedTextField(
         "Förklaring",
+        plain="clause",
         limit=2000,
         description="Skrivs ut i dokumentet efter meningen ovan. Töm rutan för att ta bort den.",
     )
@@ -177,7 +178,7 @@ class CorrectionForm(Form):
 class SendForm(forms.ConfirmForm):
     """The recipients of the document; :func:`build_send_form` adds a row for each."""
 
-    message = LongTextField("Eget meddelande", limit=4000, description="Står sist i meddelandet.")
+    message = LongTextField("Eget meddelande", plain="message", limit=4000, description="Står sist i meddelandet.")
     release_reason = forms.ApprovalReasonField()
     offered: Mapping[str, Recipient]
 
@@ -208,6 +209,7 @@ class PublishForm(forms.ConfirmForm):
     release_reason = LongTextField(
         "Skäl för att ändå publicera",
         "Skriv vad prövningen ledde till.",
+        plain="reason",
         limit=500,
         description="Skälet sparas i loggen.",
     )
@@ -244,7 +246,9 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
         choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
     )
     day = DateField("Beslutsdatum", "Ange den dag då medlemmen beslutade.")
-    remark = LongTextField("Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas.")
+    remark = LongTextField(
+        "Anmärkning eller skäl", plain="reason", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
+    )
     file = FileField(
         "Protokollsutdrag",
         [Optional()],

@@ -107,7 +107,7 @@ class ResultForm(EditForm):
 
     result: Any = TextField("Resultat", limit=120)
     comment = PrintedTextField(
-        "Kommentar", limit=1000, description="Behövs när målet inte är uppnått eller inte går att bedöma."
+        "Kommentar", plain="cell", limit=1000, description="Behövs när målet inte är uppnått eller inte går att bedöma."
     )
 
 
@@ -161,9 +161,11 @@ class ExampleForm(EditForm):
     """A good example."""
 
     heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
-    situation = PrintedTextField(PARTS["situation"], "Skriv hur läget var.", limit=2000)
-    together = PrintedTextField(PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000)
-    changed = PrintedTextField(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
+    situation = PrintedTextField(PARTS["situation"], "Skriv hur läget var.", plain="statement", limit=2000)
+    together = PrintedTextField(
+        PARTS["together"], "Skriv vad parterna gjorde tillsammans.", plain="statement", limit=2000
+    )
+    changed = PrintedTextField(PARTS["changed"], "Skriv vad som förändrades.", plain="statement", limit=2000)
 
     @property
     def texts(self) -> dict[str, str]:
@@ -182,6 +184,7 @@ class AnswerForm(VersionForm):
     )
     remark = LongTextField(
         "Kommentar",
+        plain="reason",
         limit=1000,
         description="Behövs när du svarar ja, och när du svarar nej trots att Klubba har markerat ord.",
     )

@@ -2,13 +2,21 @@
 
 from collections.abc import Collection, Mapping, Sequence
 
-from wtforms import HiddenField, SelectMultipleField, TextAreaField
+from wtforms import HiddenField, SelectMultipleField
 from wtforms.validators import DataRequired, Length
 
 from app.funding.figures.domain import Gender
 from app.kernel.database import editing
 from app.kernel.http import forms
-from app.kernel.http.forms import Form, InlineConflictForm, RichTextField, TextField, VersionField, VersionForm
+from app.kernel.http.forms import (
+    Form,
+    InlineConflictForm,
+    PlainTextArea,
+    RichTextField,
+    TextField,
+    VersionField,
+    VersionForm,
+)
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries, values
 from app.reporting.indicators.domain.entries import LABELS, NATIONAL_QUESTIONS, FigureEntry, Source
@@ -20,13 +28,14 @@ class PasteForm(Form):
     """A table from a spreadsheet; ``read`` is the fingerprint of the one that has been shown."""
 
     # Not a LongTextField, which would take away the tabs that the first row begins with.
-    text = TextAreaField(
+    text = PlainTextArea(
         "Tabellen",
         [
             forms.no_control_characters,
             DataRequired("Klistra in tabellen."),
             Length(max=forms.MAX_TEXT_LENGTH, message="Tabellen är för stor. Klistra in en del i taget."),
         ],
+        plain="rows",
     )
     read = HiddenField()
     # The fingerprint of the stored figures when the preview was shown.

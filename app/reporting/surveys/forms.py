@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Self
 
-from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, TextAreaField
+from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, ValidationError
 
 from app.funding.figures.domain import GENDERS, Gender
@@ -16,6 +16,7 @@ from app.kernel.http.forms import (
     Form,
     InlineConflictForm,
     LongTextField,
+    PlainTextArea,
     TextField,
     WholeNumberField,
     coerce_id,
@@ -48,7 +49,9 @@ class NewForm(_TitleAndYearForm):
 class DetailsForm(_TitleAndYearForm, EditForm):
     """A survey's title, year, introduction and last day."""
 
-    intro = LongTextField("Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt.")
+    intro = LongTextField(
+        "Inledning", plain="statement", limit=1000, description="Står ovanför frågorna. Skriv enkelt."
+    )
     last_day = DateField("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
 
 
@@ -116,7 +119,10 @@ class QuestionForm(KeyFigureForm):
         | {_OWN: "Egna, som jag skriver här nedanför"},
     )
     answers = LongTextField(
-        "Egna svarsalternativ", limit=1000, description="Ett på varje rad, från det sämsta till det bästa."
+        "Egna svarsalternativ",
+        plain="list",
+        limit=1000,
+        description="Ett på varje rad, från det sämsta till det bästa.",
     )
     in_order = BooleanField("Ordningen är rätt: det sista svaret är det bästa")
 
@@ -207,7 +213,7 @@ class BundleForm(InlineConflictForm):
         counts = counting.merge_counts(empty, stored_counts)
         fields: dict[str, Any] = {"genders": tuple(map(Gender, counts)), "questions": questions}
         for gender, rows in counts.items():
-            fields[f"pasted-{gender}"] = TextAreaField("Rader från Excel")
+            fields[f"pasted-{gender}"] = PlainTextArea("Rader från Excel", plain="rows")
             fields |= {
                 f"{gender}-{key}-{answer_index}": WholeNumberField(
                     labels[key][answer_index], _COUNT_VALIDATORS, default=number or None

@@ -57,8 +57,8 @@ class SetUpAssociationForm(Form):
         description="Tio siffror, till exempel 222000-0000.",
     )
     town = TextField("Ort", "Fyll i orten.", limit=100, description="Står i kallelser och protokoll.")
-    postal_address = LongTextField("Postadress", limit=_ADDRESS)
-    visiting_address = LongTextField("Besöksadress", limit=_ADDRESS)
+    postal_address = LongTextField("Postadress", plain="address", limit=_ADDRESS)
+    visiting_address = LongTextField("Besöksadress", plain="address", limit=_ADDRESS)
     telephone = TextField("Telefon", limit=50, widget=TelInput())
     email = EmailField("E-postadress")
     web_page = TextField("Webbplats", limit=200, widget=URLInput())
@@ -247,8 +247,12 @@ class SetUpMembersForm(Form):
 
     employment = TextField("Arbetsförmedlingen", limit=100)
     insurance = TextField("Försäkringskassan", limit=100)
-    regions = LongTextField("Region", limit=300, description="Regionens hela namn. Är de flera, en på varje rad.")
-    municipalities = LongTextField("Kommuner", limit=1200, description="Kommunernas hela namn, en på varje rad.")
+    regions = LongTextField(
+        "Region", plain="list", limit=300, description="Regionens hela namn. Är de flera, en på varje rad."
+    )
+    municipalities = LongTextField(
+        "Kommuner", plain="list", limit=1200, description="Kommunernas hela namn, en på varje rad."
+    )
 
     def to_members(self) -> list[tuple[str, PartyType]]:
         """Return every name that was typed, with its party type."""
@@ -320,6 +324,7 @@ class SetUpBoardForm(Form):
     )
     appeal_court = LongTextField(
         "Förvaltningsrätt som styrelsens beslut överklagas till",
+        plain="address",
         limit=_ADDRESS,
         description="Namn och postadress. Står i anslag och beslutsbrev, och kan anges senare.",
     )

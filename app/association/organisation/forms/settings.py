@@ -36,8 +36,12 @@ class SettingsForm(InlineConflictForm):
     )
     application_days = _create_number_field("application_days", "Så många dagar före sammanträdet.")
     group_days = _create_number_field("group_days", "Så många dagar före sammanträdet.")
-    opening_items = LongTextField(_get_label("opening_items"), limit=_LINES, description="En punkt på varje rad.")
-    closing_items = LongTextField(_get_label("closing_items"), limit=_LINES, description="En punkt på varje rad.")
+    opening_items = LongTextField(
+        _get_label("opening_items"), plain="list", limit=_LINES, description="En punkt på varje rad."
+    )
+    closing_items = LongTextField(
+        _get_label("closing_items"), plain="list", limit=_LINES, description="En punkt på varje rad."
+    )
     proposal_words = TextField(_get_label("proposal_words"), "Skriv orden som inleder ett förslag till beslut.")
     decision_words = TextField(_get_label("decision_words"), "Skriv orden som inleder ett beslut.")
     decision_first = BooleanField(_get_label("decision_first"))
@@ -49,6 +53,7 @@ class SettingsForm(InlineConflictForm):
     )
     qualified_majorities = LongTextField(
         _get_label("qualified_majorities"),
+        plain="list",
         limit=_LINES,
         description=(
             "En typ av beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
@@ -61,9 +66,12 @@ class SettingsForm(InlineConflictForm):
     board_seats = _create_number_field(
         "board_seats", "Vakanta platser räknas med. 0 betyder så många som är tillsatta.", "Skriv ett antal, eller 0."
     )
-    appeal_text = LongTextField(_get_label("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000)
+    appeal_text = LongTextField(
+        _get_label("appeal_text"), "Skriv hur ett beslut överklagas.", plain="statement", limit=3000
+    )
     appeal_court = LongTextField(
         _get_label("appeal_court"),
+        plain="address",
         limit=_ADDRESS,
         description=("Namn och postadress, en rad för varje del. Anges i alla överklagandehänvisningar."),
     )
@@ -128,11 +136,13 @@ class SettingsForm(InlineConflictForm):
     )
     data_protection_contact = LongTextField(
         _get_label("data_protection_contact"),
+        plain="address",
         limit=_ADDRESS,
         description="Kontaktperson och kontaktuppgifter. Lämnas det tomt gäller förbundets egna uppgifter.",
     )
     data_protection_officer = LongTextField(
         _get_label("data_protection_officer"),
+        plain="address",
         limit=_ADDRESS,
         description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
     )
@@ -151,11 +161,13 @@ class SettingsForm(InlineConflictForm):
     )
     records_kept_elsewhere = LongTextField(
         _get_label("records_kept_elsewhere"),
+        plain="list",
         limit=3000,
         description="Till exempel personalakter och bokföring, och var de finns. Står i dokumenthanteringsplanen.",
     )
     data_processor = LongTextField(
         _get_label("data_processor"),
+        plain="address",
         limit=_ADDRESS,
         description="Vem som sköter servern och e-posten, och i vilket land. Visas för alla.",
     )

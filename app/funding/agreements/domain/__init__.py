@@ -13,6 +13,8 @@ from app.funding.applications.domain.tailoring import Rhythm
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.core.state_machine import StateMachine, Transition
+from app.kernel.text.notation import Block
+from app.kernel.text.rich_text import RichText, has_own_blocks
 
 
 class AgreementState(StrEnum):
@@ -374,3 +376,13 @@ def build_changed_payments(
     latest_day = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
     clamped_plan = sum_by_key((min(max(day, earliest_day), latest_day), ore) for day, ore in plan.items())
     return tuple(PlannedPayment(day, ore) for day, ore in sorted(clamped_plan.items()) if ore)
+
+
+def merge_terms(texts: Sequence[RichText]) -> str:
+    """Put the terms of successive agreements together, without what an earlier one has said."""
+    if not any(map(has_own_blocks, texts)):
+        return "\n\n".join(dict.fromkeys(paragraph for text in texts for paragraph in text.split("\n\n")))
+    blocks: list[Block] = []
+    for text in texts:
+        blocks += [block for block in text.normalized if block not in blocks]
+    return RichText.from_blocks(blocks)

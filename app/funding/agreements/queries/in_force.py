@@ -110,9 +110,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
                 domain.PlannedPayment(payment.due_on, payment.ore)
                 for payment in initiatives.list_planned_payments(session, initiative)
             ),
-            terms="\n\n".join(
-                dict.fromkeys(paragraph for agreement in agreements for paragraph in agreement.terms.split("\n\n"))
-            ),
+            terms=domain.merge_terms([agreement.terms for agreement in agreements]),
             our_signatory=agreements[-1].our_signatory,
         ),
         paid=paid,

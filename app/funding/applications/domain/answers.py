@@ -25,6 +25,8 @@ from app.funding.applications.domain.form import (
 from app.funding.applications.domain.refusals import AnswerError, AnswerErrorList, Path
 from app.kernel.core.errors import DomainError
 from app.kernel.text import cleaning, parsing, sensitive
+from app.kernel.text.rich_text import has_own_blocks
+from app.kernel.text.stored_text import count_characters, pack_texts, spell_out_links, unpack_texts
 
 
 def parse_organisation_number(text: str) -> str:
@@ -111,12 +113,12 @@ def parse_text(field: Field, value: Any, path: Path, errors: AnswerErrorList) ->
     if not isinstance(value, str):
         errors.add(path, "application.not_text")
         return None
-    text = cleaning.clean_text(value)
-    if len(text) > field.limit:
-        errors.add(path, "application.too_long", length=len(text), limit=field.limit)
+    text = value if has_own_blocks(value) else cleaning.clean_text(value)
+    if (length := count_characters(text)) > field.limit:
+        errors.add(path, "application.too_long", length=length, limit=field.limit)
     # Rule F4, rule F6. A telephone number may look like a date with a check digit by chance.
     elif field.name != TELEPHONE:
-        for number in sensitive.find_personal_numbers(text):
+        for number in sensitive.find_personal_numbers(spell_out_links(text)):
             if number not in errors.fine:
                 errors.add(path, "application.personal_number", number=number)
                 break
@@ -378,7 +380,7 @@ def parse_answers(
     if section.key == BUDGET:
         return parse_budget(raw_answers, errors, get_cost_categories(section)), tuple(errors)
 
-    answers = _parse_fields(section.fields, raw_answers, (), errors)
+    answers = pack_texts(_parse_fields(section.fields, unpack_texts(raw_answers), (), errors))
     _check_ages(answers, errors)
     return answers, tuple(errors)
 
@@ -427,9 +429,9 @@ def list_personal_numbers(answers: Any) -> list[str]:
 def _iter_personal_numbers(value: Any) -> Iterator[str]:
     """Yield personnummer-like numbers in nested answers, skipping telephone fields."""
     if isinstance(value, str):
-        yield from sensitive.find_personal_numbers(cleaning.clean_text(value))
+        yield from sensitive.find_personal_numbers(cleaning.clean_text(spell_out_links(value)))
     elif isinstance(value, Mapping):
-        for name, inner in value.items():
+        for name, inner in unpack_texts(value).items():
             yield from () if name == TELEPHONE else _iter_personal_numbers(inner)
     elif isinstance(value, list):
         for inner in value:

@@ -21,6 +21,9 @@ from app.funding.applications.domain.form import (
 )
 from app.funding.applications.domain.tailoring import TailoredForm, list_sections, narrow_form_to_answers
 from app.kernel.core.money import format_kronor
+from app.kernel.text.notation import Notation
+from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.stored_text import unpack_texts
 from app.kernel.text.swedish import format_day
 
 
@@ -67,11 +70,15 @@ def compare_with_granted(form: TailoredForm, before: Content, after: Content) ->
 def _compare_section(old: DisplaySection, new: DisplaySection) -> tuple[FieldChange, ...]:
     before, after = ({answer.label: answer.words for answer in section.answers} for section in (old, new))
     labels = dict.fromkeys([*before, *after])
-    return tuple(
-        FieldChange(label, before.get(label, ""), after.get(label, ""))
-        for label in labels
-        if before.get(label, "") != after.get(label, "")
-    )
+    pairs = {label: _make_comparable(before.get(label, ""), after.get(label, "")) for label in labels}
+    return tuple(FieldChange(label, old, new) for label, (old, new) in pairs.items() if old != new)
+
+
+def _make_comparable(*texts: str) -> list[str]:
+    """Give older text its blocks if the other has some, so that "- " and "• " are no difference."""
+    if not any(map(has_own_blocks, texts)):
+        return list(texts)
+    return [RichText.from_blocks(RichText.from_text(text, Notation.PASTED).blocks) for text in texts]
 
 
 def format_answers(form: TailoredForm, content: Content, *, include_empty: bool = False) -> tuple[DisplaySection, ...]:
@@ -91,7 +98,7 @@ def format_section_answers(
     section: Section, answers: Answers | None, *, include_empty: bool = False
 ) -> tuple[DisplayAnswer, ...]:
     """Format one page's answers for display."""
-    page_answers = answers or {}
+    page_answers = unpack_texts(answers or {})
     if section.key == BUDGET:
         formatted: Sequence[DisplayAnswer] = budget.format_budget(
             page_answers, costs_asked=any(field.name == "costs" for field in section.fields)
@@ -138,6 +145,7 @@ def _format_choices(field: Field, value: Sequence[str]) -> str:
 
 
 _FORMATTERS: Mapping[FieldType, Callable[[Field, Any], str]] = {
+    FieldType.TEXT: lambda _field, value: value if isinstance(value, str) else str(value),  # with its blocks
     FieldType.DAY: lambda _field, value: format_day(date.fromisoformat(value)),
     FieldType.YES_NO: lambda _field, value: answers.YES_NO_WORDS.get(value, value),
     FieldType.MONEY: lambda _field, value: format_kronor(value),

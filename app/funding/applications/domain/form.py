@@ -3,6 +3,7 @@
 The answers of one section are one mapping of field name to value. A value is a string, a whole
 number, an ISO date as a string, öre as a whole number, a list of strings, or, for rows, a list of
 such mappings. An answer that has not been given is left out or None, never "".
+Running text may have its blocks beside it (``kernel.text.stored_text``).
 A new version of the form is a new entry in ``FORMS``; earlier applications keep theirs.
 """
 
@@ -97,6 +98,7 @@ class Field:
     at_least: int = 0
     help_when_optional: str = ""  # replaces a help that demands an answer
     of_participants: bool = False  # not asked of a strukturövergripande initiative, which has none
+    is_list: bool = False  # a text with one value on each line, not running text
 
 
 @dataclass(frozen=True, slots=True)

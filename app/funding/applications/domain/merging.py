@@ -12,6 +12,10 @@ from app.funding.applications.domain.form import BUDGET, Answers, Field, FieldTy
 from app.kernel.core.errors import WHOLE_VALUE_LABEL
 from app.kernel.core.money import format_kronor
 from app.kernel.core.three_way import ThreeWayComparison
+from app.kernel.text.editor_tree import normalize_blocks
+from app.kernel.text.notation import Notation
+from app.kernel.text.rich_text import RichText
+from app.kernel.text.stored_text import is_plain, pack_texts, unpack_texts
 
 ConflictRow = tuple[str, str, str, str]
 """Form field name, Swedish label, mine, theirs: as EditConflict wants them."""
@@ -28,10 +32,13 @@ class Merge:
 
 def compute_fingerprints(answers: Answers) -> dict[str, str]:
     """Return a short fingerprint of every answer."""
-    return {name: _fingerprint(value) for name, value in answers.items()}
+    return {name: _fingerprint(value) for name, value in unpack_texts(answers).items()}
 
 
 def _fingerprint(value: Any) -> str:
+    """Hash an answer. A text counts by how it prints, so opening older text in the editor changes nothing."""
+    if isinstance(value, str) and (blocks := RichText.from_text(value, Notation.PASTED).blocks) != [{"stycke": value}]:
+        value = blocks if is_plain(blocks) else normalize_blocks(blocks)
     text = json.dumps(value, sort_keys=True, ensure_ascii=False)
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
@@ -55,6 +62,7 @@ def merge_answers(
     ``base_fingerprints`` describe the answers I began from; without them every difference is a
     conflict.
     """
+    mine, theirs = unpack_texts(mine), unpack_texts(theirs)
     linked = _list_linked_names(section, mine, theirs)
     single_groups = [[name] for name in {**mine, **theirs} if name not in linked]
     comparison = _compare([*mine, *theirs, *linked], mine, theirs, base_fingerprints)
@@ -67,7 +75,7 @@ def merge_answers(
             taken += filter(comparison.changed_by_others, group)
     answers = {name: value for name, value in mine.items() if name not in taken}
     answers |= {name: theirs[name] for name in taken if name in theirs}
-    return Merge(answers, tuple(disputed), tuple(taken))
+    return Merge(pack_texts(answers), tuple(disputed), tuple(taken))
 
 
 def _compare(
@@ -99,6 +107,8 @@ def build_conflict_rows(
         field_rows = _build_field_conflict_rows(field, raw_answers.get(field.name), stored)
         if field.name in merged.taken:
             conflict_rows += _replace_conflict_rows(field_rows, _build_field_conflict_rows(field, stored, stored))
+            if isinstance(raw_answers.get(field.name), RichText):  # without my tree it keeps their formatting
+                conflict_rows.append((f"{field.name}-tree", field.label, "", ""))
         elif field.name in merged.disputed and field.name not in linked:
             conflict_rows += field_rows
     return tuple(conflict_rows)

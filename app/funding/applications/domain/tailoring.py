@@ -14,6 +14,9 @@ from typing import Any
 from app.funding.applications.domain import InitiativeDirection, changes
 from app.funding.applications.domain import form as whole
 from app.funding.applications.domain.form import Content, Field, FieldType, Section
+from app.kernel.text.notation import Notation
+from app.kernel.text.rich_text import RichText
+from app.kernel.text.stored_text import pack_texts, read_value
 
 FILES = "files"
 """The page of the attachments, which is no page of the form but can be asked about too."""
@@ -260,7 +263,7 @@ def serialize_form(form: TailoredForm) -> dict[str, Any] | None:
         "asks": asks,
         "own": custom_by_page,
         "categories": list(form.categories),
-        "terms": form.terms,
+        **pack_texts({"terms": form.terms}),
         "reports": str(form.reports),
         **({"change": changes.serialize_change(form.change)} if form.change else {}),
     }
@@ -288,7 +291,7 @@ def deserialize_form(version: int, stored: Mapping[str, Any] | None) -> Tailored
                 for question in questions
             ),
             tuple(stored["categories"]),
-            stored["terms"],
+            RichText.from_text(read_value(stored, "terms") if stored["terms"] else "", Notation.PASTED),
             Rhythm(stored["reports"]),
             change=changes.deserialize_change(stored["change"]) if "change" in stored else None,
         )

@@ -5,6 +5,7 @@ from collections.abc import Callable, Sequence
 from werkzeug.datastructures import MultiDict
 
 from app.funding.applications.forms.section import SectionForm, mark_optional
+from app.kernel.http.forms import ProseField
 
 Posted = MultiDict[str, str]
 _STEPS = {"up": -1, "down": 1}
@@ -71,7 +72,8 @@ def rebuild_form_after_row_action(form: SectionForm, posted: Posted, action: str
         return None
     if action.startswith("periods:remove:"):
         updated = _remove_period_amounts(updated, int(action.rpartition(":")[2]))
-    new_form = type(form)(formdata=updated)
+    stored_texts = {field.name: field.object_data for field in form if isinstance(field, ProseField)}
+    new_form = type(form)(formdata=updated, data=stored_texts)
     mark_optional(new_form)
     return new_form
 

@@ -10,7 +10,7 @@ from datetime import date
 from functools import lru_cache
 from typing import Any
 
-from wtforms import FieldList, FormField, RadioField, SelectField, StringField, TextAreaField
+from wtforms import FieldList, FormField, RadioField, SelectField, StringField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
@@ -24,14 +24,17 @@ from app.kernel.http.forms import (
     MAX_TEXT_LENGTH,
     DateField,
     Form,
+    LongTextField,
     MoneyField,
     MultiCheckboxField,
-    PrintedTextField,
+    PlainTextArea,
+    ProseField,
     TextField,
     VersionField,
     WholeNumberField,
 )
 from app.kernel.text import parsing
+from app.kernel.text.stored_text import read_value
 
 
 def _resolve_choice(field: Any, text: str) -> str:
@@ -95,7 +98,7 @@ class CheckboxChoicesField(MultiCheckboxField):
         self.data = list(dict.fromkeys([*earlier, *chosen]))
 
 
-class LinesField(TextAreaField):
+class LinesField(PlainTextArea):
     """A list of short texts, one per line."""
 
     def process_formdata(self, valuelist: list[Any]) -> None:
@@ -267,12 +270,24 @@ def build_form_class(page: Section, places: tuple[str, ...] = ()) -> type[Sectio
 
 def _build_field(field: Field, places: tuple[str, ...]) -> Any:
     if field.sort is FieldType.ROWS:
-        columns = {column.name: _build_field(column, places) for column in field.fields}
+        columns = {column.name: _build_column(column, places) for column in field.fields}
         row = type("PageRow", (RowForm,), columns)
         return FieldList(FormField(row), field.label, description=field.help)
     if field.sort is FieldType.MUNICIPALITIES:
         return _build_municipalities_field(field, places)
     return _FIELD_BUILDERS.get(field.sort, _build_line_field)(field)
+
+
+def _build_column(column: Field, places: tuple[str, ...]) -> Any:
+    if column.sort is FieldType.TEXT:
+        return LongTextField(column.label, plain="cell", description=column.help)
+    return _build_field(column, places)
+
+
+def _build_text_field(field: Field) -> Any:
+    if field.is_list:
+        return LongTextField(field.label, plain="list", description=field.help)
+    return ProseField(field.label, description=field.help)
 
 
 def _build_line_field(field: Field) -> Any:
@@ -287,12 +302,12 @@ def _build_choice_field(field: Field) -> Any:
 
 def _build_municipalities_field(field: Field, places: tuple[str, ...]) -> Any:
     if not places:
-        return LinesField(field.label, description="En kommun på varje rad.")
+        return LinesField(field.label, plain="list", description="En kommun på varje rad.")
     return CheckboxChoicesField(field.label, {name: name for name in places}, description=field.help)
 
 
 _FIELD_BUILDERS: Mapping[FieldType, Callable[[Field], Any]] = {
-    FieldType.TEXT: lambda f: PrintedTextField(f.label, limit=MAX_TEXT_LENGTH, description=f.help),
+    FieldType.TEXT: _build_text_field,
     FieldType.DAY: lambda f: DateField(f.label, description=f.help),
     FieldType.WHOLE: lambda f: WholeNumberField(f.label, description=f.help),
     FieldType.EURO: lambda f: EuroField(f.label, description=f.help),
@@ -316,7 +331,7 @@ def build_filled_form(form_class: type[SectionForm], answers: Answers, version: 
 
 def _to_form_data(fields: Sequence[Field], answers: Answers) -> dict[str, Any]:
     """Convert stored answers to form data, with ISO strings as dates."""
-    return {field.name: _to_form_value(field, answers.get(field.name)) for field in fields}
+    return {field.name: _to_form_value(field, read_value(answers, field.name)) for field in fields}
 
 
 def _to_form_value(field: Field, value: Any) -> Any:

@@ -108,7 +108,10 @@ class PaperForm(SubmitForm):
     received_on = DateField("Kom in", "Fyll i vilken dag ansökan kom in.")
     scan = FileField("Inkommen ansökan", description=f"Den inskannade filen: {ALLOWED_TYPES_TEXT}.")
     late_reason = LongTextField(
-        "Skäl att ta emot den efter sista dagen", limit=2000, description="Fyll bara i om ansökan kom in för sent."
+        "Skäl att ta emot den efter sista dagen",
+        plain="reason",
+        limit=2000,
+        description="Fyll bara i om ansökan kom in för sent.",
     )
     confirmed = BooleanField("Svaren är registrerade så som de står i ansökan")
 
@@ -116,7 +119,7 @@ class PaperForm(SubmitForm):
 class WithdrawForm(Form):
     """The reason for withdrawing an application."""
 
-    reason = LongTextField("Skäl", limit=2000)
+    reason = LongTextField("Skäl", plain="reason", limit=2000)
 
 
 class SectionCommentForm(NumbersForm):
@@ -127,6 +130,7 @@ class SectionCommentForm(NumbersForm):
     text = LongTextField(
         "Ny kommentar",
         "Skriv en kommentar innan du sparar.",
+        plain="message",
         id="remark",
         limit=2_000,
         description="Läses bara av er som skriver ansökan.",
@@ -203,7 +207,7 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = forms.PrintedTextField("Skäl", "Skriv skälet till avståendet.", limit=_MAX_TEXT_LENGTH)
+    reason = forms.ProseField("Skäl", "Skriv skälet till avståendet.", limit=_MAX_TEXT_LENGTH)
 
 
 class ContactForm(NamedForm):

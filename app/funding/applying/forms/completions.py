@@ -10,7 +10,7 @@ from wtforms.validators import InputRequired
 from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
-from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, PrintedTextField
+from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, ProseField
 
 _MAX_POINT_LENGTH = 2_000
 
@@ -31,15 +31,13 @@ class CompletionForm(NumbersForm):
         "Fyll i senast vilken dag svaret ska ha kommit.",
         description="Den sökande påminns tre dagar före och två dagar efter.",
     )
-    message = PrintedTextField(
-        "Övrig information", limit=_MAX_POINT_LENGTH, description="Står efter punkterna i begäran."
-    )
+    message = ProseField("Övrig information", limit=_MAX_POINT_LENGTH, description="Står efter punkterna i begäran.")
 
     @classmethod
     def for_parts(cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]) -> Self:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
-            f"{_PREFIX}{key}": PrintedTextField(
+            f"{_PREFIX}{key}": ProseField(
                 f"Vad som saknas under {title}, och varför det behövs", limit=_MAX_POINT_LENGTH
             )
             for key, title in titles.items()
@@ -50,7 +48,7 @@ class CompletionForm(NumbersForm):
         if not form.is_submitted():
             form.due_on.data = due_on
             for key, text in suggested.items():
-                form[f"{_PREFIX}{key}"].data = text
+                form[f"{_PREFIX}{key}"].process_data(text)
         return form
 
     def parts(self) -> dict[str, Field]:
@@ -74,7 +72,7 @@ class FullApplicationRequestForm(NumbersForm):
 
     asks = RadioField("Frågor", [InputRequired("Välj vilka frågor ansökan ska svara på.")])
     due_on = DateField("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
-    message = LongTextField(
+    message = ProseField(
         "Övrig information",
         limit=_MAX_POINT_LENGTH,
         default="Vi vill att ni går vidare med idén. Det ni redan har skrivit följer med.",
@@ -100,6 +98,7 @@ class CompletionReplyForm(NumbersForm, ConfirmForm):
 
     text = LongTextField(
         "Svar med egna ord",
+        plain="message",
         limit=_MAX_MESSAGE_LENGTH,
         description="Skriv här om något inte kan ändras i ansökan, och varför.",
     )
@@ -110,7 +109,9 @@ class QuestionForm(NumbersForm):
 
     where = "frågan"
 
-    text = LongTextField("Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_MAX_MESSAGE_LENGTH)
+    text = LongTextField(
+        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", plain="message", limit=_MAX_MESSAGE_LENGTH
+    )
     wanted_until = DateField("Vi behöver tid till och med")
 
 
@@ -119,5 +120,5 @@ class AnswerForm(NumbersForm):
 
     where = "svaret"
 
-    text = LongTextField("Svar", "Skriv ett svar.", limit=_MAX_MESSAGE_LENGTH)
+    text = LongTextField("Svar", "Skriv ett svar.", plain="message", limit=_MAX_MESSAGE_LENGTH)
     given_until = DateField("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")

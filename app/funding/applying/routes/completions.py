@@ -222,7 +222,7 @@ def _diff_sections(before: Submission, after: Submission) -> list[dict[str, Any]
     return [
         {
             "title": section_change.title,
-            "rows": [(field.label, *diff_words(field.before, field.after)) for field in section_change.fields],
+            "rows": [(field, *diff_words(field.before, field.after)) for field in section_change.fields],
         }
         for section_change in section_changes
     ]

@@ -32,6 +32,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.mail.templating import render_email
+from app.kernel.text.stored_text import spell_out_links
 from app.kernel.text.swedish import format_day, pluralize
 
 _record_audit = audit_log.Recorder("completion")
@@ -106,7 +107,7 @@ def request_completion(
     completions.validate_request(
         form=application.form, state=application.state, points=points, due_on=due_on, today=clock.today()
     )
-    text = "\n\n".join([*(text for _, text in points), message])
+    text = "\n\n".join(map(spell_out_links, [*(text for _, text in points), message]))
     require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, points=text)
     earlier = application_queries.list_completion_requests(session, application.id)
     if any(earlier_request.state is CompletionState.OPEN for earlier_request in earlier):
@@ -209,8 +210,8 @@ def build_email_content(completion: CompletionRequest) -> completions.Completion
     title_by_key = completions.map_all_section_titles(completion.application.form_version)
     return completions.CompletionEmail(
         due_on=completion.due_on,
-        points=[(title_by_key[point.key], point.text) for point in completion.points],
-        message=completion.message,
+        points=[(title_by_key[point.key], spell_out_links(point.text)) for point in completion.points],
+        message=spell_out_links(completion.message),
         link=build_application_url(completion.application, f"/komplettering/{completion.number}"),
     )
 

@@ -42,6 +42,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
+from app.kernel.text.stored_text import pack_texts, unpack_texts
 from app.kernel.text.swedish import pluralize
 
 _SAME_SITTING = timedelta(minutes=15)
@@ -135,7 +136,8 @@ def _copy_organisation_and_contacts(
             if (field.name, field.label) in earlier_questions
         }
         shared_names -= {"bankgiro", "plusgiro"}
-        if content := {name: answer for name, answer in answers.get(key, {}).items() if name in shared_names}:
+        shared = {name: answer for name, answer in unpack_texts(answers.get(key, {})).items() if name in shared_names}
+        if content := pack_texts(shared):
             _add_section_row(session, actor, draft, key, deepcopy(content))
             sync_summary_columns(session, draft, key, content)
 

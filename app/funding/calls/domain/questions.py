@@ -16,6 +16,9 @@ from app.funding.applications.domain.tailoring import (
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import BULLET
+from app.kernel.text.notation import Notation
+from app.kernel.text.rich_text import RichText
+from app.kernel.text.stored_text import read_value
 
 SENTENCES = {
     "call_form.no_question": "Skriv frågan, eller ta bort raden.",
@@ -75,7 +78,14 @@ def build_overview_editor(form: TailoredForm) -> Section:
                 required=False,
                 choices=optional_pages,
             ),
-            Field("categories", "Kostnadsslag i budgeten", help="Ett på varje rad.", required=False, limit=2_000),
+            Field(
+                "categories",
+                "Kostnadsslag i budgeten",
+                help="Ett på varje rad.",
+                required=False,
+                limit=2_000,
+                is_list=True,
+            ),
             Field(
                 "reports",
                 "Rapporteringsintervall",
@@ -112,7 +122,7 @@ def apply_overview_answers(form: TailoredForm, answers: Answers) -> TailoredForm
     categories = tuple(
         dict.fromkeys(first_spelling.setdefault(category.casefold(), category) for category in lines if category)
     )
-    terms = answers.get("terms") or ""
+    terms = RichText.from_text(read_value(answers, "terms") or "", Notation.PASTED)
     return replace(
         form,
         left_out=frozenset(optional_pages) - set(answers.get("parts") or ()),

@@ -56,6 +56,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse
 from app.kernel.text.stepper import Step
+from app.kernel.text.stored_text import read_value
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -322,7 +323,7 @@ def workspace(application_id: int) -> ViewResponse:
         initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
         short=_build_summary_rows(application, content, _find_decision_url(session, application, actor)),
         comparison=ruling_queries.build_comparison(session, application),
-        reason=content.get("change", {}).get("reason"),
+        reason=read_value(content.get("change", {}), "reason"),
         years=sorted(budget.applied.items()),
         applied_ore=budget.total_applied,
         sections=format_answers(application.form, content),

@@ -24,7 +24,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MoneyField,
-    PrintedTextField,
+    ProseField,
     TextField,
 )
 
@@ -74,7 +74,9 @@ class ReasonForm(NumbersForm):
 
     where = "skälet"
 
-    reason = LongTextField("Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", limit=2_000)
+    reason = LongTextField(
+        "Skäl", "Skriv varför ansökan går till styrelsen utan beredning.", plain="reason", limit=2_000
+    )
 
 
 class StanceForm(Form):
@@ -91,7 +93,7 @@ class StanceForm(Form):
         [Optional()],
         choices={**{str(ground): label for ground, label in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
     )
-    text = LongTextField(
+    text = ProseField(
         "Skäl",
         limit=domain.MEMBERS_OPINION_LIMIT,
         description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
@@ -199,12 +201,8 @@ class PositionForm(NumbersForm, EditForm):
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
     ore = MoneyField("Belopp som gruppen tillstyrker", description="Bara vid delvis tillstyrkan.")
-    text = PrintedTextField("Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
-    notes = PrintedTextField(
-        "Anteckningar från mötet",
-        limit=20_000,
-        description="Står i gruppens rapport. En rad som börjar med bindestreck blir en punkt.",
-    )
+    text = ProseField("Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
+    notes = ProseField("Anteckningar från mötet", limit=20_000, description="Står i gruppens rapport.")
 
     @classmethod
     def for_round(cls, preparation: Preparation) -> PositionForm:

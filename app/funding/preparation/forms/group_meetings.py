@@ -20,7 +20,7 @@ from app.kernel.http.forms import (
     InlineConflictForm,
     LongTextField,
     MultiCheckboxField,
-    PrintedTextField,
+    ProseField,
     TextField,
 )
 
@@ -101,11 +101,12 @@ class GroupMeetingForm(NumbersForm, EditForm):
     place = TextField("Plats")
     seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
     others = LongTextField(
-        "Fler närvarande", limit=2_000, description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun."
+        "Fler närvarande",
+        plain="list",
+        limit=2_000,
+        description="Ett namn på varje rad, till exempel Ann Ek, Norrsele kommun.",
     )
-    other_points = PrintedTextField(
-        "Övriga punkter", limit=20_000, description="En rad som börjar med bindestreck blir en punkt."
-    )
+    other_points = ProseField("Övriga punkter", limit=20_000)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -24,6 +24,8 @@ from app.funding.rulings.services.proposals import list_open_meetings, to_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
+from app.kernel.text.notation import Notation
+from app.kernel.text.stored_text import join_texts, read_value
 from app.meetings.agenda import services as agenda_services
 
 if TYPE_CHECKING:
@@ -137,10 +139,10 @@ def build_default_background(session: Session, application: Application) -> str:
         ruling_domain.describe_application(ruling_queries.build_matter(application), application.applied_ore),
         f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
-        else answers.get("initiative", {}).get("summary"),
+        else read_value(answers.get("initiative", {}), "summary"),
         latest_round.sentence if latest_round else "",
     )
-    return "\n\n".join(filter(None, parts))
+    return join_texts(parts, Notation.MARKED)
 
 
 def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:

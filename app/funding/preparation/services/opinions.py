@@ -304,7 +304,7 @@ def save_meeting(
     if held_on != meeting.held_on:
         _require_free_day(session, meeting.body, held_on)
     texts = (place, present, absent, other_points)
-    text_values = dict(zip(_LABELS, map(str.strip, texts), strict=True))
+    text_values = dict(zip(_LABELS, (text.strip() for text in texts), strict=True))
     values = {"held_on": held_on, **text_values}
     earlier = editing.save(session, meeting, values, version=version, labels=_LABELS)
     if earlier is not None:

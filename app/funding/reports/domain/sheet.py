@@ -18,6 +18,7 @@ from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.reports.domain import Period
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
+from app.kernel.text.stored_text import read_value
 
 
 class AnswerType(Enum):
@@ -213,7 +214,7 @@ class Sheet:
 
     def text(self, name: str) -> str:
         """Return a text answer; empty if it is not answered."""
-        return self.answers.get(name) or ""
+        return read_value(self.answers, name) or ""
 
     def row(self, name: str) -> list[int]:
         """Return a row's numeric answers, one per gender."""

@@ -106,6 +106,8 @@ class Format:
     # JSON keys that differ from the column name, by column name.
     names: Mapping[str, str] = field(default_factory=dict)
     later: dict[str, int] = field(default_factory=dict)
+    # The version that a file needs for what is inside its JSON columns.
+    version_of_content: Callable[[Json], int] = lambda _document: 1
 
     @property
     def version(self) -> int:

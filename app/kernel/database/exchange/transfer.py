@@ -70,7 +70,8 @@ class Exporter:
         }
         # The lists come last, because they hold the rows that the parts have referred to.
         lists = {listed.name: listed.serialize_all(self) for listed in self._format.lists}
-        return serialize(document | lists | {"version": self._version})
+        version = max(self._version, self._format.version_of_content(document))
+        return serialize(document | lists | {"version": version})
 
     def serialize_row(self, part: FilePart, row: Any) -> Json:
         """Serialize a row with its child parts."""

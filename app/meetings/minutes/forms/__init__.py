@@ -81,7 +81,9 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     background = forms.RichTextField("Bakgrund")
     clauses = FieldList(_ClauseField("Att-sats", limit=4000), "Beslut", min_entries=1)
     notes = forms.RichTextField("Anteckningar efter beslutet")
-    dispatch_to = forms.LongTextField("Expedieras till", limit=2000, description="En mottagare på varje rad.")
+    dispatch_to = forms.LongTextField(
+        "Expedieras till", plain="list", limit=2000, description="En mottagare på varje rad."
+    )
     kind = forms.EnumRadioField("Ärendetyp", KIND_WORDS, "Välj ärendetyp.")
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
@@ -163,6 +165,7 @@ class UnlockParagraphForm(forms.Form):
     reason = forms.LongTextField(
         "Varför behöver paragrafen låsas upp?",
         "Skriv varför paragrafen låses upp. Skälet sparas i historiken.",
+        plain="reason",
         limit=1000,
     )
 

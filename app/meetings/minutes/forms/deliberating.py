@@ -102,11 +102,12 @@ class MotionForm(ActForm):
     )
     text = LongTextField(
         "Yrkar att",
+        plain="clause",
         limit=2000,
         description="Behövs för ändring och tillägg. Skriv en hel att-sats, eftersom den blir en "
         "del av beslutet om yrkandet vinner.",
     )
-    reason = LongTextField("Återremiss: mottagare eller skäl", limit=1000)
+    reason = LongTextField("Återremiss: mottagare eller skäl", plain="reason", limit=1000)
     until = DateField("Bordläggning till", description="Lämna tomt för nästa sammanträde.")
     withdrawn = BooleanField("Yrkandet är återtaget")
 
@@ -233,7 +234,9 @@ class DissentForm(ActForm):
         "Skriv när reservationen anmäldes.",
         description="Reservationen anmäls innan sammanträdet avslutas.",
     )
-    motivation = LongTextField("Skriftlig motivering", description="Får lämnas fram till justeringen.")
+    motivation = LongTextField(
+        "Skriftlig motivering", plain="statement", description="Får lämnas fram till justeringen."
+    )
 
     @classmethod
     def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts | None) -> Self:
@@ -269,7 +272,9 @@ class StatementForm(ActForm):
         "Typ av anteckning", acts.STATEMENT_WORDS, "Välj typ av anteckning.", default=terms.StatementKind.PARTICULAR
     )
     person = SelectField("Av", [Optional()], coerce=forms.coerce_id)
-    text = LongTextField("Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd.")
+    text = LongTextField(
+        "Text", plain="statement", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd."
+    )
 
     @classmethod
     def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, stored: StatementFacts | None) -> Self:
@@ -501,6 +506,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     until = DateField("Eller en annan dag")
     reason = LongTextField(
         "Mottagare eller skäl",
+        plain="reason",
         limit=1000,
         description="Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
     )
@@ -558,7 +564,7 @@ class ElectionForm(AtParagraphForm):
     """Who is elected, to what, for which term."""
 
     people = LongTextField(
-        "Utsedd person", "Skriv namnet på den som utses.", limit=2000, description="Ett namn per rad."
+        "Utsedd person", "Skriv namnet på den som utses.", plain="list", limit=2000, description="Ett namn per rad."
     )
     office = TextField("Till", "Skriv vad personen utses till, till exempel vice ordförande.")
     first = DateField("Från och med")

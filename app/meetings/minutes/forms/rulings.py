@@ -84,7 +84,7 @@ class RulingFields:
 
     def _build_field(self, term: TermField) -> Any:
         if term.type is TermType.TEXT:
-            return forms.LongTextField(term.label, limit=_TEXT_LIMIT, description=term.help)
+            return forms.LongTextField(term.label, plain="clause", limit=_TEXT_LIMIT, description=term.help)
         if term.type is TermType.DATE:
             return forms.DateField(term.label, description=term.help)
         proposed = self.proposed.terms.get(term.name) if self.proposed else None

@@ -13,6 +13,7 @@ from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core import clock
 from app.kernel.database import erasure
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
+from app.kernel.text.stored_text import pack_texts, unpack_texts
 from app.records.erasure.domain import FileIdentity, redact_file_lists, redact_report, replace_checksum
 from app.records.erasure.queries import traces as queries
 from app.records.erasure.queries.copies import find_copies, list_release_approvals
@@ -115,11 +116,9 @@ def _erase_report_texts(session: Session, act: Erasure, file: FileVersion) -> No
     report, version = report_and_version
     texts = {name: text for name, text in version.answers.items() if is_prose(name) and text}
     if version is report.versions[-1]:  # A later version has resubmitted the current answers
-        report.answers = {
-            name: ERASED_TEXT if name in texts and text == texts[name] else text
-            for name, text in report.answers.items()
-        }
-    answers = version.answers | dict.fromkeys(texts, ERASED_TEXT)
+        unchanged = [name for name, text in texts.items() if report.answers.get(name) == text]
+        report.answers = pack_texts(unpack_texts(report.answers) | dict.fromkeys(unchanged, ERASED_TEXT))
+    answers = pack_texts(unpack_texts(version.answers) | dict.fromkeys(texts, ERASED_TEXT))
     erasure.overwrite(session, act, version, answers=answers)
     for goal in queries.list_goals(session, version):
         blanks = {name: ERASED_TEXT for name in ("result", "comment") if getattr(goal, name)}

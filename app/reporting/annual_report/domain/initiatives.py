@@ -13,7 +13,9 @@ from typing import Any
 from app.funding.figures.domain.display import HIDDEN
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
 from app.funding.reports.domain.results import COLUMNS
+from app.kernel.text.notation import Notation
 from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.stored_text import join_texts, read_value
 from app.kernel.text.swedish import capfirst, format_day, join_words
 
 TEXT_HEADINGS = {
@@ -60,17 +62,18 @@ def collect_texts(
     reports = [report for report in reports if report.ends_on.year == last_day.year and report.ends_on <= last_day]
     events: dict[str, AcceptedReport] = {}
     for report in reports:
-        if happened := (report.answers.get("happened") or "").strip():
+        if happened := (read_value(report.answers, "happened") or "").strip():
             events.setdefault(happened, report)
     paragraphs = [
-        f"**{_describe_months(report)}**\n{text}" if len(events) > 1 else text for text, report in events.items()
+        join_texts((f"**{_describe_months(report)}**", text), Notation.MARKED, "\n") if len(events) > 1 else text
+        for text, report in events.items()
     ]
-    outcome = (report.answers.get(name) for report in reports for name in ("learned", "taken_over"))
+    outcome = (read_value(report.answers, name) for report in reports for name in ("learned", "taken_over"))
     texts = {
-        "description": application.get("initiative", {}).get("summary") or "",
-        "target_group": application.get("target_group", {}).get("description") or "",
-        "events": "\n".join(paragraphs),
-        "outcome": "\n".join(filter(None, outcome)),
+        "description": read_value(application.get("initiative", {}), "summary") or "",
+        "target_group": read_value(application.get("target_group", {}), "description") or "",
+        "events": join_texts(paragraphs, Notation.MARKED, "\n"),
+        "outcome": join_texts(outcome, Notation.MARKED, "\n"),
     }
     return {name: normalise_text(text) for name, text in texts.items()}
 

@@ -1,0 +1,86 @@
+"""Running text among other values in a JSON object, and texts put together or counted (ADR 56). Pure.
+
+The words of a text stay under its name, where earlier releases and every plain reader find them.
+Its blocks are beside them under ``<name>_blocks``. Without them the words are older text.
+"""
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from app.kernel.text.editor_tree import get_kind
+from app.kernel.text.notation import Block, Notation, parse_notation
+from app.kernel.text.rich_text import RichText, format_words, has_own_blocks, has_words
+
+BLOCKS_SUFFIX = "_blocks"
+
+
+def is_plain(blocks: Iterable[Block]) -> bool:
+    """Return whether the blocks are paragraphs without any formatting."""
+    return all(block.keys() == {"stycke"} for block in blocks)
+
+
+def needs_blocks(text: RichText) -> bool:
+    """Return whether a page or a document would show the words alone in another way than the text."""
+    blocks = text.normalized
+    return not is_plain(blocks) or any(parse_notation(text, notation) != blocks for notation in Notation)
+
+
+def pack_texts(values: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the values as they are stored: each text as its words and, if it needs them, its blocks."""
+    packed = {}
+    for name, value in values.items():
+        packed[name] = str(value) if isinstance(value, RichText) else value
+        if has_own_blocks(value) and needs_blocks(value):
+            packed[name + BLOCKS_SUFFIX] = {"blocks": value.normalized}
+    return packed
+
+
+def unpack_texts(stored: Mapping[str, Any]) -> dict[str, Any]:
+    """Return stored values with a ``RichText`` for each text that has blocks."""
+    return {name: read_value(stored, name) for name in stored if not name.endswith(BLOCKS_SUFFIX)}
+
+
+def read_value(stored: Mapping[str, Any], name: str) -> Any:
+    """Return one stored value, or None. The words decide: blocks that say something else are ignored."""
+    value, look = stored.get(name), stored.get(name + BLOCKS_SUFFIX)
+    if look and isinstance(value, str) and has_words(look["blocks"], value):
+        return RichText(value, look["blocks"])
+    return value
+
+
+def join_texts(texts: Iterable[str | None], notation: Notation, gap: str = "\n\n") -> str:
+    """Put texts after each other. Those without blocks are read in ``notation``, as the result is."""
+    filled = [text for text in texts if text]
+    if not any(map(has_own_blocks, filled)):
+        return gap.join(filled)
+    parts = [text if has_own_blocks(text) else RichText(text, notation=notation) for text in filled]
+    blocks = [block for part in parts for block in part.blocks]
+    return RichText.from_blocks(blocks, gap.join(part.words for part in parts))
+
+
+def count_characters(text: str) -> int:
+    """Count what the writer sees: no bullets, list numbers or blank lines, and one for each break."""
+    if not isinstance(text, RichText):
+        return len(text)
+    return len("\n".join(block[get_kind(block)] for block in text.blocks))
+
+
+def spell_out_links(text: str) -> str:
+    """Return the words with each link's address after it, for a place that has no links."""
+    if not has_own_blocks(text) or not any(map(_list_links, text.blocks)):
+        return str(text)
+    return format_words(map(_spell_out_links, text.blocks))
+
+
+def _list_links(block: Block) -> list[Block]:
+    return [fmt for fmt in block.get("utseende", ()) if "lank" in fmt]
+
+
+def _spell_out_links(block: Block) -> Block:
+    kind = get_kind(block)
+    words = block[kind]
+    for link in sorted(_list_links(block), key=lambda fmt: -fmt["till"]):
+        address = link["lank"].removeprefix("mailto:").removeprefix("tel:")
+        if words[link["fran"] : link["till"]] != address:
+            words = f"{words[: link['till']]} ({address}){words[link['till'] :]}"
+    return block | {kind: words}
