@@ -73,6 +73,8 @@ _LAPSED = 410
 _TOO_MANY = 429
 KEPT_PREFIX = "kept-"
 LOGIN_VISIT = "login-visit"  # in the cookie: the visit to a provider that led to the login
+BROWSER_SECRET = "outside-browser"  # noqa: S105 -- its name in the cookie
+FORMER_BROWSER_SECRET = "outside-browser-before"  # noqa: S105 -- recognises a visit, but cannot finish one
 _PENDING_LOGIN_KEY = "pending-login"  # in the cookie, between the password and the second factor
 # What a login that lacks the second factor that the rules ask for may still do.
 _LIMITED_LOGIN_ENDPOINTS = {"static", "health"} | {
@@ -156,17 +158,16 @@ def _mark_seen(session_id: int) -> None:
 
 
 def start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:
-    """Log the browser in, clearing everything in its session but ``LOGIN_VISIT``.
+    """Log the browser in, clearing everything in its session but what recognises its visits to providers.
 
     A login that awaits its second factor is only stored, and the session is not cleared.
     """
     if isinstance(login, sessions.SecondStep):
         flask.session[_PENDING_LOGIN_KEY] = login.token
         return
-    visit = flask.session.get(LOGIN_VISIT)
+    kept = {LOGIN_VISIT: flask.session.get(LOGIN_VISIT), FORMER_BROWSER_SECRET: flask.session.get(BROWSER_SECRET)}
     flask.session.clear()
-    if visit:
-        flask.session[LOGIN_VISIT] = visit
+    flask.session.update({name: value for name, value in kept.items() if value})
     # A token that was made before the login belongs to the session that is gone.
     flask.g.pop("csrf_token", None)
     flask.session.permanent = True

@@ -18,6 +18,7 @@ from app.association.accounts.domain.providers import Provider
 from app.association.accounts.forms import LoginForm, SecondStepForm
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.routes import (
+    FORMER_BROWSER_SECRET,
     HOME,
     KEPT_PREFIX,
     LOGIN_VISIT,
@@ -52,6 +53,8 @@ def outside_answer(provider_id: str) -> ViewResponse:
     reference = visits.compute_reference(request.args.get("state", ""))
     attempt = attempts.find_attempt(db.session(), reference)
     if attempt is None or attempt.provider != provider_id:
+        if target := _find_target_of_other_tab():
+            return redirect_within_site(target)
         is_finished = flask.session.get(LOGIN_VISIT) == _hash_state()
         return _respond_to_lapsed_attempt(is_finished=is_finished)
     if attempt.used_at is not None:
@@ -83,6 +86,19 @@ def _return_with_error(
         form = LoginForm(formdata=None, prefix="again")
         return form.render("association/accounts/login_again.html", **_build_kept_form_context(continuation))
     return redirect_within_site(visits.build_return_url(purpose, continuation))
+
+
+def _find_target_of_other_tab() -> str:
+    """Return where a login was going that this browser began before it logged in in another tab."""
+    if current_actor() is None or FORMER_BROWSER_SECRET not in flask.session:
+        return ""
+    reference = visits.compute_reference(request.args.get("state", ""), FORMER_BROWSER_SECRET)
+    attempt = attempts.find_attempt(db.session(), reference)
+    if attempt is None or attempt.purpose is not AttemptPurpose.LOGIN or attempt.used_at is not None:
+        return ""
+    continuation = attempts.read_continuation(attempt)
+    # A form that waited for this login has not been sent, so that case keeps its warning.
+    return (continuation.target or HOME) if continuation.fields is None else ""
 
 
 def _respond_to_lapsed_attempt(*, is_finished: bool) -> ViewResponse:

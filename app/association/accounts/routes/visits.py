@@ -7,7 +7,7 @@ from flask import jsonify, make_response, render_template, request, url_for
 
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
-from app.association.accounts.routes import KEPT_PREFIX, pages
+from app.association.accounts.routes import BROWSER_SECRET, KEPT_PREFIX, pages
 from app.association.accounts.services import attempts, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.errors import DomainError, LimitReached, format_error
@@ -16,13 +16,12 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import ViewResponse
 
-_BROWSER_SECRET = "outside-browser"  # noqa: S105 -- its name in the cookie
 _CREDENTIALS = {"password", "present", "again", "code", "assertion", "eid_choice", "eid_reference"}
 
 
-def compute_reference(state: str) -> str:
+def compute_reference(state: str, secret_name: str = BROWSER_SECRET) -> str:
     """Compute an attempt's lookup key, which only the browser that began it can do."""
-    return domain.hash_token(f"{flask.session.get(_BROWSER_SECRET)}:{state}")
+    return domain.hash_token(f"{flask.session.get(secret_name)}:{state}")
 
 
 def redirect_to_provider(
@@ -39,7 +38,7 @@ def redirect_to_provider(
     It is not an HTTP redirect, since ``form-action`` would then govern every step at the provider.
     """
     client, state = providers.get_client(provider_id), secrets.token_urlsafe(32)
-    flask.session.setdefault(_BROWSER_SECRET, secrets.token_urlsafe(32))
+    flask.session.setdefault(BROWSER_SECRET, secrets.token_urlsafe(32))
     context = {"provider": client.provider, "continuation": continuation}
     try:
         with db.transaction() as session:

@@ -60,6 +60,7 @@ def start() -> ViewResponse:
         earlier=earlier,
         on_paper=on_paper,
         may_begin=calls or on_paper or earlier,
+        own_drafts=() if earlier or on_paper else queries.list_own_drafts(session, require_actor()),
         extendable=() if earlier or on_paper else queries.list_changeable_applications(session, require_actor()),
     )
 

@@ -131,6 +131,16 @@ def test_repeated_callback_redirects_and_a_foreign_callback_shows_an_error(provi
         assert not shows_error(page, "attempt_used")
 
 
+def test_a_login_begun_in_two_tabs_leads_each_to_its_page(provider, client, db_session):
+    provider.set_scene()
+    first, second = (provider.authenticate(client.post(f"{EID}?next={page}")) for page in ("/sok", "/mitt-konto"))
+    complete_callback(client, first)
+
+    assert client.get(second).location == "/mitt-konto"
+    assert not shows_error(client.get("/mitt-konto"), "unknown_attempt")
+    assert len(list_logins(db_session)) == 1
+
+
 def test_nobody_is_sent_to_a_provider_that_has_stopped(provider, client, clock):
     provider.set_scene()
     assert "Refresh" in client.post(EID).headers

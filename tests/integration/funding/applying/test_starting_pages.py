@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date
 
 import pytest
@@ -32,6 +33,17 @@ class TestStart:
         assert (application.call_id, application.kind, application.on_paper) == (call.id, "pre_study", False)
         (member,) = db_session.scalars(select(Collaborator))
         assert (member.person_id, member.part) == (fatima.id, WriterPart.SUBMIT)
+
+    def test_the_page_leads_to_own_drafts_only(self, client, db_session, fatima):
+        call = open_call(db_session)
+        create_application(db_session, applicant=create_person(db_session, "Annan Sökande"), call_id=call.id)
+        assert "Du har redan" not in client.get("/ansokningar/ny").words
+
+        own = create_application(db_session, applicant=fatima, call_id=call.id)
+
+        page = client.get(f"/ansokningar/ny?utlysning={call.id}")
+        assert "Du har redan ett utkast" in page.words
+        assert re.findall(r'href="/ansokningar/(\d+)"', page.text) == [str(own.id)]
 
     def test_new_application_is_prefilled_from_last_one(self, client, db_session, fatima):
         open_call(db_session)
