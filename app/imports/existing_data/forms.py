@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from flask import request
-from wtforms import BooleanField, RadioField, SelectField, StringField, TextAreaField
+from wtforms import BooleanField, RadioField, SelectField, StringField
 from wtforms.form import BaseForm
 from wtforms.validators import InputRequired
 
@@ -15,7 +15,7 @@ from app.imports.existing_data.domain.mapping import Choice
 from app.imports.existing_data.domain.rows import Field, Group, ImportRow, Question, Type, format_row_fields
 from app.imports.existing_data.services import KINDS
 from app.kernel.database import editing
-from app.kernel.http.forms import Form, UploadsField
+from app.kernel.http.forms import Form, PlainTextArea, UploadsField
 from app.kernel.text.cleaning import clean_line, clean_text
 
 LEFT_OUT = "left_out"
@@ -27,8 +27,10 @@ class UploadForm(Form):
 
     files = UploadsField("Filer", description="Excel, Word, PDF, CSV, text eller kalender, högst 25 MB var.")
     folder = UploadsField("Eller en hel mapp")
-    text = TextAreaField(
-        "Eller klistra in", description="Rader från Excel, en tabell från Word eller adressraden från Outlook."
+    text = PlainTextArea(
+        "Eller klistra in",
+        plain="rows",
+        description="Rader från Excel, en tabell från Word eller adressraden från Outlook.",
     )
     kind = RadioField(
         "Vad vill du importera?",
@@ -60,7 +62,7 @@ def _build_form_field(row_field: Field, text: str, doubt: str) -> Any:
         unread = {} if text in {"", *row_field.choices} else {text: f"Står i filen: {text}"}
         return SelectField(choices={"": "Inte angivet", **row_field.choices, **unread}, default=text, **common_options)
     if row_field.type in {Type.LONG, Type.LINES}:
-        return TextAreaField(default=text, render_kw={"rows": 2}, **common_options)
+        return PlainTextArea(plain="cell", default=text, render_kw={"rows": 2}, **common_options)
     suggests = {"list": f"forslag-{row_field.suggests}"} if row_field.suggests else {}
     return StringField(default=text, render_kw={"autocomplete": "off", **suggests}, **common_options)
 

@@ -174,7 +174,7 @@ def ask_for_completion(helena):
     helena.link("Begär komplettering", "Begär komplettering")
     helena.fill("Svar senast", "2017-01-18")
     helena.page.get_by_text("Uppföljning", exact=True).first.click()
-    helena.page.locator("textarea:visible").first.fill("Beskriv vem som gör utvärderingen.")
+    helena.page.locator("running-text").get_by_role("textbox").first.fill("Beskriv vem som gör utvärderingen.")
     helena.press(re.compile("^Skicka begäran"), "")
     helena.expect_text("Beskriv vem som gör utvärderingen.")
 

@@ -17,6 +17,7 @@ from app.funding.applications.models import Application, Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
+from app.kernel.text.rich_text import format_words
 from tests.browser.acts import SAVED
 from tests.browser.test_pasting import PASTE
 from tests.support.browser import HEIGHT, WIDTHS
@@ -368,3 +369,34 @@ def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
     expect(page.locator("html.js-ready")).to_be_attached()
     page.locator("#costs-0-amounts-0").fill("1")
     expect(page.locator(".missing h2")).to_have_text("Det här saknades när sidan öppnades")
+
+
+def test_a_numbered_list_pasted_after_a_table_is_not_part_of_it(writing: Any, app: Any, axe: Any) -> None:
+    table = "Grupp\tKvinnor\tMän\nSkellefteå\t410\t520\nNorsjö\t31\t44"
+    page = writing("Fatima", f"{EMPTY}/del/need")
+    analysis = page.locator("running-text [contenteditable]#analysis")
+    analysis.focus()
+
+    analysis.evaluate(PASTE, ["", f"{table}\n1.\tKartläggning\n2.\tPraktik"])
+
+    expect(page.get_by_text(SAVED)).to_be_visible()
+    axe(page)
+    first, *items = get_stored_answers(app, 2, "need")["analysis_blocks"]["blocks"]
+    assert first == {"stycke": table, "tabell": {"rubrikrad": True}}
+    assert [format_words([item]).split() for item in items] == [["1.", "Kartläggning"], ["2.", "Praktik"]]
+    page.goto(f"{EMPTY}/forhandsgranska")
+    expect(page.get_by_role("table", name="Tabell: Grupp, Kvinnor, Män").get_by_role("row")).to_have_count(3)
+
+
+def test_an_error_leads_to_the_editor_which_still_holds_the_text(writing: Any) -> None:
+    page = writing("Fatima", f"{EMPTY}/del/need")
+    editor = page.locator("running-text [contenteditable]#need")
+    editor.fill("Anna, 811228-9874")
+
+    with page.expect_navigation():
+        page.locator(SAVE).click()
+
+    expect(editor).to_have_text("Anna, 811228-9874")
+    expect(editor).to_have_attribute("aria-invalid", "true")
+    page.locator('a[href="#need"]').first.click()
+    expect(page.get_by_role("textbox", name="Behov", exact=True)).to_be_focused()

@@ -76,7 +76,7 @@ def test_rule_prep_an_opinion_saves_itself_and_shows_the_others_when_it_is_sent(
     page.get_by_role("textbox", name="Skäl").blur()
     expect(page.locator("[data-save-state]")).to_contain_text("Sparat")
     page.reload()
-    expect(page.get_by_role("textbox", name="Skäl")).to_have_value("Sista året prövas senare.")
+    expect(page.get_by_role("textbox", name="Skäl")).to_have_text("Sista året prövas senare.")
     send_opinion(page)
     axe(page)
 

@@ -79,7 +79,7 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
 
     heading = forms.TextField("Rubrik", "Skriv en rubrik för paragrafen.")
     background = forms.RichTextField("Bakgrund")
-    clauses = FieldList(_ClauseField("Att-sats", limit=4000), "Beslut", min_entries=1)
+    clauses = FieldList(_ClauseField("Att-sats", plain="clause", limit=4000), "Beslut", min_entries=1)
     notes = forms.RichTextField("Anteckningar efter beslutet")
     dispatch_to = forms.LongTextField(
         "Expedieras till", plain="list", limit=2000, description="En mottagare på varje rad."
