@@ -1,6 +1,6 @@
 """Store the look of the texts in applications, calls and preparations.
 
-Revision: 078, after 077
+Revision: 079, after 078
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = '078'
-down_revision = '077'
+revision = '079'
+down_revision = '078'
 branch_labels = None
 depends_on = None
 
