@@ -31,6 +31,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.text import sensitive
+from app.kernel.text.stored_text import spell_out_links
 
 if TYPE_CHECKING:
     from app.association.accounts.models import Person
@@ -158,7 +159,7 @@ def require_no_personal_numbers(session: Session, place: str, code: str, **texts
         DomainError: ``code`` on the field, with the ``number``.
     """
     for field, text in texts.items():
-        for number in _iter_unapproved_numbers(session, text, place, mailed=code == IN_LETTER):
+        for number in _iter_unapproved_numbers(session, spell_out_links(text), place, mailed=code == IN_LETTER):
             raise DomainError(code, field=field, number=number)
 
 
@@ -181,7 +182,8 @@ def approve_false_positives(
         DomainError: ``release.holds_number`` on ``what_number``.
     """
     require_no_personal_number_in_reason(reason)
-    findings = sensitive.scan_data(dict(texts), place=place, where=where)
+    spelled = {name: spell_out_links(text) if isinstance(text, str) else text for name, text in texts.items()}
+    findings = sensitive.scan_data(spelled, place=place, where=where)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason, is_false_positive=True)
 
 

@@ -4,10 +4,12 @@ The words of a text stay under its name, where earlier releases and every plain 
 Its blocks are beside them under ``<name>_blocks``. Without them the words are older text.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
+from urllib.parse import unquote
 
-from app.kernel.text.editor_tree import get_kind
+from app.kernel.text.editor_tree import find_line_breaks, get_kind
 from app.kernel.text.notation import Block, Notation, parse_notation
 from app.kernel.text.rich_text import RichText, format_words, has_own_blocks, has_words
 
@@ -62,7 +64,9 @@ def count_characters(text: str) -> int:
     """Count what the writer sees: no bullets, list numbers or blank lines, and one for each break."""
     if not isinstance(text, RichText):
         return len(text)
-    return len("\n".join(block[get_kind(block)] for block in text.blocks))
+    lines = [(block[get_kind(block)], block.get("utseende", ())) for block in text.blocks]
+    hidden = sum(end - start - 1 for line in lines for start, end in find_line_breaks(*line).items())
+    return len("\n".join(words for words, _ in lines)) - hidden
 
 
 def spell_out_links(text: str) -> str:
@@ -70,6 +74,24 @@ def spell_out_links(text: str) -> str:
     if not has_own_blocks(text) or not any(map(_list_links, text.blocks)):
         return str(text)
     return format_words(map(_spell_out_links, text.blocks))
+
+
+def remove_links(pattern: re.Pattern[str], text: str) -> str:
+    """Return the text without the links whose words or address the pattern matches. Their words stay."""
+    if not has_own_blocks(text):
+        return text
+    return RichText(text, [_remove_links(pattern, block) for block in text.blocks])
+
+
+def _remove_links(pattern: re.Pattern[str], block: Block) -> Block:
+    spans = [match.span() for match in pattern.finditer(block[get_kind(block)])]
+    removed = [
+        link
+        for link in _list_links(block)
+        if pattern.search(unquote(link["lank"]))
+        or any(link["fran"] < end and start < link["till"] for start, end in spans)
+    ]
+    return block | {"utseende": [fmt for fmt in block["utseende"] if fmt not in removed]} if removed else block
 
 
 def _list_links(block: Block) -> list[Block]:

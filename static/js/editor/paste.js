@@ -13,14 +13,18 @@ const MAX_HTML_LENGTH = 10_000_000;
 const [MAX_COLUMNS, MAX_CELLS] = [30, 5000]; // as in app/kernel/http/rich_text_field.py
 const ADVICE = "Dela upp den eller lägg den som bilaga.";
 
+/** Counts as app/kernel/text/stored_text.py does: the labels of a list take no room. */
+const countCharacters = (blocks) =>
+  formatWords(blocks.map((block) => (block.type === "point" ? { ...block, type: "paragraph" } : block))).length;
+
 /** @returns {string} an error message if the blocks are too large, or "" */
 function checkSize(blocks, state, limit) {
   const {
     doc,
     selection: { from, to },
   } = state;
-  const remainingLength = formatWords(doc.toJSON().content).length - doc.textBetween(from, to, "\n").length;
-  if (remainingLength + formatWords(blocks).length > limit) {
+  const remainingLength = countCharacters(doc.toJSON().content) - doc.textBetween(from, to, "\n").length;
+  if (remainingLength + countCharacters(blocks) > limit) {
     return `Inget klistrades in. Texten får vara högst ${limit.toLocaleString("sv-SE")} tecken. ${ADVICE}`;
   }
   const isTooLarge = ({ type, content: rows }) =>

@@ -20,6 +20,7 @@ from app.funding.figures.domain.exhibits import (
 )
 from app.kernel.text.rich_text import substitute
 from app.kernel.text.sensitive import compile_names
+from app.kernel.text.stored_text import remove_links
 
 UNNAMED = "Insats med sekretess"
 NAMED_IN_PROSE = "Texten nämner en insats med sekretess."
@@ -42,11 +43,11 @@ def find_names_in_paper(paper: WholeDocument, names: Collection[str]) -> list[st
 
 
 def mask_names(part: P, names: Collection[str]) -> P:
-    """Return the text or exhibit with each secret name replaced by a neutral label."""
+    """Return the text or exhibit with each secret name replaced by a neutral label, and no link to it."""
     if not names:
         return part
     pattern = compile_names(names)
-    return cast("P", _mask_part(part, lambda text: substitute(pattern, lambda _: UNNAMED, text)))
+    return cast("P", _mask_part(part, lambda text: substitute(pattern, lambda _: UNNAMED, remove_links(pattern, text))))
 
 
 def mask_chapters(chapters: Iterable[Chapter], names: Collection[str]) -> tuple[Chapter, ...]:

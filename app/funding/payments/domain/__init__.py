@@ -13,6 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.sensitive import truncated_personal_numbers
+from app.kernel.text.stored_text import spell_out_links
 
 
 class RequestState(StrEnum):
@@ -179,7 +180,7 @@ def format_giro_account(kind: str, text: str) -> str:
 def require_no_personal_numbers(**texts: str) -> None:
     """Refuse a personnummer in texts, keyed by field, since they are e-mailed and passed on."""
     for name, text in texts.items():
-        for number in truncated_personal_numbers(text):
+        for number in truncated_personal_numbers(spell_out_links(text)):
             raise DomainError("payment.personal_number", field=name, number=number)
 
 

@@ -43,6 +43,7 @@ BLOCKS = [
     {"stycke": "- 120 000 kr, **2*3** <script>x</script> {{ namn }}"},
 ]
 TEXT = RichText.from_blocks(BLOCKS)
+NUMBER_IN_LINK = [{"stycke": "Akten", "utseende": [{"fran": 0, "till": 5, "lank": "https://x.example/811228-9874"}]}]
 OLDER = "Mål:\n- ett *viktigt*\n1. två\n\nÅr\tAntal\n2017\t31"
 
 
@@ -135,10 +136,30 @@ def test_the_limit_counts_what_the_writer_sees(client, draft, last, status):
     assert save(client, f"/ansokningar/{draft.id}/del/initiative", written("summary", points)).status_code == status
 
 
-def test_a_personnummer_in_the_address_of_a_link_is_refused(client, need_url):
-    blocks = [{"stycke": "Akten", "utseende": [{"fran": 0, "till": 5, "lank": "https://x.example/811228-9874"}]}]
+def test_a_personnummer_in_the_address_of_an_answers_link_is_refused(client, need_url):
+    assert save(client, need_url, written("need", NUMBER_IN_LINK)).status_code == 422
 
-    assert save(client, need_url, written("need", blocks)).status_code == 422
+
+def test_a_personnummer_in_the_address_of_the_offices_link_is_refused(db_session, world, office):
+    call, application = open_call(db_session), preparing_acts.create_application_in_preparation(db_session, world)
+    values = written("text", NUMBER_IN_LINK) | {"stance": "Tillstyrker"}
+
+    for path in (f"utlysningar/{call.id}/andra", f"{application.id}/beredning/stallningstagande"):
+        refused = save(office, f"/ansokningar/{path}", values)
+        assert (refused.status_code, "ser ut som ett personnummer" in refused.text) == (422, True), path
+
+
+def test_a_second_line_is_printed_and_counts_as_one_character(client, draft):
+    def lines(length):
+        breaks = [{"fran": 3, "till": 5, "radbrytning": True}]
+        return written("summary", [{"punkt": "100; 200".ljust(length, "x"), "utseende": breaks}])
+
+    url = f"/ansokningar/{draft.id}/del/initiative"
+    assert [save(client, url, lines(length)).status_code for length in (1502, 1501)] == [422, 303]
+
+    assert "100<br>200" in client.get(f"/ansokningar/{draft.id}/forhandsgranska").text
+    paragraphs, _, _ = read_word(client.get(f"/ansokningar/{draft.id}/forhandsgranska.docx"))
+    assert "100\n200".ljust(1500, "x") in paragraphs
 
 
 def test_versions_differ_by_formatting_but_not_by_the_signs_of_older_text(draft):

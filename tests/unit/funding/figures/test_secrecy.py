@@ -4,6 +4,7 @@ import pytest
 
 from app.funding.figures.domain.exhibits import Caption, Cell, Chapter, Chart, Picture, Row, Table, iter_words
 from app.funding.figures.domain.secrecy import UNNAMED, find_names, mask_chapters, mask_names
+from app.kernel.text.rich_text import RichText
 
 NAMES = ["Bron", "Steget framåt"]
 
@@ -26,6 +27,22 @@ NAMES = ["Bron", "Steget framåt"]
 def test_a_name_is_masked_as_it_is_usually_written(text, masked):
     assert mask_names(text, NAMES) == masked
     assert bool(find_names([text], NAMES)) == (text != masked)
+
+
+@pytest.mark.parametrize(
+    ("words", "address", "masked", "is_kept"),
+    [
+        ("Bron", "https://x.example/7", UNNAMED, False),
+        ("Läs", "https://x.example/steget-fram%C3%A5t", "Läs", False),
+        ("Läs", "https://x.example/7", "Läs", True),
+    ],
+)
+def test_a_link_that_gives_away_a_name_is_removed(words, address, masked, is_kept):
+    look = {"utseende": [{"fran": 0, "till": len(words), "lank": address}]}
+
+    text = mask_names(RichText.from_blocks([{"stycke": words, **look}]), NAMES)
+
+    assert text.blocks == [{"stycke": masked, **(look if is_kept else {})}]
 
 
 def test_every_kind_of_part_is_masked_and_keeps_its_numbers():
