@@ -11,6 +11,7 @@ def fill_and_send(page: Page) -> None:
     """Send the open form of an individual initiative: twelve new, 1 000 kr used on each line."""
     for label, value in {"Nya, kvinnor": "7", "Nya, män": "5", "Kommunen": "12"}.items():
         page.get_by_label(label, exact=True).fill(value)
+    expect(page.locator("html.js-ready")).to_be_attached()  # the editors have replaced the text areas
     for start, value in {
         "Resultat sedan": "9 av 10 svarande",
         "Använt: ": "1 000",

@@ -72,6 +72,7 @@ def test_rule_prep_an_opinion_saves_itself_and_shows_the_others_when_it_is_sent(
     expect(page.get_by_text(SECRET)).to_have_count(0)
     page.get_by_label("Tillstyrker delvis").check()
     page.get_by_label("Belopp som ni tillstyrker").fill("450 000")
+    expect(page.locator("html.js-ready")).to_be_attached()  # or the text area that the editor hides is found
     page.get_by_role("textbox", name="Skäl").fill("Sista året prövas senare.")
     page.get_by_role("textbox", name="Skäl").blur()
     expect(page.locator("[data-save-state]")).to_contain_text("Sparat")

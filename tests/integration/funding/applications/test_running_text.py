@@ -241,6 +241,21 @@ def test_a_position_and_a_summary_reach_the_brief_and_the_agenda(db_session, wor
     assert build_default_background(db_session, application).blocks[1:-1] == BLOCKS
 
 
+def test_the_groups_notes_are_stored_and_printed_in_its_report(db_session, world, office):
+    application = preparing_acts.create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15))
+    url = "/ansokningar/grupper/1"
+    values = written("round1-notes", BLOCKS) | written("other_points", BLOCKS) | {"do": "report"}
+
+    assert office.post(url, data=office.get(url).form(url) | values).status_code == 303
+
+    db_session.expire_all()
+    latest = preparing_acts.get_latest_round(db_session, application)
+    assert latest.notes_blocks == latest.meeting.other_points_blocks == {"blocks": BLOCKS}
+    paragraphs, bold, tables = read_word(office.get(f"{url}/rapport.docx"))
+    table = [["Grupp", "Antal"], ["Norsjö", "31"]]
+    assert (paragraphs.count(BLOCKS[-1]["stycke"]), bold.count("Viktigt"), tables.count(table)) == (2, 2, 2)
+
+
 def test_an_opinion_is_shown_as_it_was_written(db_session, world, office):
     application = preparing_acts.create_application_in_preparation(db_session, world)
 
