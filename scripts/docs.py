@@ -1,4 +1,4 @@
-"""The documents that are written from the code: rules, permissions, states, schemas, fields."""
+"""The documents that are written from the code: rules, statutes, permissions, states, schemas, fields."""
 
 import json
 import sys
@@ -16,7 +16,7 @@ from app.config import ROOT, Settings
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.funding.casework.exchange import APPLICATION
-from app.kernel.core import rules
+from app.kernel.core import rules, statutes
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database import exchange
 from app.meetings.minutes.exchange import MEETING
@@ -75,6 +75,7 @@ def generate_documents(app: Flask) -> dict[Path, str]:
     """Return the content of every generated document, by its path in the repository."""
     documents = {
         Path("docs/reference/rules.md"): rules.render_markdown(),
+        Path("docs/reference/statutes.md"): statutes.render_markdown(),
         Path("docs/reference/permissions.csv"): render_permission_matrix(app),
         _GUIDE: _render_template_guide((ROOT / _GUIDE).read_text()),
         **{

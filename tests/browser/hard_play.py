@@ -8,6 +8,8 @@ from typing import Any
 
 from playwright.sync_api import expect
 
+from app.meetings.minutes.domain.roster import GROUND_WORDS
+from app.meetings.minutes.domain.terms import RecusalGround
 from tests.browser import acts
 from tests.browser.acts import Visitor
 from tests.factories.hard_meeting import HELD, ITEMS
@@ -107,27 +109,16 @@ def save_and_confirm_decision(maj: Visitor) -> None:
 def record_extension_item(maj: Visitor) -> None:
     """Record two recusals, and a third that is examined and rejected."""
     open_paragraph(maj, EXTENSION)
-    recuse(
-        maj,
-        "Kent Arvidsson",
-        "Personen eller någon närstående företräder den som saken angår",
-        substitute="Hans Jonsered",
-    )
+    recuse(maj, "Kent Arvidsson", GROUND_WORDS[RecusalGround.REPRESENTS], substitute="Hans Jonsered")
     recuse(
         maj,
         "Mia Brolin",
-        "Saken angår personen själv eller någon närstående",
+        GROUND_WORDS[RecusalGround.PARTY],
         ruling="Prövat, jäv föreligger",
         raised_by="Ann Edvall",
         substitute="Jon Söderlind",
     )
-    recuse(
-        maj,
-        "Mats Lundvall",
-        "Något annat som kan rubba förtroendet för opartiskheten",
-        ruling="Prövat, ej jäv",
-        raised_by="Bo Almqvist",
-    )
+    recuse(maj, "Mats Lundvall", GROUND_WORDS[RecusalGround.OTHER], ruling="Prövat, ej jäv", raised_by="Bo Almqvist")
     save(maj)
 
 

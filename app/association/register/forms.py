@@ -136,9 +136,7 @@ class MarkForm(InlineConflictForm):
     """A confidentiality mark: provision, day, authority (rule O3)."""
 
     provision = TextField(
-        "Bestämmelse",
-        "Ange vilken bestämmelse som sekretessen stöder sig på.",
-        description="Till exempel 26 kap. 1 § offentlighets- och sekretesslagen.",
+        "Bestämmelse", "Ange vilken bestämmelse som sekretessen stöder sig på.", description=domain.PROVISION_HELP
     )
     authority = TextField(
         "Myndighet",

@@ -5,6 +5,7 @@ from typing import Any, Self
 
 from wtforms import HiddenField, RadioField, SelectField
 
+from app.association.register.domain import PROVISION_HELP
 from app.decisions.public_minutes.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Kind, SecrecyFinding
 from app.kernel.http.forms import DateField, Form, LongTextField, TextField, VersionField
 
@@ -15,9 +16,7 @@ _LIMIT = 1000
 class VerdictForm(Form):
     """What is decided about one finding; two buttons say which."""
 
-    provision = TextField(
-        "Bestämmelse", limit=200, description="Till exempel 26 kap. 1 § OSL. Den visas där texten är maskad."
-    )
+    provision = TextField("Bestämmelse", limit=200, description=f"Visas där texten är maskad. {PROVISION_HELP}")
     reason = LongTextField("Skäl för att inte maska uppgiften", plain="reason", limit=_LIMIT)
 
     @classmethod
@@ -51,7 +50,7 @@ class ManualMaskForm(Form):
         coerce=Kind,
         default=BY_HAND[0],
     )
-    provision = TextField("Bestämmelse", limit=200, description="Behövs för sekretess, till exempel 26 kap. 1 § OSL.")
+    provision = TextField("Bestämmelse", limit=200, description=f"Behövs för sekretess. {PROVISION_HELP}")
     reason = TextField("Skäl", limit=_LIMIT, description="Syns bara här och i loggen.")
 
     def offer(self, data: Mapping[str, Any]) -> None:

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
+from app.association.register.domain import PROVISION_EXAMPLE
 from app.devtools.demo import frozen_on, workday_on_or_before
 from app.kernel.core.actor import Actor
 from app.records.record_requests import services as requests
@@ -36,7 +37,7 @@ def play_public_records(session: Session, office: Actor, today: date) -> None:
         answer = Answer(
             Outcome.PARTLY_GIVEN,
             Delivery.BY_HAND,
-            provision="28 kap. 1 § offentlighets- och sekretesslagen",
+            provision=PROVISION_EXAMPLE,
             message="Deltagarnas namn är maskade i fakturorna.",
         )
         answering.answer_request(session, actor=office, request_id=request.id, answer=answer)

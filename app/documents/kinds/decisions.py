@@ -45,7 +45,7 @@ RATTELSE = DocumentKind(
         "mening": expected("”Rättelse av § 62 den 18 november 2016: … ska rätteligen vara …”"),
         "star": expected("Vad paragrafen säger."),
         "ska_vara": expected("Vad den ska säga."),
-        "skal": expected("Varför det är en uppenbar oriktighet."),
+        "skal": expected("Varför det är en uppenbar felaktighet."),
         "lagrum": expected("Lagrum: ”36 § förvaltningslagen (2017:900)”."),
         "oforandrat": expected("Upplysning om att det justerade protokollet inte har ändrats."),
         "fingeravtryck": expected("SHA-256 för det justerade protokollet."),

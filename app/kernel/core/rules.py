@@ -65,7 +65,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "SPLIT",
-        "Staten betalar hälften av medlemsbidragen, regionen en fjärdedel och kommunerna en "
+        "Staten, genom Försäkringskassan, betalar hälften av medlemsbidragen, regionen en fjärdedel och kommunerna en "
         "fjärdedel efter en nyckel som är 100 procent. En kommun som inte ingår i någon region "
         "räknas också som region, och betalar ensam hälften. Delarna är hela kronor och blir "
         "summan.",
@@ -83,7 +83,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     Rule(
         "A5",
         "Ett avslag har skäl, och beslutsmeddelandet talar om hur man överklagar.",
-        "förvaltningslagen 32 och 33 §§",
+        "god ordning; jämför förvaltningslagen 2, 32 och 33 §§",
         (E,),
         "funding.rulings.domain",
     ),
@@ -171,7 +171,7 @@ APPLICATIONS: tuple[Rule, ...] = (
         "BOOKS",
         "Bokföring som inte går ihop läses inte in. Börjar året på andra belopp än det förra "
         "slutade på visas kontona och skillnaden.",
-        "lag (2018:597) om kommunal bokföring och redovisning",
+        "lag (2018:597) 4 kap. 4 §, genom lag (2003:1210) 24 §",
         (E, W),
         "finance.books.domain",
     ),
@@ -228,8 +228,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "F3",
-        "Varje insats tjänar ändamålet i 2 § lagen om finansiell samordning och hör till "
-        "förbundets uppgifter enligt 7 §.",
+        "Varje insats tjänar ändamålet med den finansiella samordningen och hör till förbundets uppgifter.",
         "lag (2003:1210) 2 och 7 §§",
         (E,),
         "funding.applying.domain",
@@ -296,8 +295,16 @@ MEETINGS: tuple[Rule, ...] = (
         "F15",
         "Beslut fattas med enkel majoritet av de avgivna rösterna. Kvalificerad majoritet gäller "
         "bara där förbundsordningen säger det.",
-        "lag (2003:1210) 9 §, förbundsordningen",
+        "kommunallagen 5 kap. 55 § och 6 kap. 33 §, lag (2003:1210) 9 och 19 §§, förbundsordningen",
         (S,),
+        "meetings.minutes.domain",
+    ),
+    Rule(
+        "OPEN",
+        "En omröstning är öppen, utom i ärenden om val eller anställning. En sluten omröstning om ja eller nej "
+        "påpekas, men kan antecknas.",
+        "kommunallagen 5 kap. 54 § och 6 kap. 33 §, genom lag (2003:1210) 19 §",
+        (W,),
         "meetings.minutes.domain",
     ),
     Rule(
@@ -319,14 +326,14 @@ MEETINGS: tuple[Rule, ...] = (
     Rule(
         "K3",
         "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i protokollet.",
-        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
+        "kommunallagen 5 kap. 67 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (N,),
         "meetings.minutes.domain",
     ),
     Rule(
         "IMM",
         "En paragraf kan justeras omedelbart. Den får sitt nummer genast, och protokollet hänvisar till den.",
-        "kommunallagen 5 kap., arbetsordningen",
+        "arbetsordningen; kommunallagen 5 kap. 69 § låter styrelsen bestämma hur protokollet justeras",
         (N,),
         "meetings.minutes.services",
     ),
@@ -454,7 +461,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         "K6",
         "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas visas som en lista.",
-        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
+        "kommunallagen 5 kap. 67 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E, W),
         "meetings.minutes.domain",
     ),
@@ -462,14 +469,14 @@ RULES: tuple[Rule, ...] = (
         "K7",
         "Protokollet justeras senast fjorton dagar efter sammanträdet. Påminnelse från dag tio, "
         "försenat efter dag fjorton.",
-        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
+        "kommunallagen 5 kap. 69 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (W,),
         "meetings.minutes.domain",
     ),
     Rule(
         "K10",
         "Adjungerade och gäster tjänstgör aldrig. Närvaro kan gälla vissa paragrafer eller del av en paragraf.",
-        "kommunallagen 5 kap., arbetsordningen",
+        "arbetsordningen; jämför kommunallagen 6 kap. 26 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -477,7 +484,7 @@ RULES: tuple[Rule, ...] = (
         "K12",
         "Den som är jävig är frånvarande vid paragrafen: tjänstgör inte och justerar den inte. "
         "Den som prövas och inte är jävig behåller sin plats. Båda skrivs ut i protokollet.",
-        "kommunallagen 6 kap.",
+        "kommunallagen 6 kap. 28 och 30 §§, genom lag (2003:1210) 19 §",
         (E,),
         "meetings.minutes.domain",
     ),
@@ -485,7 +492,7 @@ RULES: tuple[Rule, ...] = (
         "K13",
         "Jäv föreslås när någon står i ansökan eller arbetar hos sökanden, en medfinansiär eller "
         "insatsägaren. Det gäller styrelsen, beredande grupper och tjänstemän.",
-        "kommunallagen 6 kap. 28 §, förvaltningslagen 16–18 §§",
+        "kommunallagen 6 kap. 28 § för styrelsen; jämför förvaltningslagen 16–18 §§ för andra",
         (W,),
         "funding.preparation.domain",
     ),
@@ -525,7 +532,7 @@ RULES: tuple[Rule, ...] = (
         "Ordföranden, sekreteraren och de valda justerarna justerar samma låsta fil. Den som leder "
         "eller för protokollet vid vissa paragrafer justerar dem. Ingen justerar två gånger, och "
         "ingen justerar en paragraf som den var jävig i.",
-        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
+        "arbetsordningen; kommunallagen 5 kap. 69 § låter styrelsen bestämma hur protokollet justeras",
         (E,),
         "meetings.minutes.models",
     ),
@@ -533,21 +540,21 @@ RULES: tuple[Rule, ...] = (
         "UNL",
         "Låsta protokoll kan låsas upp innan alla har justerat. Då stryks justeringarna, orsaken "
         "antecknas och en ny version skapas. Efter justeringen låses ingenting upp.",
-        "förvaltningslagen (2017:900)",
+        "god ordning; jämför förvaltningslagen 36 § om rättelse",
         (E,),
         "meetings.minutes.services",
     ),
     Rule(
         "K17",
         "Anslagstavlan är en egen offentlig sida som nås från startsidan utan inloggning.",
-        "kommunallagen 8 kap.",
+        "förbundets val; jämför kommunallagen 8 kap. 9 §",
         (E,),
         "decisions.notice_board.routes",
     ),
     Rule(
         "K18",
         "Anslagstavlan visar bara anslag: tillkännagivanden om justerade protokoll och om sammanträden.",
-        "kommunallagen 8 kap.",
+        "förbundets val; jämför kommunallagen 8 kap. 10 och 11 §§",
         (E,),
         "decisions.notice_board.queries",
     ),
@@ -555,7 +562,7 @@ RULES: tuple[Rule, ...] = (
         "K19",
         "Anslaget sätts upp senast andra dagen efter justeringen och anger var protokollet finns "
         "och vilken dag det sattes upp. Det kan varken ändras, tas bort eller tas ned i förtid.",
-        "kommunallagen 6 kap. 35 §, genom lag (2003:1210) 19 §",
+        "kommunallagen 6 kap. 35 § och 8 kap. 12 §, genom lag (2003:1210) 19 §",
         (E,),
         "decisions.notice_board.domain",
     ),
@@ -564,21 +571,21 @@ RULES: tuple[Rule, ...] = (
         "Tiden för överklagande är tre veckor från det sista anslaget hos medlemmarna. Sista "
         "dagen flyttas förbi helger, och anslaget tas ned dagen efter. Har det inte visats hela "
         "tiden anslås det på nytt. Ett anslag som allmänheten inte når räknas inte.",
-        "lag (2003:1210) 28 §, kommunallagen 13 kap. 5 §, lag (1930:173)",
+        "lag (2003:1210) 28 §, kommunallagen 13 kap. 5 §, lag (1930:173) 1 och 2 §§",
         (E,),
         "decisions.notice_board.domain",
     ),
     Rule(
         "DOS",
         "Varje sida följer WCAG 2.1 AA, och en tillgänglighetsredogörelse säger vart man vänder sig med brister.",
-        "lag (2018:1937)",
+        "lag (2018:1937) 10 och 13 §§",
         (E,),
         "decisions.notice_board.routes",
     ),
     Rule(
         "O1",
         "Handlingar registreras utan dröjsmål. Efter en arbetsdag visas det som inte är registrerat som försenat.",
-        "offentlighets- och sekretesslagen 5 kap. 1 §",
+        "offentlighets- och sekretesslagen 5 kap. 1 §; en arbetsdag är praxis",
         (W,),
         "association.register.domain",
     ),
@@ -592,16 +599,16 @@ RULES: tuple[Rule, ...] = (
     ),
     Rule(
         "O3",
-        "En sekretessmarkering anger bestämmelse, datum och vem som gjort den. Den är en "
+        "En sekretessmarkering anger bestämmelse, datum och vilken myndighet som gjort den. Den är en "
         "påminnelse: frågan prövas varje gång en handling begärs ut.",
-        "offentlighets- och sekretesslagen 5 kap.",
+        "offentlighets- och sekretesslagen 5 kap. 5 §",
         (E,),
         "association.register.domain",
     ),
     Rule(
         "O4",
         "Allt som läggs till eller ändras står i en logg som varken kan ändras eller tömmas.",
-        "offentlighets- och sekretesslagen 4 kap.",
+        "god ordning; jämför offentlighets- och sekretesslagen 4 kap. 1 §",
         (E,),
         "kernel.database.audit_log",
     ),
@@ -609,7 +616,7 @@ RULES: tuple[Rule, ...] = (
         "O5",
         "Protokollet blir allmän handling när det är justerat. Dessförinnan är det arbetsmaterial "
         "och syns inte utåt. Kallelsen blir det när den skickas.",
-        "tryckfrihetsförordningen 2 kap.",
+        "tryckfrihetsförordningen 2 kap. 10 §",
         (E,),
         "meetings.minutes.routes",
     ),
@@ -625,7 +632,7 @@ RULES: tuple[Rule, ...] = (
     Rule(
         "O7",
         "Ingen allmän handling gallras utan att en person anger grunden. Numret och datumet står kvar.",
-        "arkivlagen (1990:782)",
+        "arkivlagen 3 och 10 §§",
         (E,),
         "records.erasure.services",
     ),
@@ -644,7 +651,7 @@ _INTRODUCTION = (
     "Tabellen skapas ur `app/kernel/core/rules.py` med `make docs`. "
     "Varje regel står med sitt id där "
     "koden följer den och i det prov som faller om den bryts. Tabellen är ingen juridisk "
-    "rådgivning."
+    "rådgivning. Vilken lydelse av varje lag som har lästs står i [förteckningen över lagrum](statutes.md)."
 )
 _RULE_ID = r"[A-Z]{1,5}\d*\b"
 _CITATION = re.compile(rf"\brules? (({_RULE_ID})(?:(?:[,/–-]| and |, )\s*{_RULE_ID})*)")

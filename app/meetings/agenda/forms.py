@@ -15,6 +15,7 @@ from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import HiddenInput, URLInput
 
 from app.association.accounts.queries import PersonRow
+from app.association.register.domain import PROVISION_EXAMPLE
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.database import db
 from app.kernel.http import forms
@@ -39,7 +40,7 @@ def _build_secrecy_field(subject: str) -> forms.TextField:
         "Sekretess",
         limit=200,
         description=(
-            f"Bestämmelsen, till exempel 26 kap. 1 § OSL, om {subject} kan omfattas av sekretess. "
+            f"Bestämmelsen, till exempel {PROVISION_EXAMPLE}, om {subject} kan omfattas av sekretess. "
             "Kallelsen läses då efter inloggning i stället för att bifogas."
         ),
     )

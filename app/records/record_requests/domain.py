@@ -5,6 +5,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
+from app.association.register.domain import PROVISION_EXAMPLE
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 
@@ -69,7 +70,7 @@ SENTENCES = {
     "record_request.in_future": "Datumet {day} ligger i framtiden.",
     "record_request.too_early": "Datumet kan inte vara före {day}.",
     "record_request.provision_missing": (
-        "Ange bestämmelsen som gör att allt inte lämnas ut, till exempel 28 kap. 1 § offentlighets- och sekretesslagen."
+        f"Ange bestämmelsen som gör att allt inte lämnas ut, till exempel {PROVISION_EXAMPLE}."
     ),
     "record_request.not_all_given": (
         "Kryssa i alla handlingar, eller välj Lämnas ut delvis. En handling som inte hör till "

@@ -3,6 +3,7 @@
 from wtforms import RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired, Optional
 
+from app.association.register.domain import PROVISION_HELP
 from app.kernel.core import clock
 from app.kernel.http.forms import (
     ApprovalReasonField,
@@ -23,8 +24,7 @@ from app.records.record_requests.domain import Upload
 NEW_DELEGATION = "new"
 _TEXT_LIMIT = 4000
 _PROVISION_HELP = (
-    "Till exempel 28 kap. 1 § offentlighets- och sekretesslagen. För det som inte finns eller "
-    "inte är allmän handling: 2 kap. 4 § tryckfrihetsförordningen."
+    f"{PROVISION_HELP} För det som inte finns eller inte är allmän handling: 2 kap. 4 § tryckfrihetsförordningen."
 )
 
 

@@ -45,7 +45,7 @@ def build_plan(session: Session) -> WholeDocument:
             "Om planen",
             (
                 (
-                    "Allmänna handlingar bevaras, om det inte finns ett beslut om gallring (10 § "
+                    "Allmänna handlingar bevaras, om det inte finns ett beslut om gallring (3 och 10 §§ "
                     "arkivlagen). En frist som är märkt Förslag gäller inte förrän den är "
                     "beslutad. Det som är märkt Gäller redan tillämpas utan beslut; det som då tas "
                     "bort räknar Klubba inte som allmänna handlingar. Stäm av planen med "
@@ -100,7 +100,8 @@ def build_description(session: Session) -> WholeDocument:
                 f"Kansliet svarar på frågor och tar emot en begäran: {_describe_contact(session)}",
                 (
                     "Sekretess prövas vid varje begäran. Den kan främst gälla uppgifter om "
-                    "enskildas hälsa och andra personliga förhållanden."
+                    "enskildas hälsa, och personuppgifter som kan antas bli behandlade i strid med "
+                    "dataskyddsreglerna (21 kap. 1 och 7 §§ offentlighets- och sekretesslagen)."
                 ),
                 (
                     "Förbundet får regelbundet uppgifter från insatsägarna och sin bokföring, och "

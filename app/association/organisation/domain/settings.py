@@ -39,7 +39,9 @@ BY_HEADING = {
         "per_capsulam": SettingDescription("Beslut per capsulam används", _PROCEDURE),
     },
     "Justering och anslag": {
-        "attestation_days": SettingDescription("Justering senast", "6 kap. 35 § kommunallagen", "dagar efter", 1, 60),
+        "attestation_days": SettingDescription(
+            "Justering senast", "Högst 14 dagar enligt 5 kap. 69 § och 6 kap. 35 § kommunallagen", "dagar efter", 1, 60
+        ),
         "attestation_reminder_days": SettingDescription("Påminnelse om justering", _CHOICE, "dagar efter", 1, 60),
         "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
         "appeal_text": SettingDescription("Överklagandehänvisning", "13 kap. kommunallagen"),

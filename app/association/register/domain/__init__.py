@@ -66,6 +66,13 @@ CASE_MACHINE: StateMachine[CaseState, CaseEvent, None] = StateMachine(
     ],
 )
 
+# Chapter 21 applies at every authority. Chapters 25, 26 and 28 apply only in the members' own work.
+PROVISION_EXAMPLE = "21 kap. 1 § offentlighets- och sekretesslagen"
+PROVISION_HELP = (
+    f"Till exempel {PROVISION_EXAMPLE} för uppgifter om hälsa. Sekretess som gäller hos en medlem följer "
+    "inte automatiskt med handlingen till förbundet."
+)
+
 SENTENCES = {
     "registry.heading_missing": "Fyll i en ärendemening: vad ärendet gäller, i en rad.",
     "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
@@ -75,8 +82,7 @@ SENTENCES = {
         "Datumet {day} ligger i framtiden. Ange den dag då handlingen kom in, skickades eller upprättades."
     ),
     "registry.provision_missing": (
-        "Ange vilken bestämmelse som sekretessen stöder sig på, "
-        "till exempel 25 kap. 1 § offentlighets- och sekretesslagen."
+        f"Ange vilken bestämmelse som sekretessen stöder sig på, till exempel {PROVISION_EXAMPLE}."
     ),
     "registry.authority_missing": "Ange vilken myndighet som har gjort anteckningen.",
     "registry.number_taken": "Diarienumret {number} finns redan i diariet.",

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from dateutil.relativedelta import relativedelta
 
+from app.association.register.domain import PROVISION_EXAMPLE
 from app.kernel.text.swedish import format_day
 
 
@@ -72,7 +73,9 @@ SENTENCES: Mapping[str, str] = {
     "stället, till exempel en period, eller maska det.",
     "disclosure.no_reason": "Skriv varför uppgiften kan stå kvar.",
     "disclosure.no_trial": "Skriv hur sekretessen har prövats och vad prövningen ledde till.",
-    "disclosure.no_provision": "Skriv den bestämmelse som uppgiften är hemlig enligt, till exempel 26 kap. 1 § OSL.",
+    "disclosure.no_provision": (
+        f"Skriv den bestämmelse som uppgiften är hemlig enligt, till exempel {PROVISION_EXAMPLE}."
+    ),
     "disclosure.holds_number": "Skriv inget personnummer här.",
     "disclosure.holds_masked": "Skriv inte den uppgift som ska maskas. Texten visas i loggen.",
     "disclosure.not_there": "Texten finns inte på det stället. Skriv den exakt som den står i protokollet.",
@@ -158,7 +161,7 @@ class MarkedName(NamedTuple):
 
 
 def format_mask(kind: Kind, provision: str = "") -> str:
-    """Return "[maskat: personnummer]" or "[maskat: sekretess, 26 kap. 1 § OSL]"."""
+    """Return "[maskat: personnummer]" or "[maskat: sekretess, 21 kap. 1 § OSL]"."""
     clean = provision.translate({ord("["): None, ord("]"): None}).strip()
     return f"[maskat: {KIND_WORDS[kind]}{f', {clean}' if clean else ''}]"
 

@@ -296,6 +296,12 @@ def _check_ballot(
             "ballot_too_many", f"{ballot_name} har fler röster än det finns röstande. Rätta rösterna eller närvaron."
         )
     yield from _check_voters(facts, paragraph, ballot, ballot_name)
+    if ballots.is_secret_question(ballot):  # only a warning: the minutes must tell what happened
+        yield paragraph.warning(
+            "ballot_secret",
+            f"{ballot_name} är antecknad som sluten. {ballots.OPEN_VOTE_RULE} "
+            "Ändra bara om den i själva verket var öppen.",
+        )
 
 
 def describe_tie_action(ballot: BallotFacts) -> str:

@@ -1,4 +1,4 @@
-"""Ballots: counting the votes, and wording the result (rules K1, F14, F15). Pure.
+"""Ballots: counting the votes, and wording the result (rules K1, F14, F15, OPEN). Pure.
 
 The result is computed from the votes every time. Only what the votes cannot give is stored: the
 chair's casting vote and the outcome of the lot.
@@ -24,6 +24,10 @@ MAJORITY_WORDS = {
     Majority.THREE_QUARTERS: "Tre fjärdedelar av de närvarande röstberättigade",
     Majority.UNANIMOUS: "Alla närvarande röstberättigade",
 }
+OPEN_VOTE_RULE = (
+    "En omröstning ska vara öppen, utom i ärenden om val eller anställning av personal "
+    "(5 kap. 54 § och 6 kap. 33 § kommunallagen)."
+)
 _SHARES = {
     Majority.TWO_THIRDS: Fraction(2, 3),
     Majority.THREE_QUARTERS: Fraction(3, 4),
@@ -206,6 +210,11 @@ def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) 
     chair = facts.table.chair(place, ballot.question)
     chair_abstained = chair is not None and (chair.id, Choice.ABSTAINS) in ballot.votes
     return chair_abstained and not ballot.secret and compute_result(facts, place, ballot).tie
+
+
+def is_secret_question(ballot: BallotFacts) -> bool:
+    """Return whether a ballot is secret without being an election (rule OPEN)."""
+    return ballot.secret and ballot.kind is not BallotKind.ELECTION
 
 
 def describe_ballot_question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:

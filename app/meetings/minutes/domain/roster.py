@@ -1,7 +1,7 @@
 """The attendance lists of the front page, and the wording of recusals (K12, K13). Pure."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 
 from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words
@@ -204,14 +204,28 @@ def _format_role_with_duties(facts: MinutesFacts, person: Attendee, role: str, p
     return ", ".join(parts)
 
 
+# The grounds that are offered: the four points of KL 6:28 as worded by SFS 2022:638.
 GROUND_WORDS = {
-    RecusalGround.PARTY: "Saken angår personen själv eller någon närstående",
-    RecusalGround.REPRESENTS: "Personen eller någon närstående företräder den som saken angår",
-    RecusalGround.SUPERVISION: "Ärendet rör tillsyn över verksamhet som personen är knuten till",
-    RecusalGround.ASSISTS: "Personen har fört talan som ombud eller biträtt någon mot ersättning",
-    RecusalGround.OTHER: "Något annat som kan rubba förtroendet för opartiskheten",
+    RecusalGround.PARTY: "Personen eller någon närstående är part eller kan antas bli påverkad av beslutet i en inte "
+    "oväsentlig utsträckning",
+    RecusalGround.REPRESENTS: "Personen eller någon närstående är eller har varit ställföreträdare eller ombud för en "
+    "part eller för någon annan som påverkas på det sättet",
+    RecusalGround.SUPERVISION: "Ärendet rör tillsyn över kommunal verksamhet som personen själv är knuten till",
+    RecusalGround.OTHER: "Någon annan särskild omständighet gör att personens opartiskhet kan ifrågasättas",
 }
-_POINT_NUMBER_BY_GROUND = {ground: number for number, ground in enumerate(RecusalGround, start=1)}
+_CITATION_BY_GROUND = {
+    RecusalGround.PARTY: "6 kap. 28 § 1 kommunallagen",
+    RecusalGround.REPRESENTS: "6 kap. 28 § 2 kommunallagen",
+    RecusalGround.SUPERVISION: "6 kap. 28 § 3 kommunallagen",
+    RecusalGround.OTHER: "6 kap. 28 § 4 kommunallagen",
+    # An agent falls under point 2 and a paid assistant under point 4. Which it was is not stored.
+    RecusalGround.ASSISTS: "6 kap. 28 § 2 eller 4 kommunallagen",
+}
+# What releases 1-3 printed instead. It is only compared with §§ that they froze.
+_FORMER_CITATION_BY_GROUND = _CITATION_BY_GROUND | {
+    RecusalGround.ASSISTS: "6 kap. 28 § 4 kommunallagen",
+    RecusalGround.OTHER: "6 kap. 28 § 5 kommunallagen",
+}
 RULING_WORDS = {
     Ruling.UNDISPUTED: "Jävet är ostridigt, ingen prövning",
     Ruling.RECUSED: "Prövat, jäv föreligger",
@@ -220,11 +234,22 @@ RULING_WORDS = {
 Recusal = tuple[Attendee, Change]
 
 
-def format_recusal_ground(change: Change) -> str:
+def format_recusal_ground(change: Change, citations: Mapping[RecusalGround, str] = _CITATION_BY_GROUND) -> str:
     """Return "6 kap. 28 § 1 kommunallagen, ordförande i föreningen"; nothing without a ground."""
     kind = None if "28 §" in change.ground else change.ground_kind
-    law = f"6 kap. 28 § {_POINT_NUMBER_BY_GROUND[kind]} kommunallagen" if kind else ""
-    return ", ".join(filter(None, (law, change.ground)))
+    return ", ".join(filter(None, (citations[kind] if kind else "", change.ground)))
+
+
+def former_recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return the text on recusals at a § as releases 1-3 printed it, with their numbers of the points."""
+    people = []
+    for person in facts.attendees:
+        changes = tuple(
+            replace(c, ground=format_recusal_ground(c, _FORMER_CITATION_BY_GROUND), ground_kind=None)
+            for c in person.changes
+        )
+        people.append(replace(person, changes=changes))
+    return recusal_sentences(replace(facts, attendees=tuple(people)), place)
 
 
 def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:

@@ -24,7 +24,7 @@ from app.meetings.minutes.domain.acts import (
     describe_tie_action,
     list_acts,
 )
-from app.meetings.minutes.domain.ballots import compute_result, list_voters
+from app.meetings.minutes.domain.ballots import OPEN_VOTE_RULE, compute_result, list_voters
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     WRITING_STATES,
@@ -364,6 +364,7 @@ def _render_ballot_page(
         outcome=outcome,
         election=current_ballot.kind is BallotKind.ELECTION,
         secret=current_ballot.secret,
+        open_vote_rule=OPEN_VOTE_RULE,
         way_word=forms.BALLOT_METHOD_LABELS[form.way],
         ways=[
             (method_label, _build_ballot_url(context, stored, other, current_ballot.question))

@@ -20,6 +20,7 @@ from app.meetings.corrections import services as corrections
 from app.meetings.minutes import documents, queries
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.immediate import list_changes_since_frozen, with_attendee_names
+from app.meetings.minutes.domain.roster import former_recusal_sentences
 from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel, Problem
 from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
 from app.meetings.minutes.queries import whole
@@ -84,6 +85,8 @@ def _build_context_with_differences(
         context["paragrafer"][paragraph.place - 1] |= signed_fields
         if list_changes_since_frozen(version.data, context, paragraph.place):
             facts_with_old_names = with_attendee_names(facts, map_former_names(session, version.frozen_at))
+            if signed["jav"] == former_recusal_sentences(facts_with_old_names, paragraph.place):
+                signed_fields["jav"] = signed["jav"]
             old_names_context: dict[str, Any] = documents.build_minutes_context(facts_with_old_names, association)
             old_names_context["paragrafer"][paragraph.place - 1] |= signed_fields
             context["paragrafer"][paragraph.place - 1] = old_names_context["paragrafer"][paragraph.place - 1]

@@ -174,6 +174,19 @@ def test_rule_k1_a_chair_who_abstains_at_a_tie_is_asked_again(office: HtmlClient
     assert page.form()[next(iter(build_vote_fields(opened, ingrid="avstår")))] == "avstår"
 
 
+def test_rule_open_the_law_is_shown_on_a_secret_ballot_and_before_locking(office: HtmlClient) -> None:
+    law, lock = "5 kap. 54 §", "/sammantraden/2016-11-18/las"
+    pages = {
+        way: office.get(f"{PARAGRAPH_URL}/omrostning?slag={way}") for way in ("oppen", "sluten", "val", "oppet-val")
+    }
+    assert [way for way, page in pages.items() if law in page.words] == ["sluten", "val"]
+    assert law not in office.get(lock).words
+
+    assert submit_form(office, "omrostning?slag=sluten", yes_count="3", no_count="1", do="save").status_code == 303
+
+    assert law in office.get(lock).words
+
+
 def test_a_secret_ballot_has_counts_only(office: HtmlClient, opened: SeedMeeting) -> None:
     path = "omrostning?slag=sluten"
     page = submit_form(office, path, yes_count="9", no_count="1", abstain_count="-1")

@@ -178,6 +178,13 @@ def test_substitute_who_left_earlier_is_flagged_unless_recused_rule_sub(
     assert "Rolf Hedqvist (Försäkringskassan) " in page.words
 
 
+def test_the_form_offers_the_four_grounds_of_the_law(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
+    sign_in(client, opened.user("helena"))
+    offered = [radio.get("value") for radio in client.get(PAGE).tree.iterfind(".//input[@name='ground_kind']")]
+    assert offered == ["", "party", "represents", "supervision", "other"]
+    assert client.post(PAGE, data=build_recusal_form(opened, "goran", 64, ground_kind="assists")).status_code == 422
+
+
 def test_the_ground_and_who_raised_it_are_kept_rule_k12(client: HtmlClient, sign_in: Any, opened: SeedMeeting) -> None:
     sign_in(client, opened.user("helena"))
     values = {"ground_kind": "represents", "ground": " firmatecknare ", "ruling": "recused"}

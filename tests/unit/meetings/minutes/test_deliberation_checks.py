@@ -17,7 +17,7 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
-from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, StatementKind
+from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, Severity, StatementKind
 from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -68,13 +68,20 @@ def test_rule_k6_a_ballot_without_votes_or_with_an_undecided_tie_stops_the_freez
     empty = BallotFacts(1, **SIDES)
     assert list_problem_codes(ballots=(empty,)) == ["ballot_empty"]
     tied = BallotFacts(1, secret=True, yes_count=2, no_count=2, abstain_count=1, **SIDES)
-    (problem,) = list_problems(ballots=(tied,))
+    problem, _secret = list_problems(ballots=(tied,))
     assert problem.sentence == "§ 57: omröstningen slutade lika. Ange ordförandens utslagsröst."
     lots = BallotFacts(
         1, kind=BallotKind.ELECTION, secret=True, candidates=(CandidateFacts("Karin", 2), CandidateFacts("Göran", 2))
     )
     assert list_problems(ballots=(lots,))[0].sentence.endswith("Ange vem lotten föll på.")
     assert list_problem_codes(ballots=(replace(lots, lot_fell_on="Karin"),)) == []
+
+
+def test_rule_open_a_secret_ballot_gets_a_warning_unless_it_is_an_election():
+    (problem,) = list_problems(ballots=(BallotFacts(1, secret=True, yes_count=3, no_count=2, **SIDES),))
+    assert (problem.code, problem.weight) == ("freeze.ballot_secret", Severity.WARNING)
+    election = BallotFacts(1, kind=BallotKind.ELECTION, secret=True, candidates=(CandidateFacts("Karin", 5),))
+    assert list_problems(ballots=(election,)) == []
 
 
 def test_rule_k6_everybody_who_serves_has_a_vote_in_an_open_ballot():

@@ -101,7 +101,10 @@ def test_rule_k12_identical_recusals_share_one_sentence() -> None:
         person(KARIN, recusal(ground_kind=RecusalGround.ASSISTS)),
     ]
     assert list_recusal_notes(*people) == [
-        ("Karin Wallmark anmäler jäv (6 kap. 28 § 4 kommunallagen) och lämnar sammanträdet under handläggningen."),
+        (
+            "Karin Wallmark anmäler jäv (6 kap. 28 § 2 eller 4 kommunallagen) och lämnar "
+            "sammanträdet under handläggningen."
+        ),
         (
             "Göran Lidgren och Anneli Nyhlén anmäler jäv (6 kap. 28 § 1 kommunallagen) och lämnar "
             "sammanträdet under handläggningen."
@@ -138,8 +141,8 @@ def test_ground_combines_the_legal_reference_and_free_text() -> None:
     assert format_recusal_ground(recusal()) == ""
     assert format_recusal_ground(recusal(ground="egen sak")) == "egen sak"
     ground = {"ground_kind": RecusalGround.OTHER}
-    assert format_recusal_ground(recusal(**ground)) == "6 kap. 28 § 5 kommunallagen"
-    assert format_recusal_ground(recusal(ground="granne", **ground)) == ("6 kap. 28 § 5 kommunallagen, granne")
+    assert format_recusal_ground(recusal(**ground)) == "6 kap. 28 § 4 kommunallagen"
+    assert format_recusal_ground(recusal(ground="granne", **ground)) == ("6 kap. 28 § 4 kommunallagen, granne")
     legal_reference = "6 kap. 28 § 1 kommunallagen"
     assert format_recusal_ground(recusal(ground=legal_reference, **ground)) == legal_reference
 
