@@ -359,9 +359,12 @@ def committing(session: Session) -> Iterator[Session]:
     """Commit after the block, or roll back and run the ``after_rollback`` callbacks."""
     try:
         yield session
+        for write in session.info.pop("with_commit", []):
+            write(session)
         session.commit()
     except BaseException:
         session.rollback()
+        session.info.pop("with_commit", None)
         for callback in session.info.pop("after_rollback", []):
             callback()
         raise
@@ -416,6 +419,21 @@ def list_years(session: Session, column: InstrumentedAttribute[Any]) -> tuple[in
 def _select_min_max(column: InstrumentedAttribute[Any]) -> Statement:
     # Separate subqueries: with min and max in one SELECT, SQLite scans instead of using the index.
     return select(*(select(aggregate(column)).scalar_subquery() for aggregate in (sa.func.min, sa.func.max)))
+
+
+@contextmanager
+def with_commit(session: Session, write: Callable[[Session], None]) -> Iterator[None]:
+    """Run ``write`` last in the transaction that commits the block's work, unless the block fails.
+
+    That transaction may begin inside the block or around it.
+    """
+    writes = session.info.setdefault("with_commit", [])
+    writes.append(write)
+    try:
+        yield
+    except BaseException:
+        writes.remove(write)
+        raise
 
 
 def after_rollback(session: Session, callback: Callable[[], None]) -> None:

@@ -286,6 +286,10 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource("read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True),
         PersonalDataSource("application_view", "person_id", {"name": "Sparat urval"}, private=True),
         PersonalDataSource("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
+        # Not the words: they may be a colleague's, and are read only by those who may still write the text.
+        PersonalDataSource(
+            "earlier_wording", "user_id", {"label": "Ersatte text i", "replaced_at": "Ersatt"}, private=True
+        ),
     ),
     "Händelser i loggen": (PersonalDataSource("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),),
     "Ändringar av uppgifterna om dig": (

@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.kernel.core import errors, hooks
+from app.kernel.database import wordings
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.records.retention import domain, routes
@@ -16,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     hooks.tasks.subscribe(routes.list_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(delete_unused_logins, _SWEEP_INTERVAL))
+    worker.periodic_tasks.subscribe(worker.throttle(wordings.delete_expired, _SWEEP_INTERVAL))
     menu.add_item(
         app,
         "Diarium",

@@ -11,7 +11,7 @@ from app.documents.files.domain import ERASED_TITLE
 from app.funding.applying.documents import rebuild_submission_context
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core import clock
-from app.kernel.database import erasure
+from app.kernel.database import erasure, wordings
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.text.stored_text import pack_texts, unpack_texts
 from app.records.erasure.domain import FileIdentity, redact_file_lists, redact_report, replace_checksum
@@ -114,6 +114,7 @@ def _erase_report_texts(session: Session, act: Erasure, file: FileVersion) -> No
     if (report_and_version := queries.find_report(session, file)) is None:
         return
     report, version = report_and_version
+    wordings.delete_all_of(session, report)
     texts = {name: text for name, text in version.answers.items() if is_prose(name) and text}
     if version is report.versions[-1]:  # A later version has resubmitted the current answers
         unchanged = [name for name, text in texts.items() if report.answers.get(name) == text]

@@ -242,6 +242,16 @@ KINDS = (
         "Sparas tills vidare. Användaren tar själv bort anteckningar och urval",
     ),
     RecordKind(
+        "Ersatt text",
+        "Låta den som skriver återställa text som har ersatts av misstag",
+        _PUBLIC_TASK,
+        "De som skriver texten eller nämns i den",
+        "Texten som den var, och vem som ersatte den",
+        "De som får skriva texten",
+        ("earlier_wording",),
+        "Tas bort efter 30 dagar, eller tidigare om det som texten hör till tas bort eller gallras",
+    ),
+    RecordKind(
         "Prenumerationer",
         "Skicka nya beslut till den som har bett om det",
         "Samtycke (artikel 6.1 a)",

@@ -18,7 +18,7 @@ from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import audit_chain
+from app.kernel.database import audit_chain, wordings
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
 from app.meetings.agenda.services import agenda, annexes
@@ -169,8 +169,10 @@ def test_a_report_loses_its_running_text_and_keeps_its_figures(db_session, offic
     report = report_factories.send_report(db_session, director, initiative)
     version = report.versions[-1]
     participants = version.file_version.data["deltagare"]
+    replaced = wordings.Text("events", "Viktiga händelser", f"Tidigare stod här att {NAME} har {DIAGNOSIS}")
+    wordings.keep(db_session, wordings.Owner("progress_report", report.id), [replaced], user_id=None)
     db_session.commit()
-    assert {"goal.comment", "report_version.answers"} <= traces.find_traces(NAME)
+    assert {"goal.comment", "report_version.answers", "earlier_wording.words"} <= traces.find_traces(NAME)
 
     erase(db_session, office, director, version.file_version)
 

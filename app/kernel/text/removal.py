@@ -1,0 +1,25 @@
+"""Decides whether an edit removed so much of a text that the earlier wording is worth keeping. Pure."""
+
+from collections import Counter
+from os.path import commonprefix
+
+MUCH = 30  # characters, which is about half a sentence
+LEAST = 5  # characters; fewer are never much, even if they were the whole text
+
+
+def removes_much(before: str, after: str) -> bool:
+    """Tell whether ``after`` lacks ``MUCH`` characters of ``before``, or half of them.
+
+    Moving words, or typing on in the middle of one, removes nothing.
+    """
+    old, new = "".join(before.split()), "".join(after.split())
+    lost_words = Counter(before.split()) - Counter(after.split())
+    removed = min(sum(map(len, lost_words.elements())), _count_changed(old, new))
+    return removed >= MUCH or (removed >= LEAST and 2 * removed >= len(old))
+
+
+def _count_changed(old: str, new: str) -> int:
+    """Count the characters of ``old`` between the start and the end that it shares with ``new``."""
+    start = len(commonprefix([old, new]))  # noqa: RUF071 -- these are texts, not paths
+    end = len(commonprefix([old[start:][::-1], new[start:][::-1]]))  # noqa: RUF071
+    return len(old) - start - end
