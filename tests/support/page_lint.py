@@ -12,6 +12,7 @@ import lxml.html
 import markupever
 from lxml import etree
 
+_NOT_REMEMBERED = {"off", "one-time-code", "username"}  # credentials are not saved with the form
 _UNLABELLED = {"hidden", "submit", "button", "reset", "image"}
 _REFERENCES = ("aria-describedby", "aria-labelledby", "aria-controls", "aria-owns")
 _ENGLISH = re.compile(
@@ -59,6 +60,7 @@ def list_problems(html: str, *, resolves: Resolves, foreign_words: bool = False)
     faults += _check_ids(root)
     faults += _check_labels(root)
     faults += _check_targets(root, resolves)
+    faults += _check_versioned_forms(root)
     faults += _check_inline_code(root)
     faults += _check_images_and_tables(root)
     faults += _check_wording(root, foreign_words=foreign_words)
@@ -146,6 +148,18 @@ def _check_targets(root: Element, resolves: Resolves) -> Iterator[str]:
         href = link.get("href", "")
         if href.startswith("/") and not resolves(href, "GET"):
             yield f"the link {href} leads nowhere"
+
+
+def _check_versioned_forms(root: Element) -> Iterator[str]:
+    """After Back, a browser would put old values beside the newest version, which then passes as current."""
+    for form in root.iter("form"):
+        controls = [*form.iter("input"), *form.iter("select"), *form.iter("textarea")]
+        if "data-autosave" not in form.attrib and not any(c.get("name", "").endswith("version") for c in controls):
+            continue
+        for control in controls:
+            is_remembered = control.get("autocomplete", form.get("autocomplete")) not in _NOT_REMEMBERED
+            if is_remembered and control.get("type") not in {*_UNLABELLED, "password", "file"}:
+                yield f"the browser may restore {control.get('name')!r} without the version of its form"
 
 
 def _is_anonymous_form(form: Element) -> bool:

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 class QuestionForm(ClauseForm, forms.InlineConflictForm):
     """A question to every regular, with the proposal."""
 
+    text_owner = "per_capsulam_decision"
     considered = BooleanField(
         "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
     )
@@ -58,7 +59,7 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
         """Return the form filled with a draft."""
         names = ("heading", "reason", "background", "deadline", "case_id")
         values: dict[str, Any] = {name: getattr(question, name) for name in names}
-        return cls(data={**values, "clauses": list(question.clauses) or [""], "considered": True})
+        return cls(data={**values, "clauses": list(question.clauses) or [""], "considered": True}, owner_id=question.id)
 
     def to_facts(self) -> QuestionFacts:
         """Convert the submitted fields to QuestionFacts."""

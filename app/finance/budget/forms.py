@@ -39,6 +39,7 @@ _DUPLICATE_ROW_MESSAGE = "Raden ”{row}” finns redan. Skriv beloppen där, el
 class BudgetForm(EditForm):
     """The amounts of a draft: its rows, and some empty ones to name."""
 
+    text_owner = "budget"
     linked_prefixes = ("new-", "own-")
 
     comment = PrintedTextField(
@@ -255,6 +256,7 @@ def build_key_form(members: Sequence[Member], key_texts: Mapping[int, str], **da
 class RequestForm(VersionForm):
     """The amount requested from each member, the due date and the account."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
     giro_kind = RadioField("Förbundets konto", choices={giro_kind: giro_kind for giro_kind in GIROS})
     giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME_LIMIT)
@@ -299,6 +301,7 @@ class DecidedForm(InlineConflictForm):
 class SendOutForm(ConfirmForm):
     """Sends the budget proposal to every member."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)
     due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
     message = LongTextField(
@@ -332,6 +335,7 @@ class AddressForm(VersionForm):
 class AnswerForm(InlineConflictForm):
     """A member's view, submitted through its link."""
 
+    text_owner = "member_view"
     stance = RadioField(
         "Svar", [InputRequired("Välj ett svar.")], choices={str(key): label for key, label in STANCE_LABELS.items()}
     )

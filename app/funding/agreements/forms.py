@@ -34,6 +34,7 @@ class PaymentRow(Plain):
 class AgreementForm(NumbersForm, forms.EditForm):
     """A draft agreement; the budget rows are made by :func:`build_agreement_form`."""
 
+    text_owner = "agreement"
     where = "överenskommelsen"
 
     costs: FieldList[Any]
@@ -98,7 +99,7 @@ def _parse_cost_row(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
 
 
 def build_agreement_form(
-    terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str]
+    terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str], *, agreement_id: int
 ) -> AgreementForm:
     """Build the agreement form, with an amount field per granted year in each cost row."""
     years = sorted(granted)
@@ -111,7 +112,9 @@ def build_agreement_form(
     row_form_class = type("CostRow", (Plain,), row_fields)
     costs: FieldList[Any] = FieldList(FormField(row_form_class), "Budget")
     extra_fields = {"costs": costs, "years": tuple(years), "granted": granted}
-    form = AgreementForm.with_fields(extra_fields, data={**_build_form_data(terms), "version": version})
+    form = AgreementForm.with_fields(
+        extra_fields, data={**_build_form_data(terms), "version": version}, owner_id=agreement_id
+    )
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):
             form[name].append_entry()  # An empty row after the filled ones.

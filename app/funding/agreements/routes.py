@@ -173,6 +173,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         services.sum_granted_by_year(session, application),
         row.version_id,
         tailoring.get_form_cost_categories(application.form),
+        agreement_id=row.id,
     )
     # The begin button was submitted twice.
     if form.is_submitted() and "version" not in request.form:

@@ -35,6 +35,7 @@ class PresetChoiceForm(Form):
 class CallForm(EditForm):
     """What the office writes about a call."""
 
+    text_owner = "application_call"
     title = TextField("Rubrik", "Skriv vad utlysningen heter.", limit=200, description="Till exempel Insatser 2027.")
     text = ProseField("Ändamål", "Skriv vad man kan söka medel för. Texten publiceras.", limit=10_000)
     criteria = ProseField(

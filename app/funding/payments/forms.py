@@ -31,6 +31,8 @@ _MAILED = "Insatsägaren får läsa det du skriver."
 class StepForm(VersionForm):
     """A versioned action on the shown page; its fields are named as service arguments."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
+
     class Meta(Form.Meta):
         """Several appear on one page with prefixes; the request's CSRF token is checked first."""
 
@@ -147,6 +149,7 @@ def build_lines_form(
 class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     """A payment request (rekvisition)."""
 
+    text_owner = "payment_request"
     linked_prefixes = ("giro",)
     purpose = PrintedTextField(
         "Vad beloppet avser",

@@ -27,6 +27,7 @@ _MAX_TEXT_LENGTH = 10_000
 class ReportActionForm(VersionForm):
     """An action on the version of a report that was shown, with an optional reason."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     reason = LongTextField("Skäl", plain="reason", limit=2_000)
 
     def require_reason(self, label: str) -> None:
@@ -45,6 +46,7 @@ class ExtensionForm(Form):
 class ReportForm(EditForm):
     """A draft: what is missing is asked for when it is sent."""
 
+    text_owner = "progress_report"
     autosaved = True
 
     @property
@@ -91,12 +93,12 @@ def _build_field(question: Question, *, is_running_text: bool) -> Any:
     )
 
 
-def build_report_form(sheet: Sheet, version: int) -> ReportForm:
+def build_report_form(sheet: Sheet, version: int, report_id: int | None) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
     fields = {
         name: _build_field(question, is_running_text=name in sheet.texts) for name, question in sheet.questions.items()
     }
-    form = ReportForm.with_fields(fields, data=unpack_texts(sheet.answers), version=version)
+    form = ReportForm.with_fields(fields, data=unpack_texts(sheet.answers), version=version, owner_id=report_id)
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
     return form

@@ -23,6 +23,7 @@ _MAX_TEXT_LENGTH = 4000
 class RulingForm(NumbersForm, forms.EditForm):
     """A proposal; its amount fields are added by :func:`build_ruling_form`."""
 
+    text_owner = "application"
     where = "beslutet"
     linked_prefixes = ("kind",)
 
@@ -112,7 +113,7 @@ class RulingForm(NumbersForm, forms.EditForm):
 
 
 def build_ruling_form(
-    lines: Sequence[AppliedLine], ruling: Ruling, version: int, new_end: date | None = None
+    lines: Sequence[AppliedLine], ruling: Ruling, version: int, new_end: date | None = None, *, application_id: int
 ) -> RulingForm:
     """Return the form with one field for each line and year, filled from a ruling.
 
@@ -136,7 +137,12 @@ def build_ruling_form(
         "version": version,
         **{domain.get_cell_field_name(*cell): ore for cell, ore in amounts.items()},
     }
-    form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=initial)
+    form = RulingForm.with_fields(
+        {**fields, "lines": tuple(lines), "new_end": new_end},
+        data=initial,
+        owner_id=application_id,
+        owner_part="ruling",
+    )
     if not form.cells:
         undivided_kinds = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
         form.kind.choices = {str(kind): label for kind, label in DECISION_WORDS.items() if kind in undivided_kinds}

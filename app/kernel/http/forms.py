@@ -1,7 +1,7 @@
 """Base forms: Swedish messages, service calls with inline errors, and concurrent editing."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
@@ -16,9 +16,9 @@ from wtforms.widgets import HiddenInput
 
 from app.kernel.core.errors import WHOLE_VALUE_LABEL, DomainError, EditConflict, LimitReached, format_reasons
 from app.kernel.core.three_way import Hashes
-from app.kernel.database import db, editing
+from app.kernel.database import db, editing, wordings
 from app.kernel.http import merging
-from app.kernel.http.authz import require_actor
+from app.kernel.http.authz import current_actor, require_actor
 from app.kernel.http.autosave import (
     ROWS_NOT_SAVED,
     InvalidField,
@@ -39,6 +39,7 @@ from app.kernel.http.fields import (
     format_fields,
     no_control_characters,
 )
+from app.kernel.http.removed_texts import list_removed_texts, list_stored_texts
 from app.kernel.http.rich_text_field import ProseField as ProseField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.rich_text_field import RichTextField as RichTextField  # noqa: PLC0414 -- re-exported
 from app.kernel.http.web import ViewResponse, wants_json
@@ -89,6 +90,10 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
     autosaved = False
     prevent_double_submit = False  # set when submitting twice would create a duplicate
     service_lists_conflicts = False  # set when the service's EditConflict lists every difference
+    # A form with a version and texts of several lines sets one of these two. ``text_owner`` is the table whose row
+    # keeps what a save removes. That row is ``obj``, or is given as ``owner_id`` (and ``owner_part``).
+    text_owner = ""
+    keeps_no_wordings = ""  # the reason
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]  # Flask-WTF is not typed
         """Use Swedish for the built-in messages of WTForms."""
@@ -99,12 +104,44 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self.wording_owner = self._find_owner(kwargs)
+        self.has_new_wordings = False  # whether saving has changed ``earlier_wordings``
         self.general_errors: list[str] = []
         self.error_status = 422
         self.skipped_fields: list[InvalidField] = []  # invalid fields that autosave did not store
         self.reset_names: set[str] = set()  # fields that autosave left as stored, lists included
         obj, data = kwargs.get("obj"), kwargs.get("data") or {}
         self._prefilled_names = [name for name in self._fields if name in data or hasattr(obj, name)]
+
+    def _find_owner(self, kwargs: dict[str, Any]) -> wordings.Owner | None:
+        """Return the owner of the form's texts; None for a row that does not exist yet."""
+        if not self.text_owner:
+            return None
+        obj: Any = kwargs.get("obj")
+        given = {"owner_id": obj.id} | kwargs if getattr(obj, "__tablename__", "") == self.text_owner else kwargs
+        if "owner_id" not in given and any(text for field in self for text in list_stored_texts(field)):
+            raise TypeError(f"{type(self).__name__} is filled with texts, and needs their owner_id")
+        owner_id = given.get("owner_id")
+        return wordings.Owner(self.text_owner, owner_id, given.get("owner_part", "")) if owner_id else None
+
+    @property
+    def earlier_wordings(self) -> Sequence[wordings.EarlierWording]:
+        """What saves have removed from the texts. They are shown only in the form, and so only to its writers."""
+        return wordings.list_wordings(db.session(), self.wording_owner) if self.wording_owner else ()
+
+    def keeping_wordings(self) -> AbstractContextManager[None]:
+        """Keep what the block's save removes, in the same transaction. ``catch_domain_errors`` does this."""
+        return db.with_commit(db.session(), self._keep_wordings) if self.wording_owner else nullcontext()
+
+    def _keep_wordings(self, session: Session) -> None:
+        if self.wording_owner is None or self.has_new_wordings:
+            return
+        if unwanted_ids := request.form.getlist("delete_wording", type=int):
+            wordings.delete_chosen(session, self.wording_owner, unwanted_ids)
+        if removed := list_removed_texts(self):
+            actor = current_actor()
+            wordings.keep(session, self.wording_owner, removed, user_id=actor.user_id if actor else None)
+        self.has_new_wordings = bool(unwanted_ids or removed)
 
     @classmethod
     def with_fields(cls, fields: dict[str, Any], /, *args: Any, **kwargs: Any) -> Self:
@@ -184,7 +221,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         values that this form would overwrite.
         """
         try:
-            yield
+            with self.keeping_wordings():
+                yield
         except EditConflict as conflict:
             self._extend_conflict(conflict)
             if not self.service_lists_conflicts:

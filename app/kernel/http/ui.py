@@ -15,6 +15,7 @@ from app.config import ROOT
 from app.kernel.core import clock, days, money
 from app.kernel.core.hooks import Hook
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.wordings import KEPT_DAYS
 from app.kernel.http import editor_library, moved_scripts
 from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentsExtension
@@ -153,7 +154,7 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(csrf_token=csrf_token, url_if_allowed=url_if_allowed)
+    app.jinja_env.globals.update(csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS)
 
 
 _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

@@ -59,7 +59,7 @@ _STANDALONE_CODES = {500, 503}
 # A user can lose access to a page while typing on it, so these pages echo the submitted text.
 _ACCESS_DENIED_CODES = {403, 404}
 _VERSION_FIELD = frozenset({"version"})
-_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "code", "assertion"})
+_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "delete_wording", "code", "assertion"})
 _CHOICE_VALUE = re.compile(r"[a-z0-9_:.-]*")  # a choice value rather than typed text
 _MAX_DRAIN = 200 * 1024 * 1024  # bytes
 
@@ -131,6 +131,9 @@ def autosave_ok(form: Any = None, *, version: int, **extra: Any) -> Response:
     """
     if form and form.skipped_fields:
         extra["wrong"] = form.skipped_fields
+    if form and form.has_new_wordings:
+        render_list = flask.get_template_attribute("components/writing.html", "wording_list")
+        extra["wordings"] = render_list(form.earlier_wordings)
     next_version = form.next_version(version) if form else version
     return jsonify(saved_at=ui.clock_time(clock.now()), version=next_version, **extra)
 

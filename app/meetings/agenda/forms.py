@@ -49,6 +49,7 @@ def _build_secrecy_field(subject: str) -> forms.TextField:
 class MeetingForm(forms.EditForm):
     """A meeting's time, place and convener."""
 
+    text_owner = "meeting"
     body_id = SelectField("Organ", coerce=forms.coerce_id)
     held_on = forms.DateField("Datum", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = forms.TimeField("Börjar", "Fyll i när sammanträdet börjar.")
@@ -82,7 +83,7 @@ class MeetingForm(forms.EditForm):
 
         It has the body field only when there are several ``bodies`` to choose from.
         """
-        form = cls(data=_meeting_form_data(meeting) if meeting else None)
+        form = cls(data=_meeting_form_data(meeting) if meeting else None, owner_id=meeting and meeting.id)
         if len(bodies) > 1:
             form.body_id.choices = {str(body.id): body.name for body in bodies}
         else:
@@ -136,6 +137,7 @@ class WordingForm(forms.ClauseForm, forms.EditForm):
 class ItemForm(WordingForm):
     """One agenda item with its proposal."""
 
+    text_owner = "agenda_item"
     autosaved = True
     has_independent_values = True  # the planned minutes have no bearing on the clauses
     heading = forms.TextField("Rubrik", "Fyll i ärendets rubrik.")
@@ -179,7 +181,7 @@ class ItemForm(WordingForm):
         """Return the form filled from an item, or empty for a new one."""
         is_posted = "formdata" not in kwargs
         stored = item_form_data(item, is_posted=is_posted) if item else {"subordinate": subordinate, "version": 1}
-        form = cls(data=stored, **kwargs)
+        form = cls(data=stored, owner_id=item and item.id, **kwargs)
         form.case_id.choices = {"0": "Inget ärende i diariet"} | cases
         return form
 
@@ -297,6 +299,7 @@ class AuthorsForm(forms.InlineConflictForm):
 class AuthorForm(WordingForm):
     """What a co-author may write: background and proposal."""
 
+    text_owner = "agenda_item"
     autosaved = True
     background = forms.RichTextField("Bakgrund", description="Det som ledamöterna behöver veta.")
     clauses = forms.clauses_field()
@@ -347,6 +350,7 @@ class InviteesForm(forms.InlineConflictForm):
 class SendForm(forms.ConfirmForm):
     """What the sender confirms; ``after_version`` makes a second click harmless."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     after_version = forms.VersionField()
     late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
     with_packet = BooleanField(
@@ -380,6 +384,7 @@ PART_WORDS = {InviteePart.OTHER: "Kallas (Övriga)", InviteePart.FOR_INFORMATION
 class ReplyForm(forms.InlineConflictForm):
     """Whether somebody comes."""
 
+    keeps_no_wordings = "a short message that only the office reads; the next answer is meant to replace it"
     answer = RadioField(
         "Svar",
         [InputRequired("Välj ett svar.")],

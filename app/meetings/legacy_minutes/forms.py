@@ -8,6 +8,7 @@ from app.kernel.text.cleaning import clean_line
 
 
 class ParagraphForm(EditForm):
+    text_owner = "earlier_paragraph"
     inseparable = True  # never merge a confirmation with a wording that the user has not seen
 
     heading = StringField("Rubrik", [Optional()])

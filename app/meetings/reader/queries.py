@@ -27,6 +27,7 @@ class NoteRow(NamedTuple):
     text: str
     written_at: datetime | None
     version: int
+    id: int
 
 
 def list_notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
@@ -49,6 +50,7 @@ def _select_notes(*, meeting_id: int, person_id: int) -> Statement:
             PrivateNote.text,
             PrivateNote.written_at,
             PrivateNote.version_id.label("version"),
+            PrivateNote.id,
         )
         .where(PrivateNote.meeting_id == meeting_id, PrivateNote.person_id == person_id)
         .order_by(PrivateNote.id)

@@ -21,6 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
+from app.kernel.database.wordings import Owner, list_wordings
 from app.kernel.http import web
 from app.kernel.http.authz import PUBLIC, authorize, current_actor, require_actor, requires
 from app.kernel.http.forms import Form, LongTextField, VersionField
@@ -45,6 +46,7 @@ pages = Blueprint("reading", __name__, url_prefix="/sammantraden")
 class NoteForm(Form):
     """A note and the version that it builds on."""
 
+    text_owner = "private_note"
     text = LongTextField("Min anteckning", plain="message")
     version = VersionField()
 
@@ -135,6 +137,7 @@ def papers(day: date) -> ViewResponse:
         news=_map_change_labels(meeting_papers, meeting, changed),
         register=actor.may(READ_REGISTER),
         notes={note.item_id: note for note in notes},
+        wordings={note.item_id: list_wordings(session, Owner(NoteForm.text_owner, note.id)) for note in notes},
         annexes={item.id: _build_annex_rows(item.annexes, page_url, copies) for item in items},
         inline_types=_INLINE_TYPES,
         images=_IMAGES,
@@ -280,19 +283,23 @@ def text_size(day: date) -> ViewResponse:
 @requires(READ_AGENDA)
 def note(day: date, item_id: int) -> ViewResponse:
     """Save the user's private note on an item; an autosave gets the new version number."""
-    meeting, form = _get_readable_meeting(day), NoteForm()
+    meeting = _get_readable_meeting(day)
+    items = _load_papers_for_user(db.session(), meeting).items
+    notes = queries.list_notes(db.session(), meeting_id=meeting.id, person_id=require_actor().person_id)
+    stored = next((row for row in _reattach_orphan_notes(notes, items) if row.item_id == item_id), None)
+    form = NoteForm(text=stored.text, owner_id=stored.id) if stored else NoteForm()
     if not form.validate_on_submit():
         if web.wants_json():
             return web.autosave_failed(form)
         return form.render("meetings/reader/note.html", day=day, item_id=item_id)
-    with db.transaction() as session:
+    with form.keeping_wordings(), db.transaction() as session:
         version = services.save_note(
             session,
             actor=require_actor(),
             meeting=meeting,
             item_id=item_id,
             **form.service_kwargs,
-            sent={item.id: item.heading for item in _load_papers_for_user(session, meeting).items},
+            sent={item.id: item.heading for item in items},
         )
     if web.wants_json():
         return web.autosave_ok(form, version=version)

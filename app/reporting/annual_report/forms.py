@@ -43,6 +43,7 @@ class _FileForm(Form):
 class SectionForm(forms.EditForm):
     """The heading and the prose of a section; it saves itself."""
 
+    text_owner = "year_section"
     autosaved = True
 
     heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
@@ -94,6 +95,7 @@ class NewPictureForm(_PictureTextFields, _FileForm):
 class InitiativeForm(forms.InlineConflictForm):
     """What is printed of an owner's words; an emptied field is left out."""
 
+    text_owner = "year_document"
     description = forms.RichTextField(TEXT_HEADINGS["description"])
     target_group = forms.RichTextField(TEXT_HEADINGS["target_group"])
     events = forms.RichTextField(TEXT_HEADINGS["events"])
@@ -113,6 +115,7 @@ class AnnexForm(forms.InlineConflictForm):
 class ExplainForm(forms.InlineConflictForm):
     """The note on one failed check."""
 
+    text_owner = "year_document"
     key = HiddenField()
     text = PrintedTextField(
         "Förklaring",
@@ -125,6 +128,7 @@ class ExplainForm(forms.InlineConflictForm):
 class FreezeForm(forms.ConfirmForm):
     """Freezing; a reason is asked for only when something looks like a personnummer."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     release_reason = forms.ApprovalReasonField()
 
 
@@ -178,6 +182,7 @@ class CorrectionForm(Form):
 class SendForm(forms.ConfirmForm):
     """The recipients of the document; :func:`build_send_form` adds a row for each."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     message = LongTextField("Eget meddelande", plain="message", limit=4000, description="Står sist i meddelandet.")
     release_reason = forms.ApprovalReasonField()
     offered: Mapping[str, Recipient]
@@ -206,6 +211,7 @@ def build_send_form(offered: Mapping[str, Recipient], ticked_keys: Iterable[str]
 
 
 class PublishForm(forms.ConfirmForm):
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     release_reason = LongTextField(
         "Skäl för att ändå publicera",
         "Skriv vad prövningen ledde till.",
@@ -240,6 +246,7 @@ class AuditForm(_FileForm):
 class DischargeForm(_FileForm, forms.InlineConflictForm):
     """One member's decision on ansvarsfrihet."""
 
+    text_owner = "year_document"
     granted = RadioField(
         "Beslut",
         [InputRequired("Välj vad medlemmen beslutade.")],

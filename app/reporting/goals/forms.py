@@ -57,12 +57,14 @@ class StartForm(Form):
 class IntroForm(EditForm):
     """The introduction of the socialt bokslut."""
 
+    text_owner = "goal_year"
     text = RichTextField("Inledning", limit=_PROSE_LIMIT)
 
 
 class AreaForm(OrderedForm):
     """A goal area."""
 
+    text_owner = "goal_area"
     name = TextField("Namn", "Skriv vad målområdet heter.", limit=80)
     text = RichTextField(
         "Text i det sociala bokslutet",
@@ -105,6 +107,7 @@ class GoalForm(OrderedForm):
 class ResultForm(EditForm):
     """How a goal came out."""
 
+    text_owner = "year_goal"
     result: Any = TextField("Resultat", limit=120)
     comment = PrintedTextField(
         "Kommentar", plain="cell", limit=1000, description="Behövs när målet inte är uppnått eller inte går att bedöma."
@@ -160,6 +163,7 @@ class ReopenForm(Form):
 class ExampleForm(EditForm):
     """A good example."""
 
+    text_owner = "good_example"
     heading = TextField(PARTS["heading"], "Skriv en rubrik.", limit=120)
     situation = PrintedTextField(PARTS["situation"], "Skriv hur läget var.", plain="statement", limit=2000)
     together = PrintedTextField(
@@ -176,6 +180,7 @@ class ExampleForm(EditForm):
 class AnswerForm(VersionForm):
     """The second person's answer."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     recognisable = RadioField(
         "Kan någon kännas igen?",
         [InputRequired("Svara ja eller nej.")],

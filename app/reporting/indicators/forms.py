@@ -90,6 +90,7 @@ def build_typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, F
 class CommentForm(VersionForm):
     """The office's comment on a chapter."""
 
+    text_owner = "indicator_comment"
     text = RichTextField(
         "Kommentar",
         limit=10_000,

@@ -49,6 +49,7 @@ class NewForm(_TitleAndYearForm):
 class DetailsForm(_TitleAndYearForm, EditForm):
     """A survey's title, year, introduction and last day."""
 
+    text_owner = "survey"
     intro = LongTextField(
         "Inledning", plain="statement", limit=1000, description="Står ovanför frågorna. Skriv enkelt."
     )
@@ -85,7 +86,7 @@ class KeyFigureForm(EditForm):
     )
 
     @classmethod
-    def from_question(cls, question: AskedQuestion, version: int) -> Self:
+    def from_question(cls, question: AskedQuestion, version: int, survey_id: int) -> Self:
         """Build the form, prefilled from a question unless it has been submitted."""
         scales = {scale.answers: key for key, scale in catalogue.SCALES.items()}
         has_default_positive = question.positive == _default_positive_count(question.answers)
@@ -98,6 +99,8 @@ class KeyFigureForm(EditForm):
             positive=None if has_default_positive else question.positive,
             indicator=question.indicator or 0,
             version=version,
+            owner_id=survey_id if question.key else None,
+            owner_part=f"question:{question.key}",
         )
 
     def question(self, original: AskedQuestion) -> AskedQuestion:
@@ -110,6 +113,7 @@ class KeyFigureForm(EditForm):
 class QuestionForm(KeyFigureForm):
     """One question with its answers."""
 
+    text_owner = "survey"
     text = TextField("Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord.")
     help = TextField("Förklaring", description="Står under frågan, till exempel på enklare svenska.")
     scale = RadioField(

@@ -58,10 +58,13 @@ export function start(form) {
     else setSaveStatus(form, warning, "failed");
     scheduleSave(delay);
   };
-  const onSaved = (/** @type {import("./response.js").Saved} */ saved) => {
+  /** @param {import("./response.js").Saved} saved @param {FormData} body what was sent */
+  const onSaved = (saved, body) => {
     [delay, isUnreachable] = [DEBOUNCE_MS, false];
     deleteDraft(form);
-    applySaveResponse(form, saved);
+    // A draft that was restored meanwhile has brought its own version, and must keep it.
+    const hasSameBase = (fieldOf(form, "version")?.value ?? null) === body.get("version");
+    applySaveResponse(form, hasSameBase ? saved : { ...saved, version: undefined, hidden: undefined });
     if (dirty) return saveDraft(form);
     const errorText = showFieldErrors(form, saved.wrong ?? []);
     if (!errorText) return setSaveStatus(form, `Sparat kl. ${saved.saved_at}`, "saved");
@@ -74,9 +77,9 @@ export function start(form) {
     return setSaveStatus(form, "någon annan har också skrivit. Gå dit och jämför texterna.", "failed");
   };
 
-  /** @param {Response} response */
-  async function handleResponse(response) {
-    if (response.ok) return onSaved(await response.json());
+  /** @param {Response} response @param {FormData} body */
+  async function handleResponse(response, body) {
+    if (response.ok) return onSaved(await response.json(), body);
     if (response.status === 409) return onConflict();
     if (response.status === 401 || response.status === 400) {
       return retry(
@@ -113,7 +116,8 @@ export function start(form) {
     try {
       const headers = { Accept: "application/json" };
       const signal = AbortSignal.timeout(TIMEOUT_MS);
-      await handleResponse(await afterMouseRelease(fetch(form.action, { method: "POST", body, headers, signal })));
+      const response = await afterMouseRelease(fetch(form.action, { method: "POST", body, headers, signal }));
+      await handleResponse(response, body);
     } catch {
       unansweredBody = body;
       retry("offline", "Ingen kontakt – sparat på den här enheten", `Ingen kontakt. ${KEEP_OPEN}`);
@@ -163,6 +167,7 @@ export function start(form) {
   addEventListener("pagehide", () => {
     if (dirty) saveDraft(form);
   });
-  if (fieldOf(form, "copy") && hasEarlyInput(form)) onInput();
-  else recoverDrafts(form);
+  const isTypedIn = Boolean(fieldOf(form, "copy")) && hasEarlyInput(form);
+  recoverDrafts(form, !isTypedIn);
+  if (isTypedIn) onInput();
 }

@@ -1,17 +1,17 @@
 /**
- * Deletes local drafts: all of them on logout, since the computer may be shared, and the user's drafts of
- * one page or record when a conflict between two texts has been resolved.
+ * Deletes local drafts: all of them on logout, since the computer may be shared, and the one that a conflict page
+ * shows when the user has chosen between the two texts.
  */
-import { prefixOf } from "./drafts.js";
+import { deleteSubmittedDraft, prefixOf } from "./drafts.js";
 
 /** @param {HTMLElement} element a form that is sent, or a link that is followed */
 export function start(element) {
-  const prefix = prefixOf(element.dataset.forget);
   element.addEventListener(element instanceof HTMLFormElement ? "submit" : "click", () => {
     // Stops the text still in the fields from being stored again while the page unloads.
     document.documentElement.dataset.forgotten = "";
+    if (element.dataset.forget) return deleteSubmittedDraft(element.dataset.forget.replace(/:$/, ""));
     for (const key of Object.keys(localStorage)) {
-      if (key.startsWith(prefix)) localStorage.removeItem(key);
+      if (key.startsWith(prefixOf())) localStorage.removeItem(key);
     }
   });
 }

@@ -6,10 +6,23 @@
 import { fieldOf, isInputOrTextarea } from "../core/dom.js";
 
 import { describeLook } from "../editor/plain-text.js";
-import { restore, TECHNICAL_FIELDS } from "./restore-draft.js";
+import { readValues, restore } from "./restore-draft.js";
 import { setSaveStatus } from "./status.js";
 
-/** @typedef {{saved: string, version?: string, seen?: string, to?: string, fields: [string, string][]}} Draft */
+/**
+ * `writer` is the page load that stored it; drafts of earlier releases have none.
+ * @typedef {import("./restore-draft.js").Values & {saved: string, to?: string, writer?: string}} Draft
+ */
+/** @typedef {{key: string, subject: string, isOwn: boolean, draft: Draft}} StoredDraft */
+
+export const DRAFTS_CHANGED = "klubba:drafts-changed";
+
+/** Two tabs may write the same row, and neither may replace or delete the other's draft. */
+const WRITER = crypto.getRandomValues(new Uint32Array(2)).join("-");
+const LAST_WRITER_KEY = "klubba-writer"; // in the tab's own storage, for the conflict page that follows
+
+/** A draft that has been set aside has its time in the key, so that newer typing does not overwrite it. */
+const KEY = /^klubba:(\d*):([^#]+)(#.*)?$/;
 
 /**
  * Returns the storage key prefix for the drafts of a page or record, or for all drafts if none is given.
@@ -18,46 +31,95 @@ import { setSaveStatus } from "./status.js";
 export const prefixOf = (subject) => (subject ? `klubba:${document.body.dataset.person ?? ""}:${subject}` : "klubba:");
 
 /**
- * Returns the storage key of a form's draft. The form may name it, since one § is edited on several pages.
+ * Returns what a form's drafts are stored under. The form may name it, since one § is edited on several pages.
  * @param {HTMLFormElement} form
+ * @param {string} pageUrl of the page that the form is from
  */
-const keyOf = (form) => prefixOf(fieldOf(form, "copy")?.value ?? `${new URL(form.action).pathname}:${form.id}`);
+export const subjectOf = (form, pageUrl = location.href) =>
+  fieldOf(form, "copy")?.value ?? `${new URL(form.getAttribute("action") ?? "", pageUrl).pathname}:${form.id}`;
 
-function listKeys() {
+/** @param {HTMLFormElement} form */
+const keyOf = (form) => prefixOf(subjectOf(form));
+
+/**
+ * @param {StoredDraft} stored
+ * @param {string} name the value of a form's field "copy", or the path of its action
+ */
+export const isDraftOf = ({ subject }, name) => subject === name || subject.startsWith(`${name}:`);
+
+/** @returns {StoredDraft[]} everybody's drafts on this device */
+export function listDrafts() {
+  let keys;
   try {
-    return Object.keys(localStorage);
+    keys = Object.keys(localStorage).sort();
   } catch {
     return []; // the browser blocks storage
+  }
+  return keys.flatMap((key) => {
+    const [, person, subject] = key.match(KEY) ?? [];
+    const draft = subject && parseDraft(localStorage.getItem(key));
+    return draft ? [{ key, subject, isOwn: person === (document.body.dataset.person ?? ""), draft }] : [];
+  });
+}
+
+/** @param {string} text @returns {Draft | null} null for other things with the same prefix, such as bookmarks */
+function parseDraft(text) {
+  try {
+    const draft = JSON.parse(text);
+    return Array.isArray(draft.fields) ? draft : null;
+  } catch {
+    return null;
+  }
+}
+
+/** @param {HTMLFormElement} form */
+const draftsOf = (form) => listDrafts().filter(({ isOwn, subject }) => isOwn && subject === subjectOf(form));
+
+/** @param {HTMLFormElement} form */
+export const hasDraft = (form) => draftsOf(form).length > 0;
+
+/** @param {string} key */
+export function removeDraft(key) {
+  localStorage.removeItem(key);
+  dispatchEvent(new Event(DRAFTS_CHANGED));
+}
+
+/**
+ * Deletes what this page has stored of a form.
+ * @param {HTMLFormElement} form
+ */
+export function deleteDraft(form) {
+  for (const { key, draft } of draftsOf(form)) if (draft.writer === WRITER) removeDraft(key);
+}
+
+/**
+ * Deletes the draft that this tab stored before it submitted a form.
+ * @param {string} name as for isDraftOf
+ */
+export function deleteSubmittedDraft(name) {
+  for (const stored of listDrafts().filter((other) => other.isOwn && isDraftOf(other, name))) {
+    const { writer } = stored.draft;
+    if (writer ? writer === sessionStorage.getItem(LAST_WRITER_KEY) : !stored.key.includes("#"))
+      removeDraft(stored.key);
   }
 }
 
 /**
- * Returns the keys of all a form's drafts. A draft that has been offered has its time in the key, so that
- * newer typing does not overwrite it.
- * @param {HTMLFormElement} form
+ * Moves a draft to a key of its own, where it is neither overwritten nor sent from other pages.
+ * @param {StoredDraft} stored
+ * @returns {string} the new key
  */
-const keysOf = (form) =>
-  listKeys()
-    .filter((key) => key === keyOf(form) || key.startsWith(`${keyOf(form)}#`))
-    .sort();
-
-/** @param {HTMLFormElement} form */
-export function deleteDraft(form) {
-  if (hasDraft(form)) localStorage.removeItem(keyOf(form));
-}
-
-/** @param {HTMLFormElement} form */
-export const hasDraft = (form) => keysOf(form).length > 0;
-
-/**
- * The texts of the form, without files and technical fields.
- * @param {HTMLFormElement} form
- * @returns {[string, string][]}
- */
-function readTextFields(form) {
-  return [...new FormData(form)].flatMap(([name, value]) =>
-    typeof value === "string" && !TECHNICAL_FIELDS.has(name) ? [[name, value]] : [],
-  );
+function setAside({ key, subject, draft }) {
+  const newKey = `${prefixOf(subject)}#${draft.saved}`;
+  const writer = draft.writer === WRITER ? undefined : draft.writer; // this page's next save does not cover it
+  localStorage.removeItem(key);
+  try {
+    localStorage.setItem(newKey, JSON.stringify({ ...draft, to: undefined, writer }));
+    return newKey;
+  } catch {
+    localStorage.setItem(key, JSON.stringify(draft)); // no room for the longer key
+    return key;
+  }
 }
 
 /** The server strips these. */
@@ -79,6 +141,9 @@ const normalizeFields = (fields) =>
       .filter(([, value]) => value !== ""),
   );
 
+/** @param {Draft} draft @param {HTMLFormElement} form */
+export const isSameAs = (draft, form) => normalizeFields(draft.fields) === normalizeFields(readValues(form).fields);
+
 /**
  * Stores a draft of the form, with the version that it is based on.
  * @param {HTMLFormElement} form
@@ -86,13 +151,16 @@ const normalizeFields = (fields) =>
  */
 export function saveDraft(form) {
   if ("forgotten" in document.documentElement.dataset) return false;
-  const [version, seen] = [fieldOf(form, "version")?.value, fieldOf(form, "seen")?.value];
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
+  const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER };
   try {
-    localStorage.setItem(
-      keyOf(form),
-      JSON.stringify({ saved: new Date().toISOString(), version, seen, to: submitUrl, fields: readTextFields(form) }),
-    );
+    const earlier = draftsOf(form);
+    const foreign = earlier.find((stored) => stored.key === keyOf(form) && stored.draft.writer !== WRITER);
+    if (foreign) setAside(foreign);
+    localStorage.setItem(keyOf(form), JSON.stringify(draft));
+    for (const { key } of earlier.filter((stored) => stored.draft.writer === WRITER))
+      if (key !== keyOf(form)) localStorage.removeItem(key);
+    sessionStorage.setItem(LAST_WRITER_KEY, WRITER);
     return true;
   } catch {
     return false; // the storage is full or blocked
@@ -112,36 +180,45 @@ export const hasEarlyInput = (form) =>
 const versionNumberOf = (version) => version?.split(" ")[0];
 
 /**
- * Restores a draft whose version is still current, and offers any other draft that differs from the form.
+ * Restores one draft whose version is still current, and offers any other draft that differs from the form.
  * @param {HTMLFormElement} form
+ * @param {boolean} isUntouched false if the user has typed, which a draft must not replace unasked
  */
-export function recoverDrafts(form) {
-  for (const key of keysOf(form)) {
-    /** @type {Draft | null} */
-    const draft = JSON.parse(localStorage.getItem(key));
-    const isSame = normalizeFields(draft.fields) === normalizeFields(readTextFields(form));
-    const isCurrentVersion =
-      fieldOf(form, "copy") && versionNumberOf(draft.version) === versionNumberOf(fieldOf(form, "version")?.value);
-    if (isSame || !isCurrentVersion || key !== keyOf(form)) localStorage.removeItem(key);
-    if (isSame) continue;
-    const details = form.closest("details");
-    if (details) details.open = true; // so that the restored text is visible
-    if (isCurrentVersion) restore(form, draft.fields);
-    else offerDraft(form, draft);
-  }
+export function recoverDrafts(form, isUntouched = true) {
+  const drafts = draftsOf(form);
+  const unsent = drafts.filter(({ draft }) => !isSameAs(draft, form));
+  for (const { key } of drafts.filter((stored) => !unsent.includes(stored))) removeDraft(key);
+  if (!unsent.length) return;
+  form.closest("details")?.setAttribute("open", ""); // so that the restored text is visible
+  const version = versionNumberOf(fieldOf(form, "version")?.value);
+  const current =
+    isUntouched && fieldOf(form, "copy") && unsent.find(({ draft }) => versionNumberOf(draft.version) === version);
+  for (const stored of unsent) if (stored !== current) offerDraft(form, stored);
+  if (current) takeOver(form, current.key, current.draft);
 }
 
 /**
- * Asks whether to restore a draft. Its version is restored with it, so that someone else's later changes
- * are shown beside it as a conflict.
+ * Puts a draft into its form, where it is this page's to save.
  * @param {HTMLFormElement} form
+ * @param {string} key
  * @param {Draft} draft
  */
-function offerDraft(form, draft) {
+function takeOver(form, key, draft) {
+  restore(form, draft);
+  localStorage.removeItem(key);
+  saveDraft(form);
+}
+
+/**
+ * Asks whether to restore a draft.
+ * @param {HTMLFormElement} form
+ * @param {StoredDraft} stored
+ */
+function offerDraft(form, stored) {
+  const { draft } = stored;
   const savedAt = new Date(draft.saved).toLocaleString("sv-SE", { dateStyle: "medium", timeStyle: "short" });
   const notice = document.createElement("div");
-  const key = `${keyOf(form)}#${draft.saved}`;
-  localStorage.setItem(key, JSON.stringify({ ...draft, to: undefined }));
+  const key = setAside(stored);
   notice.className = "notice notice-warning";
   notice.setAttribute("role", "status");
   notice.innerHTML =
@@ -150,14 +227,11 @@ function offerDraft(form, draft) {
   notice.querySelector("p").textContent = `Det finns text från ${savedAt} som inte hann sparas.`;
   const [restoreButton, removeButton] = notice.querySelectorAll("button");
   restoreButton.addEventListener("click", () => {
-    for (const name of ["version", "seen"])
-      if (fieldOf(form, name) && draft[name]) fieldOf(form, name).value = draft[name];
-    restore(form, draft.fields);
-    localStorage.removeItem(key);
+    takeOver(form, key, draft);
     notice.remove();
   });
   removeButton.addEventListener("click", () => {
-    localStorage.removeItem(key);
+    removeDraft(key);
     setSaveStatus(form, "", "saved");
     notice.remove();
   });

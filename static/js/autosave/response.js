@@ -2,10 +2,10 @@
  * Updates a form from the autosave response: new hidden values, the URL of a newly created record, and an
  * error message beside each field that could not be saved.
  */
-import { fieldOf, queryAll } from "../core/dom.js";
+import { fieldOf, query, queryAll } from "../core/dom.js";
 
 /** @typedef {{name: string, label: string, text: string}} FieldError */
-/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, address?: string, wrong?: FieldError[]}} Saved */
+/** @typedef {{saved_at: string, version?: number | string, hidden?: Record<string, string>, told?: Record<string, string>, parts?: Record<string, string>, regions?: Record<string, string>, wordings?: string, address?: string, wrong?: FieldError[]}} Saved */
 
 /**
  * Applies the hidden values that the next save needs, and the sums that the server computed.
@@ -24,11 +24,22 @@ export function applySaveResponse(form, saved) {
     const region = document.getElementById(id);
     if (region && !region.contains(document.activeElement)) region.innerHTML = html;
   }
+  if (saved.wordings !== undefined) showWordings(form, saved.wordings);
   for (const element of queryAll(document, "[data-when-saved]")) element.textContent = element.dataset.whenSaved;
   if (!saved.address || new URL(form.action).pathname === saved.address) return;
   form.action = saved.address;
   fieldOf(form, "copy")?.remove(); // so that the form for the next new record starts empty
   history.replaceState(null, "", saved.address);
+}
+
+/** @param {HTMLFormElement} form @param {string} html */
+function showWordings(form, html) {
+  const wordings = query(form, "[data-wordings]");
+  if (!wordings) return;
+  const [wasOpen, hadFocus] = [query(wordings, "details[open]"), wordings.contains(document.activeElement)];
+  wordings.innerHTML = html;
+  if (wasOpen) query(wordings, "details")?.setAttribute("open", "");
+  if (hadFocus) query(wordings, "summary")?.focus();
 }
 
 /**

@@ -1,10 +1,26 @@
 /**
- * Restores a draft into its form, with as many rows as the draft had.
+ * Reads a form's values and puts them back, always together with the version that they were based on. A later change
+ * by someone else then leads to the conflict page.
  */
-import { isField, query, queryAll } from "../core/dom.js";
+import { fieldOf, isField, query, queryAll } from "../core/dom.js";
 
-/** Never stored in a draft or restored from one: their current values apply. */
-export const TECHNICAL_FIELDS = new Set(["csrf_token", "version", "seen", "do", "copy"]);
+/** @typedef {{version?: string, seen?: string, fields: [string, string][]}} Values */
+
+/** Not among the typed values. */
+export const TECHNICAL_FIELDS = new Set(["csrf_token", "version", "seen", "do", "copy", "delete_wording"]);
+const SECRET_FIELDS = new Set(["password", "code", "assertion"]);
+
+/**
+ * @param {HTMLFormElement} form
+ * @returns {Values} without files and credentials
+ */
+export const readValues = (form) => ({
+  version: fieldOf(form, "version")?.value,
+  seen: fieldOf(form, "seen")?.value,
+  fields: [...new FormData(form)].flatMap(([name, value]) =>
+    typeof value === "string" && !TECHNICAL_FIELDS.has(name) && !SECRET_FIELDS.has(name) ? [[name, value]] : [],
+  ),
+});
 
 /**
  * Adds or removes rows (att-satser) to match the draft.
@@ -28,11 +44,14 @@ function fitRows(form, fields) {
 }
 
 /**
- * Writes the draft's values into the fields that still exist.
+ * Writes the values into the fields that still exist, with as many rows as there were.
  * @param {HTMLFormElement} form
- * @param {[string, string][]} fields
+ * @param {Values} values
  */
-export function restore(form, fields) {
+export function restore(form, values) {
+  const { fields } = values;
+  for (const name of ["version", "seen"])
+    if (fieldOf(form, name) && values[name]) fieldOf(form, name).value = values[name];
   fitRows(form, fields);
   const remaining = fields.slice();
   for (const element of [...form.elements].filter(isField)) {

@@ -67,6 +67,8 @@ class SetUpAssociationForm(Form):
 class AssociationForm(SetUpAssociationForm, forms.EditForm):
     """A change of the same facts."""
 
+    text_owner = "association"
+
 
 class MemberForm(InlineConflictForm):
     """One member organisation."""

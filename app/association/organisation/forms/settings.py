@@ -27,6 +27,7 @@ def _create_number_field(name: str, help_text: str = "", required: str = "") -> 
 class SettingsForm(InlineConflictForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
+    text_owner = "association"
     has_independent_values = True
 
     summons_days = _create_number_field("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")

@@ -149,8 +149,11 @@ def settings() -> ViewResponse:
     hidden = queries.get_hidden_features(db.session())
     groups = group_shown_settings(hidden)
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
-    form = SettingsForm.with_fields(left_out, obj=domain.to_display_patterns(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
+    owner_id = queries.get_association(db.session()).id if may_manage else None
+    form = SettingsForm.with_fields(
+        left_out, obj=domain.to_display_patterns(charter), owner_id=owner_id, owner_part="settings"
+    )
     if form.is_submitted() and not may_manage:
         abort(403)
     if form.validate_on_submit() and form.run_service(

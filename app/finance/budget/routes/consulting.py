@@ -135,7 +135,7 @@ def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) 
 def type_answer(year: int, member_id: int) -> ViewResponse:
     """Enter a member's answer that came by post or at a meeting."""
     view = queries.get_member_view(_get_consultation_or_404(year), member_id)
-    form = forms.TypedAnswerForm(obj=view.answer, version=view.version_id, answered_on=clock.today())
+    form = forms.TypedAnswerForm(obj=view.answer, version=view.version_id, owner_id=view.id, answered_on=clock.today())
     if _save_answer(form, view, require_actor()):
         return flash_and_redirect(f"Svaret från {view.member.name} är registrerat.", ".year", year=year)
     return form.render("finance/budget/type_answer.html", year=year, view=view)
@@ -158,7 +158,7 @@ def send_again(year: int, member_id: int) -> ViewResponse:
 def by_link(token: str) -> ViewResponse:
     """Let a member read the proposal and answer, without a login."""
     view = queries.get_member_view_by_token(db.session(), token)
-    form = forms.AnswerForm(obj=view.answer, version=view.version_id)
+    form = forms.AnswerForm(obj=view.answer, version=view.version_id, owner_id=view.id)
     if _save_answer(form, view, None):
         return flash_and_redirect("Tack, svaret har kommit fram till förbundet.", ".by_link", token=token)
     plan = queries.load_consulted_plan(db.session(), view.consultation)

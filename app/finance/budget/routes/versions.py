@@ -167,7 +167,7 @@ def write(year: int, number: int) -> ViewResponse:
     amounts = rules.add_empty_rows(plan.amounts, granted, lines)
 
     def build_form(formdata: forms.FormData, new_row_count: int) -> forms.BudgetForm:
-        initial_values = {"version": _get_year_version_id(year), "comment": budget.comment}
+        initial_values = {"version": _get_year_version_id(year), "comment": budget.comment, "owner_id": budget.id}
         return forms.build_budget_form(year, amounts, lines, formdata, new_row_count, budget.reserved, **initial_values)
 
     form = build_form(request.form, _MORE_ROWS * (action == "add")) if is_post else build_form(None, 1)

@@ -73,7 +73,8 @@ def rebuild_form_after_row_action(form: SectionForm, posted: Posted, action: str
     if action.startswith("periods:remove:"):
         updated = _remove_period_amounts(updated, int(action.rpartition(":")[2]))
     stored_texts = {field.name: field.object_data for field in form if isinstance(field, ProseField)}
-    new_form = type(form)(formdata=updated, data=stored_texts)
+    new_form = type(form)(formdata=updated, data=stored_texts, owner_id=None)
+    new_form.wording_owner = form.wording_owner
     mark_optional(new_form)
     return new_form
 

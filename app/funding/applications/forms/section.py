@@ -19,6 +19,7 @@ from app.funding.applications.domain.answers import YES_NO_WORDS, list_personal_
 from app.funding.applications.domain.form import Answers, Field, FieldType, Section
 from app.funding.applications.domain.refusals import KIND_CODE
 from app.kernel.database import db
+from app.kernel.database.wordings import Owner
 from app.kernel.http import autosave
 from app.kernel.http.forms import (
     MAX_TEXT_LENGTH,
@@ -132,6 +133,7 @@ class RowForm(PlainForm):
 class SectionForm(Form):
     """The answers of one page; ``seen`` holds the fingerprints of what the writer began from."""
 
+    text_owner = "application"  # or the call whose questions it edits
     autosaved = service_lists_conflicts = True
     page: Section
     version = VersionField()
@@ -255,11 +257,17 @@ def _get_cached_form_class(
 
 
 def build_section_form(
-    tailored_form: tailoring.TailoredForm, key: str, *, places: Sequence[str], answers: Answers, version: int
+    tailored_form: tailoring.TailoredForm,
+    key: str,
+    *,
+    places: Sequence[str],
+    answers: Answers,
+    version: int,
+    owner: Owner,
 ) -> SectionForm:
     """Return the form of a page filled from stored answers, or from what was posted."""
     chosen = dict.fromkeys([*places, *(answers.get(_PLACES) or ())]) if places else ()
-    return build_filled_form(_get_cached_form_class(tailored_form, key, tuple(chosen)), answers, version)
+    return build_filled_form(_get_cached_form_class(tailored_form, key, tuple(chosen)), answers, version, owner)
 
 
 def build_form_class(page: Section, places: tuple[str, ...] = ()) -> type[SectionForm]:
@@ -318,9 +326,10 @@ _FIELD_BUILDERS: Mapping[FieldType, Callable[[Field], Any]] = {
 }
 
 
-def build_filled_form(form_class: type[SectionForm], answers: Answers, version: int) -> SectionForm:
+def build_filled_form(form_class: type[SectionForm], answers: Answers, version: int, owner: Owner) -> SectionForm:
     """Instantiate a page's form from stored answers, or from the posted data."""
-    form = form_class(data=_to_form_data(form_class.page.fields, answers))
+    form = form_class(data=_to_form_data(form_class.page.fields, answers), owner_id=None)
+    form.wording_owner = owner
     form.vouched = tuple(list_personal_numbers(answers))
     if not form.is_submitted():
         form.set_baseline(answers, version)

@@ -77,6 +77,7 @@ class PartForm(Form):
 class SubmitForm(VersionForm):
     """The final confirmation before an application is submitted."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     confirmed = BooleanField("Jag har läst igenom ansökan och får skicka in den för organisationen")
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 

@@ -17,6 +17,7 @@ from app.funding.applications.domain.budget import (
 from app.funding.applications.domain.form import COST_CATEGORIES, Answers, Section, get_cost_categories
 from app.funding.applications.domain.refusals import Path
 from app.funding.applications.forms.section import DropdownField, RowForm, SectionForm
+from app.kernel.database.wordings import Owner
 from app.kernel.http.forms import MAX_TEXT_LENGTH, MoneyField, TextField
 
 
@@ -110,12 +111,15 @@ def _pad_columns(form: BudgetForm) -> None:
             fields.append_entry()
 
 
-def build_budget_form(page: Section, answers: Answers, version: int, initiative: Answers) -> BudgetForm:
+def build_budget_form(page: Section, answers: Answers, version: int, initiative: Answers, owner: Owner) -> BudgetForm:
     """Return the form filled from stored answers, or from what was posted.
 
     ``initiative`` gives the years that an empty budget begins with.
     """
-    form: BudgetForm = _build_form_class(page)(data=_to_form_data(answers, _list_default_years(initiative)))
+    form: BudgetForm = _build_form_class(page)(
+        data=_to_form_data(answers, _list_default_years(initiative)), owner_id=None
+    )
+    form.wording_owner = owner
     if not form.is_submitted():
         form.set_baseline(answers, version)
     return form

@@ -94,6 +94,7 @@ class FullApplicationRequestForm(NumbersForm):
 class CompletionReplyForm(NumbersForm, ConfirmForm):
     """The applicant's free-text reply, beside the changed answers or instead of them."""
 
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
     where = "svaret"
 
     text = LongTextField(

@@ -113,6 +113,7 @@ def _render_completion_page(
     return form.render(
         "funding/applying/completion.html",
         application=application,
+        section_titles=map_section_titles(application.form),
         completion_request=completion_request,
         is_waiting=is_waiting,
         writes=can_write,
@@ -178,7 +179,11 @@ def completion_answer(application: Application, access: Access, number: int) -> 
         ):
             template = "funding/applying/completion_send.html"
             return form.render(
-                template, application=application, completion_request=completion_request, untouched=untouched
+                template,
+                application=application,
+                completion_request=completion_request,
+                untouched=untouched,
+                section_titles=title_by_key,
             )
     if not form.save_on_submit(completions.submit_completion, application):
         return _render_completion_page(application, access, completion_request, form)

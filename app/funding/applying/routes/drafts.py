@@ -37,6 +37,7 @@ from app.funding.applying.services.submissions import check_answers
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
+from app.kernel.database.wordings import Owner
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, autosave_failed, autosave_ok, wants_json
 
@@ -201,14 +202,15 @@ def _get_section_answers(rows: Rows, key: str) -> Answers:
 def _build_page_form(application: Application, page: Section, rows: Rows) -> SectionForm:
     answers = _get_section_answers(rows, page.key)
     version = rows[page.key].version_id if page.key in rows else 0
+    owner = Owner(SectionForm.text_owner, application.id, f"section:{page.key}")
     if page.key == BUDGET:
-        return build_budget_form(page, answers, version, _get_section_answers(rows, "initiative"))
+        return build_budget_form(page, answers, version, _get_section_answers(rows, "initiative"), owner)
     if page.key == "initiative" and not answers:
         answers = {"kind": str(application.kind)}
     asks_places = any(field.sort is FieldType.MUNICIPALITIES for field in page.fields)
     places = queries.list_municipality_names(db.session(), clock.today()) if asks_places else []
     tailored_form = _get_narrowed_form(application, rows)
-    return build_section_form(tailored_form, page.key, places=places, answers=answers, version=version)
+    return build_section_form(tailored_form, page.key, places=places, answers=answers, version=version, owner=owner)
 
 
 def _build_autosave_response(form: SectionForm, row: ApplicationSection) -> ViewResponse:

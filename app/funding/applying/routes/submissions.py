@@ -44,6 +44,7 @@ def check(application_id: int) -> ViewResponse:
     return render_template(
         "funding/applying/check.html",
         application=application,
+        section_titles=title_by_key,
         groups=[
             (title_by_key[key], [_format_problem(application_id, problem, linked=may_write) for problem in problems])
             for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
@@ -119,6 +120,7 @@ def submit(application: Application, _: Access) -> ViewResponse:
     return form.render(
         "funding/applying/submit.html",
         application=application,
+        section_titles=completions.map_section_titles(application.form),
         blockers=[_format_problem(application.id, problem) for problem in outcome.blockers],
         warnings=[_format_problem(application.id, problem) for problem in outcome.lacks if problem.level == "warning"],
         comparison=ruling_queries.build_comparison(session, application),

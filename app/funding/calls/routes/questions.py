@@ -19,6 +19,7 @@ from app.funding.calls.domain import questions
 from app.funding.calls.forms import PresetChoiceForm
 from app.funding.calls.services import questions as services
 from app.kernel.database import db
+from app.kernel.database.wordings import Owner
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 
@@ -31,7 +32,9 @@ def call_questions(call_id: int) -> ViewResponse:
     """Show a call's form, and edit its pages, cost categories, reporting and terms."""
     call = calls.get_call(db.session(), call_id)
     page, answers = (questions.build_overview_editor(call.form), questions.get_overview_answers(call.form))
-    form = build_filled_form(build_form_class(page), answers, call.version_id)
+    form = build_filled_form(
+        build_form_class(page), answers, call.version_id, Owner(call.__tablename__, call.id, "questions")
+    )
     if _save_on_submit(form, call, None):
         return flash_and_redirect("Frågorna är ändrade.", "applications.call_questions", call_id=call_id)
     return form.render(
@@ -96,7 +99,10 @@ def call_part(call_id: int, key: str) -> ViewResponse:
     call = calls.get_call(db.session(), call_id)
     part = db.or_404({candidate.key: candidate for candidate in questions.list_editable_parts(call.form)}.get(key))
     page = questions.build_part_editor(call.form, part)
-    form = build_filled_form(build_form_class(page), questions.get_part_answers(call.form, part), call.version_id)
+    owner = Owner(call.__tablename__, call.id, f"questions:{key}")
+    form = build_filled_form(
+        build_form_class(page), questions.get_part_answers(call.form, part), call.version_id, owner
+    )
     if rebuilt_form := rebuild_form_after_row_action(form, MultiDict(request.form), request.form.get("do", "")):
         form = rebuilt_form
     elif _save_on_submit(form, call, part):

@@ -184,6 +184,7 @@ def _build_request_form(
     initial |= forms.split_giro_account(next(iter(payee.giros), ""))
     if payment_request:
         initial |= {
+            "owner_id": payment_request.id,
             "version": payment_request.version_id,
             "purpose": payment_request.purpose,
             "reference": payment_request.reference,

@@ -109,7 +109,7 @@ class StanceForm(Form):
         """Return the form filled from what has been written so far."""
         stance = domain.RECUSED_WORD if opinion.ground else format_stance(opinion.stance)
         stored = {"stance": stance, "ore": opinion.ore, "ground": opinion.ground, "text": opinion.text}
-        return cls(data=stored, version=opinion.version_id)
+        return cls(data=stored, version=opinion.version_id, owner_id=opinion.id)
 
     @property
     def recused(self) -> bool:
@@ -143,12 +143,15 @@ class StanceForm(Form):
 class OpinionForm(StanceForm, NumbersForm, EditForm):
     """The draft of somebody who is logged in."""
 
+    text_owner = "opinion"
     where = "yttrandet"
     autosaved = True
 
 
 class LinkOpinionForm(StanceForm, forms.ConfirmForm):
     """An opinion that is written and sent in one step, through a personal link."""
+
+    keeps_no_wordings = "saving sends and locks the opinion, so nobody may write it afterwards"
 
     def add_domain_error(self, error: DomainError) -> None:
         """Add the error, with another message for a personnummer.
@@ -197,6 +200,7 @@ class RecordOpinionForm(StanceForm, NumbersForm):
 class PositionForm(NumbersForm, EditForm):
     """The group's position, and the notes from its meeting."""
 
+    text_owner = "preparation"
     where = "ställningstagandet"
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
@@ -212,7 +216,9 @@ class PositionForm(NumbersForm, EditForm):
             "ore": preparation.position_ore,
             "notes": preparation.notes,
         }
-        form = cls(data=stored | {"text": preparation.position_text}, version=preparation.version_id)
+        form = cls(
+            data=stored | {"text": preparation.position_text}, version=preparation.version_id, owner_id=preparation.id
+        )
         if preparation.position is None and not form.is_submitted():
             stance, form.ore.data = preparation.proposed
             form.stance.data = format_stance(stance)

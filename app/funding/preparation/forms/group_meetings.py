@@ -57,6 +57,8 @@ class MeetingPositionForm(PositionForm, InlineConflictForm):
             prefix=prefix,
             data=stored,
             version=round_.version_id,
+            owner_id=round_.id,
+            owner_part="meeting",  # its inputs have other names than on the round's own page
             meta={"csrf": False},
         )
         form.round = round_
@@ -94,6 +96,7 @@ class NewMeetingForm(Form):
 class GroupMeetingForm(NumbersForm, EditForm):
     """When and where a group met, who was there, what else came up."""
 
+    text_owner = "group_meeting"
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
 

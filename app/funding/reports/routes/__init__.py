@@ -129,7 +129,8 @@ def write(initiative_id: int, number: int) -> ViewResponse:
     if request.method != "POST" and _get_write_blocker(schedule, number):
         return redirect_to("reports.report", **url_args)
     sheet = build_sheet(db.session(), schedule, number)
-    form, row = build_report_form(sheet, _get_row_version(schedule, number)), None
+    report_id = schedule.rows[number].id if number in schedule.rows else None
+    form, row = build_report_form(sheet, _get_row_version(schedule, number), report_id), None
     if form.validate_on_submit():
         for _ in form.save_attempts():
             row = form.run_for_result(

@@ -52,7 +52,11 @@ def _build_form(
     lines = queries.list_applied_lines(db.session(), application.id)
     ruling = queries.read_ruling(proposal_row) if proposal_row else draft_proposal(position, lines)
     return build_ruling_form(
-        lines, ruling, proposal_row.version_id if proposal_row else 0, queries.build_matter(application).new_end
+        lines,
+        ruling,
+        proposal_row.version_id if proposal_row else 0,
+        queries.build_matter(application).new_end,
+        application_id=application.id,
     )
 
 

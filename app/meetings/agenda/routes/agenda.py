@@ -355,7 +355,7 @@ def _get_writable_item_or_404(day: date, item_id: int) -> tuple[Meeting, AgendaI
 def write_item(day: date, item_id: int) -> ViewResponse:
     """Let a co-author edit an item's background and proposal."""
     meeting, item = _get_writable_item_or_404(day, item_id)
-    form = forms.AuthorForm(data=forms.item_form_data(item))
+    form = forms.AuthorForm(data=forms.item_form_data(item), owner_id=item.id)
     rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
     if not rows_changed and form.run_on_submit(
         agenda_services.edit_item,

@@ -12,6 +12,7 @@ from app.meetings.agenda.domain.outside import OutsideSending
 from app.meetings.agenda.forms import OutsideSummonsForm
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.routes import get_authorized_meeting, pages
 from app.meetings.agenda.services.outside import record_outside_summons
 
@@ -36,4 +37,6 @@ def summons_outside(day: date) -> ViewResponse:
     ):
         message = "Kallelsen är registrerad. Klubba har inte skickat något."
         return flash_and_redirect(message, "meetings.workspace", day=day)
-    return form.render("meetings/agenda/summons_outside.html", meeting=meeting)
+    return form.render(
+        "meetings/agenda/summons_outside.html", meeting=meeting, agenda_rows=load_agenda(db.session(), meeting.id, ())
+    )

@@ -26,6 +26,7 @@ from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers
@@ -188,6 +189,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     return form.render(
         "meetings/agenda/summons.html",
         meeting=meeting,
+        agenda_rows=load_agenda(session, meeting.id, ()),
         packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
         context=previous_summons.data if previous_summons and not changed else context,
         before=previous_summons,

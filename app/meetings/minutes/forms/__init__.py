@@ -73,6 +73,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
 class ParagraphForm(forms.ClauseForm, forms.EditForm):
     """The editor for one §; ``paragraph`` identifies it, in case the order changes meanwhile."""
 
+    text_owner = "paragraph"
     autosaved = True
     linked_prefixes = (FIELD_PREFIX,)
     ruling: RulingFields | None = None
@@ -98,8 +99,8 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
         }
         ruling = find_ruling_fields(facts, paragraph)
         if ruling is None:
-            return cls(data=data, **kwargs)
-        return cls.with_fields(ruling.fields, data=data | ruling.data, **kwargs)
+            return cls(data=data, owner_id=paragraph.id, **kwargs)
+        return cls.with_fields(ruling.fields, data=data | ruling.data, owner_id=paragraph.id, **kwargs)
 
     @property
     def whole_text(self) -> str:

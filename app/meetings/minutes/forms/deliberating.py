@@ -81,7 +81,9 @@ class ActForm(AtParagraphForm, forms.EditForm):
         data |= values | (ruling.data if ruling else {})
         version = stored and editing.content_version(stored)
         fields = ruling.fields if ruling else {}
-        form = cls.with_fields(fields, data=data, paragraph=paragraph.id, version=version)
+        form = cls.with_fields(
+            fields, data=data, paragraph=paragraph.id, version=version, owner_id=stored and stored.id
+        )
         form.prevent_double_submit = stored is None
         return form
 
@@ -89,6 +91,7 @@ class ActForm(AtParagraphForm, forms.EditForm):
 class MotionForm(ActForm):
     """Who moves what, and about which parts of the proposal."""
 
+    text_owner = "motion"
     linked_prefixes = ("kind", "parts", "target", FIELD_PREFIX)
 
     movers = MultiCheckboxField("Yrkande av", coerce=forms.coerce_id)
@@ -227,6 +230,7 @@ class PropositionForm(ActForm):
 class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
+    text_owner = "dissent"
     person = RadioField("Reservanter", [InputRequired("Välj vem som reserverar sig.")], coerce=forms.coerce_id)
     motion = SelectField("Till förmån för", [Optional()], coerce=forms.coerce_id)
     notified_at = TimeField(
@@ -268,6 +272,7 @@ class DissentForm(ActForm):
 class StatementForm(ActForm):
     """A särskilt yttrande or a note for the minutes."""
 
+    text_owner = "statement"
     kind = EnumRadioField(
         "Typ av anteckning", acts.STATEMENT_WORDS, "Välj typ av anteckning.", default=terms.StatementKind.PARTICULAR
     )
@@ -495,6 +500,7 @@ def _coerce_day(value: Any) -> date | None:
 class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
     """What became of the matter."""
 
+    text_owner = "paragraph"
     outcome = RadioField("Vad händer med ärendet?", [InputRequired("Välj ett utfall.")])
     part = MultiCheckboxField(
         "Bara en del av beslutet",
@@ -527,7 +533,9 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
                 "until": None if until in meeting_days else until,
                 "reason": paragraph.outcome_reason,
                 "paragraph": paragraph.id,
-            }
+            },
+            owner_id=paragraph.id,
+            owner_part="outcome",
         )
         if chosen and not form.is_submitted():
             form.outcome.data = chosen

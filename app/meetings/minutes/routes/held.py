@@ -9,6 +9,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.domain.outside import build_sending
 from app.meetings.agenda.policies import PLAN_MEETINGS
+from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.routes import get_authorized_meeting
 from app.meetings.minutes import routes
 from app.meetings.minutes.forms.held import HeldForm
@@ -37,6 +38,7 @@ def record_held(day: date) -> ViewResponse:
     return form.render(
         "meetings/minutes/held.html",
         meeting=meeting,
+        agenda_rows=load_agenda(db.session(), meeting.id, ()),
         lacks_summons=meeting.state in UNSENT,
         obstacle=obstacle and format_error(obstacle),
         first_seats=held.find_first_seats(db.session(), meeting) if obstacle else [],

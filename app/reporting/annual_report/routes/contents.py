@@ -121,7 +121,7 @@ def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
     document = get_draft_for_editing(year, name)
     pages_by_id = {page.facts.id: page for page in services.build_draft(db.session(), document).pages}
     page = db.or_404(pages_by_id.get(initiative_id))
-    form = forms.InitiativeForm(data=page.offered_texts)
+    form = forms.InitiativeForm(data=page.offered_texts, owner_id=document.id, owner_part=f"initiative:{initiative_id}")
     if form.run_on_submit(
         contents.review_initiative,
         document_id=document.id,

@@ -51,6 +51,7 @@ def freeze(year: int, name: str) -> ViewResponse:
     return form.render(
         "reporting/annual_report/freeze.html",
         document=document,
+        sections=draft.sections,
         stopping=build_flaw_rows(document, [flaw for flaw in flaws if flaw.stops]),
         warnings=build_flaw_rows(document, [flaw for flaw in flaws if not flaw.stops]),
         findings=screening.list_unapproved_findings(db.session(), draft.scan_for_personal_numbers(document.path)),
@@ -249,7 +250,12 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
     row = db.or_404(next((candidate for candidate in rows if candidate.member_id == member_id), None))
     granted = {True: "yes", False: "no", None: None}[row.granted]
     initial_values = {"granted": granted, "day": row.decided_on, "remark": row.remark}
-    form = forms.DischargeForm(data=initial_values, version=sending.discharge_version(row))
+    form = forms.DischargeForm(
+        data=initial_values,
+        version=sending.discharge_version(row),
+        owner_id=document.id,
+        owner_part=f"discharge:{member_id}",
+    )
     service_args = {"document_id": document.id, "member_id": member_id}
     if request.form.get("do") == "remove":
         if row.decided_on and form.is_stale():

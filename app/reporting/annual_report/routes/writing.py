@@ -1,5 +1,7 @@
 """Pages for writing a year document: its sections, settings and explanations of checks."""
 
+from typing import Any
+
 from flask import jsonify, render_template, request
 
 from app.kernel.database import audit_log, db
@@ -170,15 +172,19 @@ def unit(year: int, name: str) -> ViewResponse:
 def checks(year: int, name: str) -> ViewResponse:
     """List the failed checks with links to fix them, and save an explanation for one."""
     document = get_draft_for_editing(year, name)
-    form = forms.ExplainForm(data={"text": document.explanations.get(request.form.get("key", ""), "")})
+
+    def build_form(key: str, **kwargs: Any) -> forms.ExplainForm:
+        stored = {"key": key, "text": document.explanations.get(key, "")}
+        return forms.ExplainForm(data=stored, owner_id=document.id, owner_part=f"check:{key}", **kwargs)
+
+    form = build_form(request.form.get("key", ""))
     if form.run_on_submit(writing.explain_check, document_id=document.id):
         message = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
         return redirect_with_message(message, document, "checks")
     rows = []
     for number, check in enumerate(services.build_draft(db.session(), document, annexes=False).checks):
-        initial_values = {"key": check.key, "text": document.explanations.get(check.key, "")}
-        check_form = form if form.key.data == check.key else forms.ExplainForm(formdata=None, data=initial_values)
+        check_form = form if form.key.data == check.key else build_form(check.key, formdata=None)
         check_form.key.id, check_form.text.id = f"key-{number}", f"text-{number}"
         check_form.text.label.field_id = check_form.text.id
-        rows.append((check, check_form, bool(initial_values["text"])))
+        rows.append((check, check_form, bool(document.explanations.get(check.key))))
     return form.render("reporting/annual_report/checks.html", document=document, rows=rows)

@@ -135,7 +135,7 @@ def chapter(year: int, key: str) -> ViewResponse:
 @requires(EDIT_RESULTS)
 def comment(year: int, key: str) -> ViewResponse:
     """Save the comment on a chapter."""
-    return _handle_chapter_page(year, key, CommentForm())
+    return _handle_chapter_page(year, key, CommentForm(obj=queries.map_comments(db.session(), year).get(key)))
 
 
 def _build_paper_or_404(year: int) -> WholeDocument:

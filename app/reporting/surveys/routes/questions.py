@@ -94,7 +94,9 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
     blank = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     current = db.or_404((national | existing | {_NEW: blank}).get(name))
     is_fully_editable = survey.state is SurveyState.DRAFT or name not in existing or "text" in request.form
-    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).from_question(current, survey.version_id)
+    form = (forms.QuestionForm if is_fully_editable else forms.KeyFigureForm).from_question(
+        current, survey.version_id, survey.id
+    )
     actor, action = require_actor(), request.form.get("do")
     if action == "remove":
         if form.run_service(designing.remove_question, actor=actor, survey=survey, key=name):
