@@ -16,6 +16,7 @@ ELSEWHERE = {
     MEETING: {
         "attested_document": "documents under way to an archive, which is the association's own",
         "commission": "followed up where it was given",
+        "correction_proposal": "signed where the matter is handled; the rättelse names its signers",
         "dispatch": "sent from where the minutes were attested",
         "dispatch_recipient": "sent from where the minutes were attested",
         "item_author": "an office's choice of who may write, over when the meeting is held",

@@ -75,6 +75,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "minutes.voided": _sample_voided_version,
     "minutes.voided_word": _sample_voided_version,
     "correction.new": _sample_attested_paragraph,
+    "correction.waiting": _sample_attested_paragraph,
     "correction.correction": _sample_correction,
     "correction.word": _sample_correction,
     "correction.sealed_pdf": _sample_correction,

@@ -15,8 +15,12 @@ from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.decisions.matters.services import find_matter, stating
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from tests.factories.cycle import office
-from tests.factories.people import World
+from app.meetings.agenda.models import Meeting
+from app.meetings.corrections import services as corrections
+from app.meetings.corrections.domain import CorrectionRequest
+from tests.factories.cycle import office, signers
+from tests.factories.people import PASSWORD, World, actor_for
+from tests.support.second_factor import build_signing_credentials
 
 
 def build_ruling(session: Session, case_id: int, verdict: Verdict = Verdict.ADOPT) -> MatterRuling:
@@ -68,3 +72,23 @@ def state_and_confirm(session: Session, world: World, case_id: int, ruling: Matt
     stated = stating.state_ruling(session, actor=office(world), ruling=ruling, **paragraph_args)
     chair = world.actor(world.chair, Role.CHAIR)
     stating.confirm_ruling(session, actor=chair, ruling_id=stated.id, **paragraph_args)
+
+
+def propose_correction(session: Session, world: World, meeting: Meeting, number: int, ruling: MatterRuling) -> str:
+    """Let the director sign a rättelse of a §'s ruling, and return the hash that she signed."""
+    request = CorrectionRequest("", "", "Fel belopp", ruling)
+    arguments = {"actor": office(world), "meeting": meeting, "number": number, "request": request}
+    sha256 = corrections.prepare_correction(session, **arguments).sha256
+    proof = build_signing_credentials(session, world.director, PASSWORD)
+    corrections.sign_correction(session, sha256=sha256, credentials=proof, **arguments)
+    return sha256
+
+
+def countersign_correction(session: Session, world: World, meeting: Meeting, number: int, sha256: str) -> None:
+    """Let the chair and the justerare sign the rättelse that waits at a §."""
+    chair, _, attester = signers(world)
+    for user in (chair, attester):
+        proof = build_signing_credentials(session, user, PASSWORD)
+        corrections.countersign_correction(
+            session, actor=actor_for(user), meeting=meeting, number=number, sha256=sha256, credentials=proof
+        )

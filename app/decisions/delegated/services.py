@@ -33,6 +33,7 @@ from app.kernel.text import cleaning
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.corrections import domain as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.outcomes import is_dealt_with
@@ -258,6 +259,7 @@ def on_minutes_attested(session: Session, actor: Actor | None, attested: Atteste
     """Mark the decisions that the attested §§ notified; requeue the rest (F17/K16)."""
     mark_notified(session, actor, attested, _record_audit, domain.SOURCE, queries.get_decision)
     mark_notified(session, actor, attested, _record_audit, _COMMITTEE, lambda *_: None)
+    mark_notified(session, actor, attested, _record_audit, corrections.SOURCE, lambda *_: None)
 
 
 def mark_notified(

@@ -1,4 +1,4 @@
-"""Where a ruling on a signed § comes from, and who may enter one. Pure."""
+"""What the audit of decisions can find, and who may enter a ruling on a signed §. Pure."""
 
 from enum import StrEnum
 
@@ -27,12 +27,6 @@ SENTENCES = {
     "matter.changed": ("Beslutet eller ärendet har ändrats sedan du öppnade sidan. Läs det som gäller nu."),
     "matter.outdated": "Ärendet har ändrats sedan beslutet angavs. Ange beslutet på nytt.",
 }
-
-
-class Origin(StrEnum):
-    MINUTES = "minutes"  # signed with the §
-    CORRECTION = "correction"  # signed with a rättelse
-    STATED = "stated"  # read from the signed text by two people
 
 
 class FindingKind(StrEnum):

@@ -6,7 +6,8 @@ from typing import Any
 from sqlalchemy import JSON, CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.decisions.matters.domain import FindingKind, Origin
+from app.association.register.domain.authority import Origin
+from app.decisions.matters.domain import FindingKind
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 

@@ -3,26 +3,28 @@
 from flask import Flask
 
 from app.association.register import services as register
+from app.association.register.domain import authority
 from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.routes import findings
-from app.decisions.matters.services import audit, lifecycle
+from app.decisions.matters.services import audit, lifecycle, signed
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
-from app.meetings.corrections.services import ruling_corrected
+from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(domain.SENTENCES | authority.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(findings.pages)
     audit_commands.add_command(cli.audit_decisions)
-    register.decision_recorded.subscribe(lifecycle.on_decision_recorded)
+    register.decision_recorded.subscribe(signed.on_decision_recorded)
     register.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
     register.matter_called.subscribe(lifecycle.call_up_matter)
-    ruling_corrected.subscribe(lifecycle.on_corrected)
+    ruling_correction_proposed.subscribe(signed.check_correction)
+    ruling_corrected.subscribe(signed.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)
     hooks.tasks.subscribe(findings.list_tasks)
     upgraded.subscribe(audit.run_check)

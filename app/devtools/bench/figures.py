@@ -11,10 +11,11 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.devtools.demo import bookkeeping
+from app.devtools.outside_days import find_day_without_meeting
 from app.finance.budget import queries as budgets
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import adopting
+from app.finance.budget.services import outside
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.models import Initiative
@@ -82,8 +83,8 @@ def adopt_budget(session: Session, actor: Actor, year: int, funded_initiatives: 
     }
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.save_draft(session, actor=actor, budget=row, version=version(), amounts=amounts)
-    day = date(year - 1, 11, 25)
-    adopting.record_external_adoption(session, actor=actor, budget=row, version=version(), day=day, reference="§ 39")
+    day = find_day_without_meeting(session, date(year - 1, 11, 25))
+    outside.record_external_adoption(session, actor=actor, budget=row, version=version(), day=day, reference="§ 39")
 
 
 def _list_sie_records(index: int, year: int) -> Iterator[str]:

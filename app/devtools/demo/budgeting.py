@@ -7,6 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.devtools.demo import earlier_years, frozen_on
+from app.devtools.outside_days import find_day_without_meeting
 from app.devtools.seed_files import read_seed
 from app.finance.books.domain.lines import INDIVIDUAL, STATE
 from app.finance.budget import queries, services
@@ -15,7 +16,7 @@ from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
 from app.finance.budget.domain.sharing import Basis, Request, parse_key
 from app.finance.budget.models import Budget
-from app.finance.budget.services import adopting, consulting, contributing
+from app.finance.budget.services import consulting, contributing, outside
 from app.finance.ledger import queries as ledger_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
@@ -122,7 +123,8 @@ class _BudgetPlayer:
         }
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
-        adopting.record_external_adoption(self.session, budget=row, day=day, reference=reference, **self.budget_args)
+        day = find_day_without_meeting(self.session, day)
+        outside.record_external_adoption(self.session, budget=row, day=day, reference=reference, **self.budget_args)
 
     def enter_state_contribution(self) -> None:
         for contribution in queries.list_shares_for_year(self.session, self.year):

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
 from app.kernel.core import clock
+from app.kernel.text.swedish import join_words
 from app.meetings.corrections.domain import (
     APPROVED,
     LAW,
@@ -28,15 +29,15 @@ def build_correction_context(
     *,
     number: int,
     made_on: date,
-    name: str,
-    role: str,
+    signers: Sequence[tuple[str, str]],
 ) -> dict[str, Any]:
     """Build the context for the correction's template (RATTELSE).
 
-    ``row`` is the § in the frozen data of the attested version.
+    ``row`` is the § in the frozen data of the attested version. ``signers`` are names and roles.
     """
     minutes_context, held_on, label = version.data, version.meeting.held_on, row["nummer"]
-    made_by = f"{name}, {role}"
+    name, role = join_words(name for name, _ in signers), join_words(role for _, role in signers)
+    made_by = format_signers(signers)
     return {
         "forbund": minutes_context["forbund"],
         "dokumenttyp": "Rättelse",
@@ -58,6 +59,11 @@ def build_correction_context(
         "fingeravtryck": version.sha256,
         "underskrift": {"namn": name, "roll": role, "dag": made_on.isoformat(), "hur": APPROVED},
     }
+
+
+def format_signers(signers: Sequence[tuple[str, str]]) -> str:
+    """Return "Bo Almqvist, ordförande, och Maj Ek, justerare"."""
+    return ", och ".join(f"{name}, {role}" for name, role in signers)
 
 
 def build_correction_properties(context: Mapping[str, Any], made_on: date) -> Properties:

@@ -1,18 +1,28 @@
 """What may be corrected in attested minutes, and its wording (rule UNL, FL 36 §). Pure."""
 
-from collections.abc import Iterator, Mapping
+import hashlib
+import json
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any, Self
 
+from app.association.register.domain.authority import CorrectorRole
 from app.association.register.domain.rulings import MatterRuling, RuledMatter
 from app.kernel.core.errors import DomainError
-from app.kernel.text.swedish import format_day
+from app.kernel.text.swedish import format_day, join_words
 
 LAW = "36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
 UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
 MAX_TEXT_LENGTH = 500
+SOURCE = "correction:"  # what a waiting notification comes from
+CORRECTOR_WORDS = {
+    CorrectorRole.DIRECTOR: "förbundschef",
+    CorrectorRole.CHAIR: "ordförande",
+    CorrectorRole.ATTESTER: "justerare",
+}
+_AWAITED_WORDS = {CorrectorRole.CHAIR: "ordföranden", CorrectorRole.ATTESTER: "en justerare"}
 
 
 SENTENCES = {
@@ -38,6 +48,13 @@ SENTENCES = {
         "Skapa en rättelse för beslutets fält och en annan för texten. Lämna textfälten tomma här."
     ),
     "correction.no_reason": "Skriv varför det är ett uppenbart skrivfel, räknefel eller liknande.",
+    "correction.not_waiting": "Rättelsen väntar inte på underskrifter längre.",
+    "correction.overtaken": "Beslutet har ändrats sedan rättelsen skrevs. Avbryt den, och skriv en ny om det behövs.",
+    "correction.not_yours": "Rättelsen väntar inte på din underskrift.",
+    "correction.nobody_signs": (
+        "Rättelsen ska undertecknas av ordföranden och en justerare av paragrafen, men någon av dem har lämnat "
+        "sitt uppdrag eller var jävig. Sätt upp ärendet på dagordningen till ett sammanträde för ett nytt beslut."
+    ),
     "correction.changed": "Rättelsen har fått en annan lydelse sedan du läste den. Läs igenom den "
     "en gång till och underteckna sedan.",
 }
@@ -153,3 +170,14 @@ def describe_correction(
         f"Rättelse av {label} den {format_day(held_on)}: ”{correction.was}” ska rätteligen vara "
         f"”{correction.should_be}”. Rättelsen är gjord av {made_by}, den {format_day(made_on)}."
     )
+
+
+def describe_awaited(roles: Iterable[CorrectorRole]) -> str:
+    """Return "ordföranden och en justerare"."""
+    return join_words(_AWAITED_WORDS[role] for role in roles)
+
+
+def hash_wording(minutes_sha256: str, label: str, correction: CorrectionRequest) -> str:
+    """Return the SHA-256 of all that the signers of a proposed rättelse agree to."""
+    wording = [minutes_sha256, label, correction.was, correction.should_be, correction.reason]
+    return hashlib.sha256(json.dumps(wording).encode()).hexdigest()

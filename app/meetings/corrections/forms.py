@@ -41,6 +41,12 @@ class SignCorrectionForm(ReauthForm):
     sha256 = HiddenField()
 
 
+class CountersignForm(ReauthForm):
+    """Signs the proposed rättelse that the page shows."""
+
+    sha256 = HiddenField()
+
+
 def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> CorrectionRequest:
     """Build the correction request from a submitted form.
 

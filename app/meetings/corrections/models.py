@@ -1,14 +1,16 @@
 """The model for rättelser: signed notes on §§ of attested minutes, which never change."""
 
 from datetime import datetime
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.association.register.domain.authority import CorrectorRole
 from app.documents.files.models import FileVersion
 from app.kernel.database.append_only import append_only, reject_unless
-from app.kernel.database.db import Base
+from app.kernel.database.db import Base, enum_check
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
@@ -50,6 +52,45 @@ class Correction(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
+class CorrectionProposal(Base):
+    """A rättelse of a ruling that the chair and a justerare must sign before it is made.
+
+    It is closed when it is made, replaced or called off.
+    """
+
+    __tablename__ = "correction_proposal"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
+    ruling: Mapped[dict[str, Any]] = mapped_column(JSON)  # a MatterRuling
+    was: Mapped[str]
+    should_be: Mapped[str]
+    reason: Mapped[str]
+    sha256: Mapped[str]  # of the wording, which every signature is bound to
+    closed_at: Mapped[datetime | None]
+    correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
+
+    paragraph: Mapped[Paragraph] = relationship()
+    signatures: Mapped[list["CorrectionSignature"]] = relationship(order_by="CorrectionSignature.id")
+
+
+class CorrectionSignature(Base):
+    """One person's signature on a proposed rättelse."""
+
+    __tablename__ = "correction_signature"
+    __table_args__ = (enum_check("role", CorrectorRole), UniqueConstraint("proposal_id", "person_id"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    proposal_id: Mapped[int] = mapped_column(ForeignKey("correction_proposal.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    name: Mapped[str]
+    role: Mapped[CorrectorRole]
+    signed_at: Mapped[datetime]
+    assurance: Mapped[str]
+
+
+append_only(CorrectionProposal, mutable=("closed_at", "correction_id"))
+append_only(CorrectionSignature)
 append_only(Correction)
 reject_unless(
     Correction,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections.models import Correction
+from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.models import Paragraph
 
 
@@ -94,3 +94,12 @@ def list_all_corrections(session: Session) -> Sequence[Correction]:
     return session.scalars(
         select(Correction).order_by(Correction.id).options(joinedload(Correction.file_version))
     ).all()
+
+
+def find_open_proposal(session: Session, paragraph_id: int) -> CorrectionProposal | None:
+    """Return the rättelse of a § that waits for signatures."""
+    return session.scalar(select(CorrectionProposal).filter_by(paragraph_id=paragraph_id, closed_at=None))
+
+
+def list_open_proposals(session: Session) -> Sequence[CorrectionProposal]:
+    return session.scalars(select(CorrectionProposal).filter_by(closed_at=None).order_by(CorrectionProposal.id)).all()

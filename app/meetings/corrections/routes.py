@@ -15,7 +15,7 @@ from app.association.register.domain import CasePanel
 from app.documents.sealing import queries as sealing
 from app.kernel.core.actor import Actor, Role, has_meeting_seat, has_role, is_auditor, is_office, permission
 from app.kernel.core.errors import NotFound
-from app.kernel.core.hooks import PanelLink
+from app.kernel.core.hooks import PanelLink, Task
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
@@ -25,9 +25,14 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
-from app.meetings.corrections.domain import format_correction_title
-from app.meetings.corrections.forms import CorrectionForm, SignCorrectionForm, read_correction_request
-from app.meetings.corrections.models import Correction
+from app.meetings.corrections.domain import (
+    CORRECTOR_WORDS,
+    CorrectionRequest,
+    describe_awaited,
+    format_correction_title,
+)
+from app.meetings.corrections.forms import CorrectionForm, CountersignForm, SignCorrectionForm, read_correction_request
+from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
@@ -43,6 +48,8 @@ pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
 MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs_its_body)
 # Read the rättelser of attested minutes, which are public records (rule O5).
 READ_CORRECTIONS = permission("correction.read", is_office, (has_meeting_seat, in_its_body), is_auditor)
+# Sign or call off a proposed rättelse; the service knows whom it waits for.
+COUNTERSIGN_CORRECTIONS = permission("correction.countersign", has_role(Role.DIRECTOR), (has_meeting_seat, in_its_body))
 
 
 F = TypeVar("F", bound=Form)
@@ -98,6 +105,15 @@ def index(day: date) -> ViewResponse:
                 "text": f"{format_label(pattern, row.number or 0, day.year)} {row.heading}",
             }
             for row in rows
+        ],
+        waiting=[
+            {
+                "href": url_for("correction.waiting", day=day, number=proposal.paragraph.number),
+                "text": f"Rättelse av {format_label(pattern, proposal.paragraph.number or 0, day.year)}",
+                "note": f"Väntar på {describe_awaited(services.list_awaited_roles(proposal))}",
+            }
+            for proposal in queries.list_open_proposals(session)
+            if proposal.paragraph.meeting_id == meeting.id
         ],
         may_make=require_actor().may(MAKE_CORRECTIONS, meeting),
     )
@@ -156,13 +172,101 @@ def sign(day: date, number: int) -> ViewResponse:
             credentials=form.credentials,
         )
     ):
-        message = f"{format_correction_title(saved_correction.number)} är undertecknad och registrerad i diariet."
-        return flash_and_redirect(message, "correction.correction", day=day, number=saved_correction.number)
+        return _redirect_after_signing(day, number, saved_correction)
     prepared = services.prepare_correction(
         db.session(), actor=require_actor(), meeting=meeting, number=number, request=read_correction_request(form)
     )
     form.sha256.data = prepared.sha256
     return _render_review_page(meeting, number, prepared, form)
+
+
+def _redirect_after_signing(day: date, number: int, signed: Correction | CorrectionProposal) -> ViewResponse:
+    if isinstance(signed, CorrectionProposal):
+        message = f"Rättelsen gäller när {describe_awaited(services.list_awaited_roles(signed))} har undertecknat den."
+        return flash_and_redirect(message, "correction.waiting", day=day, number=number)
+    message = f"{format_correction_title(signed.number)} är undertecknad och registrerad i diariet."
+    return flash_and_redirect(message, "correction.correction", day=day, number=signed.number)
+
+
+@pages.get(f"{_NEW_CORRECTION_PATH}/vantar")
+@requires(READ_CORRECTIONS)
+def waiting(day: date, number: int) -> ViewResponse:
+    """Show the rättelse of a § that waits for the chair or a justerare."""
+    return _render_waiting_page(_get_meeting_with_paragraph(day, number), number, CountersignForm())
+
+
+@pages.post(f"{_NEW_CORRECTION_PATH}/vantar")
+@requires(COUNTERSIGN_CORRECTIONS)
+def countersign(day: date, number: int) -> ViewResponse:
+    """Sign the rättelse that waits, after re-authentication."""
+    meeting, form = _get_meeting_with_paragraph(day, number), CountersignForm()
+    if form.validate_on_submit() and (
+        signed := form.run_for_result(
+            services.countersign_correction,
+            actor=require_actor(),
+            meeting=meeting,
+            number=number,
+            sha256=form.sha256.data or "",
+            credentials=form.credentials,
+        )
+    ):
+        return _redirect_after_signing(day, number, signed)
+    return _render_waiting_page(meeting, number, form)
+
+
+@pages.post(f"{_NEW_CORRECTION_PATH}/avbryt")
+@requires(COUNTERSIGN_CORRECTIONS)
+def call_off(day: date, number: int) -> ViewResponse:
+    """Close the rättelse that waits, without making it."""
+    meeting, form = _get_meeting_with_paragraph(day, number), CountersignForm(formdata=None)
+    sha256 = request.form.get("sha256", "")
+    if form.run_service(
+        services.call_off_correction, actor=require_actor(), meeting=meeting, number=number, sha256=sha256
+    ):
+        return flash_and_redirect("Rättelsen är avbruten. Beslutet gäller som förut.", "correction.index", day=day)
+    return _render_waiting_page(meeting, number, form)
+
+
+def _get_meeting_with_paragraph(day: date, number: int) -> Meeting:
+    meeting = _get_attested_meeting_or_404(day)
+    if number not in _list_attested_numbers(db.session(), meeting):
+        raise NotFound
+    return meeting
+
+
+def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -> ViewResponse:
+    session, actor = db.session(), require_actor()
+    paragraph, version, row = services.get_attested_paragraph(session, meeting, number)
+    proposal = queries.find_open_proposal(session, paragraph.id)
+    if proposal is None:
+        return form.render("meetings/corrections/waiting.html", meeting=meeting, row=row, proposal=None)
+    form.sha256.data = proposal.sha256
+    wording = CorrectionRequest(proposal.was, proposal.should_be, proposal.reason)
+    return form.render(
+        "meetings/corrections/waiting.html",
+        meeting=meeting,
+        number=number,
+        row=row,
+        decision_first=version.data["beslut_forst"],
+        proposal=proposal,
+        d=services.build_unsigned_context(session, meeting, number, wording),
+        role_words=CORRECTOR_WORDS,
+        awaited=describe_awaited(services.list_awaited_roles(proposal)),
+        may_sign=services.find_awaited_role(session, actor, meeting, proposal) is not None,
+        may_call_off=services.may_call_off(session, actor, meeting, proposal),
+        factors=accounts.load_second_factors(session, actor.user_id),
+    )
+
+
+def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """List the rättelser that wait for this person's signature."""
+    tasks = []
+    for proposal in queries.list_open_proposals(session) if has_meeting_seat(actor, None) else ():
+        meeting, number = agenda_queries.get_meeting(session, proposal.paragraph.meeting_id), proposal.paragraph.number
+        if services.find_awaited_role(session, actor, meeting, proposal):
+            text = f"Underteckna rättelsen av § {number} den {ui.long_date(meeting.held_on)}"
+            tasks.append(Task(text, url_for("correction.waiting", day=meeting.day, number=number), mine=True))
+    return tasks
 
 
 def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
@@ -177,10 +281,8 @@ def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwarg
 
 def _get_correctable_meeting(day: date, number: int) -> Meeting:
     """Return the meeting whose § may be corrected; 404 before everybody has signed it."""
-    meeting = _get_attested_meeting_or_404(day)
+    meeting = _get_meeting_with_paragraph(day, number)
     authorize(MAKE_CORRECTIONS, meeting)
-    if number not in _list_attested_numbers(db.session(), meeting):
-        raise NotFound
     return meeting
 
 
@@ -208,6 +310,7 @@ def _render_review_page(
         d=prepared.context,
         sha256=prepared.sha256,
         follows=prepared.request.ruling is not None,
+        awaited=describe_awaited(prepared.needs),
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
         factors=accounts.load_second_factors(session, require_actor().user_id),
     )

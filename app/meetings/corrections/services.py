@@ -9,8 +9,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import ROLE_WORDS, Charter
+from app.association.organisation.domain import Charter
 from app.association.register import services as register
+from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
 from app.association.register.domain.rulings import MatterRuling, RuledMatter
 from app.documents import kinds
 from app.documents.files import domain
@@ -20,28 +21,35 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
+from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.corrections import queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.corrections import notifications, queries
 from app.meetings.corrections.documents import (
     build_correction_context,
     build_correction_properties,
     correction_filename,
+    format_signers,
 )
 from app.meetings.corrections.domain import (
+    CORRECTOR_WORDS,
+    SOURCE,
     CorrectionRequest,
     build_ruling_correction,
     describe_correction,
     format_correction_title,
+    hash_wording,
     require_ruling_unaffected,
     validate_text_correction,
 )
-from app.meetings.corrections.models import Correction
+from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.presence import is_recused_in_any_part
-from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, format_label
+from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, SignerRole, format_label
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -49,12 +57,18 @@ if TYPE_CHECKING:
 
 _record_audit = audit_log.Recorder("correction")
 
-ruling_corrected: Hook[[Session, Actor, int, MatterRuling, str], None] = Hook()
-"""Called with a § (its id), its new ruling and the rättelse's name when that has been signed."""
+ruling_correction_proposed: Hook[[Session, int, MatterRuling], None] = Hook()
+"""Called with a § (its id) and its new ruling before anybody signs; raises if that is refused."""
+
+ruling_corrected: Hook[[Session, Actor, int, MatterRuling, SignedCorrection, str], None] = Hook()
+"""Called with a § (its id), its new ruling, who signed and the rättelse's name when that has been signed."""
 
 
 class PreparedCorrection(NamedTuple):
-    """A rättelse ready to be signed: its context, its exact bytes, and its §."""
+    """A rättelse ready to be signed: its context, its exact bytes, and its §.
+
+    One that ``needs`` several signatures has no bytes yet, and ``sha256`` is that of its wording.
+    """
 
     number: int
     context: Mapping[str, Any]
@@ -63,6 +77,7 @@ class PreparedCorrection(NamedTuple):
     paragraph: Paragraph
     version: MinutesVersion
     request: CorrectionRequest  # as it is worded
+    needs: Sequence[CorrectorRole] = ()
 
 
 def get_attested_paragraph(
@@ -93,52 +108,104 @@ def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, Ma
 
 def _validate_correction(
     session: Session, correction: CorrectionRequest, paragraph: Paragraph, row: Mapping[str, Any]
-) -> CorrectionRequest:
-    """Validate a correction of the text or of the ruling, and return it as worded."""
+) -> tuple[CorrectionRequest, list[CorrectorRole]]:
+    """Validate a correction of the text or of the ruling; return it as worded, and who must sign."""
     matter, in_effect = find_ruling(session, paragraph) or (None, None)
     if correction.ruling is not None:
         if matter is None or in_effect is None or not matter.accepts_ruling:
             raise DomainError("decision.no_matter")
-        if minutes.has_locked_ruling(session, [paragraph.case_id]):
-            raise DomainError("decision.awaits_signatures")
-        matter.check_ruling(correction.ruling)
-        return build_ruling_correction(correction, in_effect, correction.ruling)
+        ruling_correction_proposed(session, paragraph.id, correction.ruling)
+        worded = build_ruling_correction(correction, in_effect, correction.ruling)
+        return worded, list_missing_correctors(in_effect, correction.ruling)
     validate_text_correction(correction, row)
     if matter and in_effect:
         require_ruling_unaffected(correction, row, in_effect, matter)
-    return correction
+    return correction, []
+
+
+def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) -> set[int | None]:
+    facts = minutes.load_minutes(session, meeting.id)
+    place = facts.by_id(paragraph.id).place
+    return {attendee.person_id for attendee in facts.attendees if is_recused_in_any_part(attendee, place)}
+
+
+def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[organisation.SeatRow, CorrectorRole]:
+    """Map those who may sign a rättelse of a §'s ruling to their roles.
+
+    They are the body's chair and the chairs and justerare of the minutes, if they still have a
+    seat in the body and were not recused.
+    """
+    paragraph, version, _ = get_attested_paragraph(session, meeting, number)
+    signer_roles = {signer.person_id: signer.role for signer in version.signers}
+    recused_ids = _list_recused_ids(session, meeting, paragraph)
+    correctors = {}
+    for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today()):
+        signed_as = signer_roles.get(seat.person_id)
+        if seat.person_id in recused_ids:
+            continue
+        if signed_as is SignerRole.ATTESTER:
+            correctors[seat] = CorrectorRole.ATTESTER
+        elif signed_as is SignerRole.CHAIR or seat.role is Role.CHAIR:
+            correctors[seat] = CorrectorRole.CHAIR
+    return correctors
+
+
+def _get_own_role(actor: Actor, meeting: Meeting) -> CorrectorRole:
+    """Return the role of the one who writes a rättelse."""
+    return CorrectorRole.CHAIR if (Role.CHAIR, meeting.body_id) in actor.seats else CorrectorRole.DIRECTOR
 
 
 def prepare_correction(
     session: Session, *, actor: Actor, meeting: Meeting, number: int, request: CorrectionRequest
 ) -> PreparedCorrection:
-    """Validate and render a rättelse as it would be signed now; nothing is stored.
-
-    Raises:
-        DomainError: what :func:`get_attested_paragraph` and :func:`domain.validate_text_correction`
-            raise;
-            ``correction.recused``.
-    """
+    """Validate and render a rättelse as it would be signed now; nothing is stored."""
     paragraph, version, row = get_attested_paragraph(session, meeting, number)
-    facts = minutes.load_minutes(session, meeting.id)
-    own_attendance = (attendee for attendee in facts.attendees if attendee.person_id == actor.person_id)
-    if any(is_recused_in_any_part(attendee, facts.by_id(paragraph.id).place) for attendee in own_attendance):
+    if actor.person_id in _list_recused_ids(session, meeting, paragraph):
         raise DomainError("correction.recused")
-    request = _validate_correction(session, request, paragraph, row)
+    request, needs = _validate_correction(session, request, paragraph, row)
+    if not needs:
+        return _render(session, meeting, number, request, [(actor.name, _get_own_role(actor, meeting))])
+    if not set(needs) <= set(map_correctors(session, meeting, number).values()):
+        raise DomainError("correction.nobody_signs")
+    context = build_unsigned_context(session, meeting, number, request)
+    sha256 = hash_wording(version.sha256, row["nummer"], request)
+    return PreparedCorrection(0, context, b"", sha256, paragraph, version, request, needs)
+
+
+def build_unsigned_context(
+    session: Session, meeting: Meeting, number: int, request: CorrectionRequest
+) -> Mapping[str, Any]:
+    """Build the context of a rättelse that the chair and a justerare have yet to sign."""
+    _, version, row = get_attested_paragraph(session, meeting, number)
+    context = build_correction_context(version, row, request, number=0, made_on=clock.today(), signers=())
+    return context | {"nummer": "", "underskrift": {}, "mening": "Rättelsen gäller inte ännu."}
+
+
+def _render(
+    session: Session,
+    meeting: Meeting,
+    number: int,
+    request: CorrectionRequest,
+    signers: Sequence[tuple[str, CorrectorRole]],
+) -> PreparedCorrection:
+    paragraph, version, row = get_attested_paragraph(session, meeting, number)
     today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
-    # The person signs as chair if they chair the body, else as director.
-    is_chair = (Role.CHAIR, meeting.body_id) in actor.seats
     context = build_correction_context(
-        version,
-        row,
-        request,
-        number=next_number,
-        made_on=today,
-        name=actor.name,
-        role=ROLE_WORDS[Role.CHAIR if is_chair else Role.DIRECTOR],
+        version, row, request, number=next_number, made_on=today, signers=_name_roles(signers)
     )
     rendered = files.render_document(session, kinds.RATTELSE, context, build_correction_properties(context, today))
     return PreparedCorrection(next_number, context, rendered.content, rendered.sha256, paragraph, version, request)
+
+
+def _name_roles(signers: Sequence[tuple[str, CorrectorRole]]) -> list[tuple[str, str]]:
+    return [(name, CORRECTOR_WORDS[role]) for name, role in signers]
+
+
+def _confirm(
+    session: Session, actor: Actor, meeting: Meeting, number: int, sha256: str, credentials: Mapping[str, str]
+) -> str:
+    statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
+    return confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
 
 
 def sign_correction(
@@ -150,24 +217,162 @@ def sign_correction(
     request: CorrectionRequest,
     sha256: str,
     credentials: Mapping[str, str],
-) -> Correction:
-    """Sign, store and register a rättelse, apply any new ruling, and order its PDF.
+) -> Correction | CorrectionProposal:
+    """Sign a rättelse, and make it unless it needs the chair and a justerare.
 
     The attested minutes are unchanged (rule UNL). ``number`` is the § number, and ``sha256`` the
-    hash of the document that the signer read. ``strong`` has the credentials for
-    :func:`confirm_strongly`.
-
-    Raises:
-        DomainError: what :func:`prepare_correction` and :func:`confirm_strongly` raise;
-            ``correction.changed`` when the bytes became others.
+    hash of what the signer read.
     """
     # so that two corrections cannot get the same number
     agenda_queries.lock_meeting(session, meeting.id)
     prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
-    statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
-    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
+    assurance = _confirm(session, actor, meeting, number, sha256, credentials)
+    role = _get_own_role(actor, meeting)
+    if prepared.needs and request.ruling:
+        return _propose(session, actor, meeting, number, prepared, request.ruling, assurance)
+    made_by = format_signers(_name_roles([(actor.name, role)]))
+    authority = SignedCorrection([(actor.person_id, role)])
+    return _make_correction(session, actor, meeting, prepared, made_by, assurance, authority)
+
+
+def _propose(
+    session: Session,
+    actor: Actor,
+    meeting: Meeting,
+    number: int,
+    prepared: PreparedCorrection,
+    ruling: MatterRuling,
+    assurance: str,
+) -> CorrectionProposal:
+    """Store a rättelse with its first signature, and ask for the others. It replaces one that waits."""
+    if earlier := queries.find_open_proposal(session, prepared.paragraph.id):
+        if earlier.sha256 == prepared.sha256:
+            return earlier
+        earlier.closed_at = clock.now()
+    correctors = map_correctors(session, meeting, number)
+    role = next((role for seat, role in correctors.items() if seat.person_id == actor.person_id), None)
+    request = prepared.request
+    proposal = CorrectionProposal(
+        paragraph_id=prepared.paragraph.id,
+        ruling=ruling.to_json(),
+        was=request.was,
+        should_be=request.should_be,
+        reason=request.reason,
+        sha256=prepared.sha256,
+    )
+    session.add(proposal)
+    _add_signature(session, actor, meeting, proposal, role or CorrectorRole.DIRECTOR, assurance)
+    awaited = [seat for seat, role in correctors.items() if role in list_awaited_roles(proposal)]
+    link = f"{settings().base_url}/sammantraden/{meeting.day.slug}/paragraf/{number}/ratta/vantar"
+    notifications.queue_signature_requests(session, proposal, awaited, heading=prepared.context["rubrik"], link=link)
+    return proposal
+
+
+def _add_signature(
+    session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal, role: CorrectorRole, assurance: str
+) -> None:
+    proposal.signatures.append(
+        CorrectionSignature(
+            person_id=actor.person_id, name=actor.name, role=role, signed_at=clock.now(), assurance=assurance
+        )
+    )
+    session.flush()
+    sentence = f"undertecknade en rättelse av § {proposal.paragraph.number} som {CORRECTOR_WORDS[role]}"
+    _record_audit(session, actor, meeting, "signed", sentence, sha256=proposal.sha256, assurance=assurance)
+
+
+def list_awaited_roles(proposal: CorrectionProposal) -> list[CorrectorRole]:
+    signed_as = {signature.role for signature in proposal.signatures}
+    return [role for role in (CorrectorRole.CHAIR, CorrectorRole.ATTESTER) if role not in signed_as]
+
+
+def find_awaited_role(
+    session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal
+) -> CorrectorRole | None:
+    """Return the role in which a proposed rättelse waits for this person."""
+    if any(signature.person_id == actor.person_id for signature in proposal.signatures):
+        return None
+    correctors = map_correctors(session, meeting, proposal.paragraph.number or 0)
+    own_roles = (role for seat, role in correctors.items() if seat.person_id == actor.person_id)
+    return next((role for role in own_roles if role in list_awaited_roles(proposal)), None)
+
+
+def _lock_proposal(session: Session, meeting: Meeting, number: int, sha256: str) -> CorrectionProposal:
+    """Return the rättelse that waits at a §, if it is the one that was read."""
+    agenda_queries.lock_meeting(session, meeting.id)
+    proposal = queries.find_open_proposal(session, get_attested_paragraph(session, meeting, number)[0].id)
+    if proposal is None:
+        raise DomainError("correction.not_waiting")
+    if proposal.sha256 != sha256:
+        raise DomainError("correction.changed")
+    session.refresh(proposal, ["signatures"])
+    return proposal
+
+
+def countersign_correction(
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, sha256: str, credentials: Mapping[str, str]
+) -> Correction | CorrectionProposal:
+    """Sign a proposed rättelse. The last signature makes it, and has it reported to the board."""
+    proposal = _lock_proposal(session, meeting, number, sha256)
+    role = find_awaited_role(session, actor, meeting, proposal)
+    if role is None:
+        raise DomainError("correction.not_yours")
+    request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
+    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
+    if prepared.sha256 != sha256:
+        raise DomainError("correction.overtaken")
+    assurance = _confirm(session, actor, meeting, number, sha256, credentials)
+    _add_signature(session, actor, meeting, proposal, role, assurance)
+    if list_awaited_roles(proposal):
+        return proposal
+    by_role = {signature.role: signature for signature in proposal.signatures}
+    signers = [(by_role[needed].name, needed) for needed in prepared.needs if needed in by_role]
+    rendered = _render(session, meeting, number, prepared.request, signers)
+    authority = SignedCorrection([(signature.person_id, signature.role) for signature in proposal.signatures])
+    made_by = format_signers(_name_roles(signers))
+    correction = _make_correction(session, actor, meeting, rendered, made_by, assurance, authority)
+    proposal.closed_at, proposal.correction_id = clock.now(), correction.id
+    agenda_services.enqueue_matter(
+        session,
+        actor=actor,
+        body_id=organisation.get_board(session).id,
+        reason=WaitingReason.NOTIFICATION,
+        kind=ItemKind.NOTIFICATION,
+        heading=f"{rendered.context['rubrik']}, {rendered.context['paragraf_rubrik']}",
+        case_id=prepared.paragraph.case_id,
+        source_label=f"gjord den {clock.today().isoformat()} av {made_by}",
+        source=f"{SOURCE}{correction.id}",
+    )
+    return correction
+
+
+def call_off_correction(session: Session, *, actor: Actor, meeting: Meeting, number: int, sha256: str) -> None:
+    """Close a proposed rättelse without making it."""
+    proposal = _lock_proposal(session, meeting, number, sha256)
+    if not may_call_off(session, actor, meeting, proposal):
+        raise DomainError("correction.not_yours")
+    proposal.closed_at = clock.now()
+    _record_audit(session, actor, meeting, "called_off", f"avbröt en rättelse av § {number}", sha256=sha256)
+
+
+def may_call_off(session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal) -> bool:
+    """Return whether this person has signed a proposed rättelse, or is asked to."""
+    has_signed = any(signature.person_id == actor.person_id for signature in proposal.signatures)
+    return has_signed or find_awaited_role(session, actor, meeting, proposal) is not None
+
+
+def _make_correction(
+    session: Session,
+    actor: Actor,
+    meeting: Meeting,
+    prepared: PreparedCorrection,
+    made_by: str,
+    assurance: str,
+    authority: SignedCorrection,
+) -> Correction:
+    """Store and register a signed rättelse, apply any new ruling, and order its PDF."""
     file_version = files.store(
         session,
         actor=actor,
@@ -178,30 +383,30 @@ def sign_correction(
         content=prepared.content,
         data=prepared.context,
     )
-    signature = prepared.context["underskrift"]
-    saved_correction = Correction(
+    request = prepared.request
+    correction = Correction(
         meeting_id=meeting.id,
         paragraph_id=prepared.paragraph.id,
         minutes_version_id=prepared.version.id,
         number=prepared.number,
-        was=prepared.request.was,
-        should_be=prepared.request.should_be,
+        was=request.was,
+        should_be=request.should_be,
         reason=request.reason,
         made_by_id=actor.person_id,
-        made_by=f"{signature['namn']}, {signature['roll']}",
+        made_by=made_by,
         made_at=clock.now(),
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         assurance=assurance,
     )
-    session.add(saved_correction)
+    session.add(correction)
     session.flush()
-    _register_correction(session, actor, meeting, saved_correction, prepared)
+    _register_correction(session, actor, meeting, correction, prepared)
     if request.ruling is not None:
-        cause = f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
-        ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, cause)
+        cause = f"{format_correction_title(correction.number)} av {prepared.context['paragraf']}"
+        ruling_corrected(session, actor, prepared.paragraph.id, request.ruling, authority, cause)
     sealing.request_pdf(session, source=file_version, sealed=True, is_awaited=True)
-    return saved_correction
+    return correction
 
 
 def _register_correction(

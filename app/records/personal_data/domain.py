@@ -192,6 +192,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource("review_refusal", "person_id", {"reason": "Justerar inte"}, _MEETING),
         PersonalDataSource("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
         PersonalDataSource("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
+        PersonalDataSource("correction_signature", "person_id", {"signed_at": "Undertecknade en rättelse"}),
         PersonalDataSource("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
         PersonalDataSource("signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}),
         PersonalDataSource("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),

@@ -40,6 +40,7 @@ class Award(NamedTuple):
     summary: str = ""  # of what was granted, in the applicant's words
     change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
     reasons: str = ""  # for a rejection
+    is_corrected: bool = False
 
     @property
     def headline(self) -> str:

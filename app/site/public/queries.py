@@ -27,6 +27,7 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text import sensitive
 from app.meetings.agenda.models import Meeting
+from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.site.public.domain import Award
 from app.site.public.models import Subscription
@@ -53,6 +54,7 @@ class AwardRow(NamedTuple):
     topic: str | None
     former_owner: str | None
     reasons: str | None
+    corrected_at: datetime | None  # when the § last got a rättelse
 
     @property
     def award(self) -> Award:
@@ -66,6 +68,7 @@ class AwardRow(NamedTuple):
             sensitive.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
             self.change,
             "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
+            is_corrected=self.corrected_at is not None,
         )
 
     @property
@@ -106,6 +109,14 @@ def list_awards(
         .correlate(Application)
         .scalar_subquery()
     )
+    corrected = aliased(Paragraph)
+    corrected_at = (
+        select(func.max(Correction.made_at))
+        .join(corrected, corrected.id == Correction.paragraph_id)
+        .where(corrected.record_id == Application.decision_record_id)
+        .correlate(Application)
+        .scalar_subquery()
+    )
     statement = (
         select(
             RecordFile.record_id,
@@ -126,6 +137,7 @@ def list_awards(
             TOPIC.label("topic"),
             Application.own_form[("change", "owner")].as_string().label("former_owner"),
             ApplicationDecision.reasons,
+            corrected_at.label("corrected_at"),
         )
         .join(Case, Case.id == Application.case_id)
         .join(RecordFile, RecordFile.record_id == Application.decision_record_id)

@@ -7,12 +7,12 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
-from app.association.register.models import Case
+from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
-from app.meetings.minutes.models import MinutesVersion
+from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
 
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
@@ -60,6 +60,20 @@ def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence
 def is_ruled(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
     """Build the condition that a §'s record has an applied ruling, even an empty one."""
     return exists().where(SignedRuling.record_id == record_id, SignedRuling.applied_at.is_not(None))
+
+
+def lacks_signatures(session: Session, record_id: int) -> bool:
+    """Return whether the minutes that a record holds have a signer who has not signed."""
+    has_signed = exists().where(
+        Attestation.minutes_version_id == Signer.minutes_version_id, Attestation.person_id == Signer.person_id
+    )
+    waiting = (
+        select(Signer.id)
+        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
+        .join(RecordFile, RecordFile.file_version_id == MinutesVersion.file_version_id)
+        .where(RecordFile.record_id == record_id, ~has_signed)
+    )
+    return session.scalar(select(waiting.exists())) is True
 
 
 def list_case_ids(session: Session) -> Sequence[int]:

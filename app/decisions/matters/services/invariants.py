@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
-from app.decisions.matters.domain import Origin
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.meetings.agenda import queries as agenda_queries

@@ -29,7 +29,7 @@ class Matter(ABC):
     """An application, a budget or one of the year's documents, seen from the board's table.
 
     The methods that ``RuledMatter`` has too are described there. A kind only keeps its own state:
-    which § counts, and when, is decided in ``lifecycle``.
+    which § counts, and when, is decided in ``gate``, which alone calls the methods that apply a ruling.
     """
 
     def __init__(self, session: Session, case_id: int) -> None:
@@ -122,6 +122,10 @@ class Matter(ABC):
         cause: str,  # noqa: ARG002
     ) -> None:
         """A new ruling replaces the one in effect. Only a kind that can be DECIDED gets one."""
+        raise DomainError("matter.not_open")
+
+    def on_registration_undone(self, actor: Actor | None) -> None:  # noqa: ARG002
+        """Take back a decision from outside Klubba that was registered by mistake."""
         raise DomainError("matter.not_open")
 
     @abstractmethod

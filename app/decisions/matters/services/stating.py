@@ -4,16 +4,15 @@ from sqlalchemy.orm import Session
 
 from app.association.register import queries as register_queries
 from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import Origin, Statement
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
-from app.decisions.matters.domain import Origin
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services import gate, lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
-from app.meetings.minutes import services as minutes
 
 
 def load_signed(session: Session, case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
@@ -31,25 +30,10 @@ def is_awaiting(matter: Matter, signed: DecisionRecorded) -> bool:
     return awaiting is not None and awaiting.record_id == signed.record_id
 
 
-def check_open(matter: Matter, signed: DecisionRecorded) -> None:
-    """Refuse a § that cannot be given a ruling by two people.
-
-    One that was signed with its ruling is changed only by a rättelse, unless that never applied.
-    """
-    if not (matter.accepts_ruling and matter.is_decided_by(signed.body_id)):
-        raise DomainError("matter.not_open")
-    if lifecycle.has_later_ruling(matter, signed):
-        raise DomainError("matter.later_ruling")
-    applied = queries.list_applied(matter.session, matter.case_id)
-    is_applied = any(row.record_id == signed.record_id for row in applied)
-    if not signed.text_only and (is_applied or signed.ruling is None):
-        raise DomainError("matter.signed_with_ruling")
-
-
 def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
-    """Return the error message of ``check_open``, or an empty string if it passes."""
+    """Return why two people cannot give the § a ruling, or an empty string."""
     try:
-        check_open(matter, signed)
+        gate.check_open(matter, Statement(), signed)
     except DomainError as error:
         return format_error(error)
     return ""
@@ -57,7 +41,7 @@ def describe_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
 
 def _check_stated_ruling(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> None:
     """Refuse a ruling that is invalid, changes nothing, or is for a § that is not open."""
-    check_open(matter, signed)
+    gate.check_open(matter, Statement(), signed)
     in_effect = matter.find_ruling_in_effect(signed.record_id)
     if ruling is None:
         if not is_awaiting(matter, signed):
@@ -65,7 +49,7 @@ def _check_stated_ruling(matter: Matter, signed: DecisionRecorded, ruling: Matte
     elif ruling.has_same_effect(in_effect):
         raise DomainError("matter.same_ruling", field="ruling_verdict")
     else:
-        minutes.check_ruling(matter, ruling, signed.meeting_on)
+        gate.check_ruling(matter, ruling, Statement(), signed)
 
 
 def state_ruling(
@@ -76,7 +60,7 @@ def state_ruling(
     It replaces a statement that nobody has confirmed, and has no effect until somebody does.
 
     Raises:
-        DomainError: as :func:`check_open`; on the field of the ruling that is wrong.
+        DomainError: as :func:`gate.check_open`; on the field of the ruling that is wrong.
     """
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
@@ -84,7 +68,7 @@ def state_ruling(
     # The signed att-satser may go against a vote or a rättelse, so letters quote the ruling.
     clauses = ruling.clauses if ruling else signed.clauses
     earlier = queries.list_unconfirmed(session, record_id)
-    row = lifecycle.build_signed_ruling(signed, Origin.STATED, ruling, clauses)
+    row = gate.build_row(signed, Origin.STATED, ruling, clauses)
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
     session.add(row)
     session.flush()  # before the others leave, so that its id is a new one
@@ -109,12 +93,11 @@ def confirm_ruling(session: Session, *, actor: Actor, case_id: int, record_id: i
     )
     if row is None:
         raise DomainError("matter.changed")
-    if row.stated_by_id == actor.person_id:
-        raise DomainError("matter.same_person")
-    _check_stated_ruling(matter, signed, MatterRuling.from_json(row.content))
+    ruling, authority = MatterRuling.from_json(row.content), Statement(row.stated_by_id, actor.person_id)
+    _check_stated_ruling(matter, signed, ruling)
     row.confirmed_by_id, row.confirmed_by = actor.person_id, actor.name
     cause = f"Rättad registrering av {lifecycle.format_citation(signed)}"
-    lifecycle.apply_ruling(matter, actor, row, signed, cause=cause)
+    gate.put_into_effect(matter, ruling, authority, signed, actor=actor, cause=cause, row=row)
     sentence = f"bekräftade det som {row.stated_by} har angett om {lifecycle.format_citation(signed)}"
     case = register_queries.get_case(session, case_id)
     lifecycle.record_audit(session, actor, case, "confirmed", sentence, ruling=row.content)

@@ -17,7 +17,7 @@ from app.finance.budget import documents, forms, queries, routes, services
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, pasting
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.models import Budget
-from app.finance.budget.services import adopting
+from app.finance.budget.services import adopting, outside
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.services import render_word, render_workbook
 from app.kernel.core import clock
@@ -243,7 +243,7 @@ def propose(year: int, number: int) -> ViewResponse:
 def enter(year: int, number: int) -> ViewResponse:
     """Record that a budget was adopted by a decision taken outside Klubba."""
     budget, form = (_get_version_or_404(year, number), forms.DecisionForm(version=_get_year_version_id(year)))
-    if form.run_on_submit(adopting.record_external_adoption, budget=budget):
+    if form.run_on_submit(outside.record_external_adoption, budget=budget):
         message = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
         return flash_and_redirect(message, ".show", year=year, number=number)
     plan = queries.load_plan(db.session(), budget)
@@ -254,7 +254,7 @@ def enter(year: int, number: int) -> ViewResponse:
 
 _BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
     "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw_proposal),
-    "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.undo_external_adoption),
+    "ta-tillbaka": ("Versionen är ett utkast igen.", outside.undo_external_adoption),
     "ta-bort": ("Utkastet är borttaget.", services.discard_draft),
 }
 

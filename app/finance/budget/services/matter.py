@@ -12,7 +12,7 @@ from app.decisions.matters.services import Effect, Matter, format_citation, list
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetYear
-from app.finance.budget.services import adopting, lock_budget_year, record_change
+from app.finance.budget.services import adopting, effects, lock_budget_year, record_change
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import editing
@@ -133,7 +133,7 @@ class BudgetMatter(Matter):
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the version, or reopen it if not adopted."""
         if ruling.verdict is Verdict.ADOPT:
-            adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
+            effects.adopt_by_paragraph(self.session, actor, self.row, signed)
             return
         self._reopen()
         message = f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
@@ -167,9 +167,14 @@ class BudgetMatter(Matter):
     ) -> None:
         """Revoke the adoption, and adopt again if the new ruling says so."""
         message = f"upphävde fastställandet av version {self.row.number}: {cause}"
-        adopting.revoke_adoption(self.session, actor, self.row, message)
+        effects.revoke_adoption(self.session, actor, self.row, message)
         if ruling.verdict is Verdict.ADOPT:
-            adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
+            effects.adopt_by_paragraph(self.session, actor, self.row, signed)
+
+    def on_registration_undone(self, actor: Actor | None) -> None:
+        row = self.row
+        message = f"ångrade registreringen av att version {row.number} fastställdes {row.decided_on}, {row.reference}"
+        effects.revoke_adoption(self.session, actor, row, message)
 
     def list_printed_rulings(self) -> list[MatterRuling]:
         return [self.build_ruling(Verdict.ADOPT, {})]

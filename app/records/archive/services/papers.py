@@ -351,7 +351,7 @@ def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper
             sealed=True,
             others=(CompanionFile(file, "original", "Undertecknat original (Word)"),),
             created=correction.made_at,
-            agents=(_parse_main_signatory(correction.made_by),),
+            agents=tuple(map(_parse_main_signatory, correction.made_by.split(", och "))),
             acts=(domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),),
             notes=(f"Stod: {correction.was}", f"Ska stå: {correction.should_be}", f"Skäl: {correction.reason}"),
             corrects=f"minutes_version {correction.minutes_version_id}",

@@ -16,6 +16,7 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import list_open_board_meetings
 from app.finance.budget.services import adopting as budget
+from app.finance.budget.services import effects as budget_effects
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
 from app.kernel.core import clock
@@ -200,7 +201,7 @@ def adopt_document(session: Session, actor: Actor | None, document: YearDocument
     message = f"registrerade att styrelsen fastställde dokumentet i {decision_text}"
     transition(session, actor, document, DocumentEvent.ADOPT, message)
     if document.budget_id is not None:
-        budget.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
+        budget_effects.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
     if document.kind is PaperKind.ANNUAL:
         signers = queries.list_awaited_signers(session, document)
         queue_reminder_email(session, notifications.build_signature_request(session, document, signers), document)

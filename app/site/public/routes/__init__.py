@@ -26,6 +26,8 @@ from app.site.public import domain, queries
 
 # Two, so that the menu does not mark "Beslut" on the start page.
 front = Blueprint("front", __name__)
+_CORRECTED = "Paragrafen har rättats. "
+
 pages = Blueprint("decisions", __name__, url_prefix="/beslut")
 
 _OVERVIEW = "/oversikt"
@@ -134,7 +136,7 @@ def show(day: date, place: str) -> ViewResponse:
         return _render_published_decision(session, minutes, place, rows)
     for row in filter_announced_grants(rows, map_appeal_periods(session, {row.meeting_id for row in rows})):
         if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place):
-            return _render_decision_page(row, row.label, row.immediate, [row.award])
+            return _render_decision_page(row, row.label, row.immediate, [row.award], corrected_at=row.corrected_at)
     # Unpublished: the minutes' own page says since when.
     if public_minutes.list_versions_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
@@ -311,7 +313,9 @@ def _build_decision_line(
 ) -> DecisionLine:
     minutes, paragraph, clauses = decision
     paragraph_awards = list_paragraph_awards(minutes.meeting_id, paragraph, awards)
-    correction_note = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
+    correction_note = _CORRECTED if any(award.is_corrected for award in paragraph_awards) else ""
+    if paragraph.get("rattelser"):
+        correction_note = "Paragrafen har rättats, läs rättelsen. "
     return DecisionLine(
         when=_format_date_and_label(minutes.meeting_on, paragraph["nummer"], today),
         text=domain.format_decision_title(paragraph["rubrik"], paragraph_awards),
@@ -336,7 +340,7 @@ def _build_grant_line(row: queries.AwardRow, appeal_periods: AppealPeriods, toda
         when=_format_date_and_label(row.meeting_on, row.label, today),
         text=row.award.headline,
         href=build_decision_url(row.meeting_on, row.label),
-        note=domain.format_decision_note((), [row.award]),
+        note=(_CORRECTED if row.corrected_at else "") + domain.format_decision_note((), [row.award]),
         **describe_paragraph_appeal(appeal_periods, row.meeting_id, row.immediate, today)._asdict(),
     )
 

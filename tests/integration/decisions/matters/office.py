@@ -44,8 +44,6 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning, waiting
-from app.meetings.corrections import services as corrections
-from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain import freezing as lock_rules
@@ -59,21 +57,13 @@ from app.meetings.minutes.services import decisions, deliberating, freezing, out
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.conftest import NOON
 from tests.factories import board, cycle, immediately
+from tests.factories.decisions import countersign_correction, propose_correction
 from tests.factories.meetings import PDF, create_meeting, send_summons
-from tests.factories.people import (
-    PASSWORD,
-    actor_for,
-    create_body,
-    create_login,
-    create_person,
-    create_seat,
-    create_world,
-)
+from tests.factories.people import actor_for, create_body, create_login, create_person, create_seat, create_world
 from tests.integration.decisions.matters import checks, model
 from tests.integration.decisions.matters.checks import BUDGET_YEAR, YEAR
 from tests.integration.decisions.matters.model import BrokenInvariant, Grant, find_in_effect
 from tests.support.people import sign_in
-from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
 
 KR = 100
@@ -766,13 +756,9 @@ class Office:
     @action(9, paragraphs(lambda p: p.is_signed and isinstance(p.verdict, Grant)), percent=PERCENTS)
     def correct(self, paragraph, percent):
         grant, ruling = self._build_ruling(paragraph.case, percent)
-        arguments = self._meeting_arguments(paragraph.meeting) | {
-            "number": self.session.get_one(Paragraph, paragraph.id).number,
-            "request": CorrectionRequest("", "", "Fel belopp", ruling),
-        }
-        sha256 = corrections.prepare_correction(self.session, **arguments).sha256
-        proof = build_signing_credentials(self.session, self.world.director, PASSWORD)
-        corrections.sign_correction(self.session, sha256=sha256, credentials=proof, **arguments)
+        where = (self.get_meeting(paragraph.meeting), self.session.get_one(Paragraph, paragraph.id).number)
+        sha256 = propose_correction(self.session, self.world, *where, ruling)
+        countersign_correction(self.session, self.world, *where, sha256)
         paragraph.corrected = grant
 
     @action(3, cases(lambda office, case: not is_pending(office, case)))

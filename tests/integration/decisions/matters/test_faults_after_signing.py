@@ -22,6 +22,7 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda
 from tests.factories import board, cycle, earlier_release
+from tests.factories.decisions import countersign_correction
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_body, create_seat
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
@@ -172,6 +173,8 @@ def test_a_corrected_amount_reaches_grant_letter_agreement_and_public_page(
     credentials = build_signing_credentials(db_session, world.director, PASSWORD)
 
     assert office.post(f"{address}/underteckna", data=signing | credentials).status_code == 303
+    meeting, number = agenda_queries.get_meeting_on(db_session, HELD_ON), int(granted.paragraph_label.split()[-1])
+    countersign_correction(db_session, world, meeting, number, signing["sha256"])
 
     assert granted.granted_ore == 500_000 * KR
     assert normalize_spaces(send_letter(db_session, world, granted)["summa"]) == "500 000 kr"

@@ -9,7 +9,7 @@ import pytest
 from app.finance.budget import queries, services
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.domain.sharing import Basis, Request
-from app.finance.budget.services import adopting, contributing
+from app.finance.budget.services import adopting, contributing, outside
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services.frame import set_frame
 from tests.support.effects import record_effects, refused
@@ -71,7 +71,7 @@ class Treasurer:
         self.act(services.save_draft, budget, amounts=ore, **values)
 
     def adopt(self, budget, day=TODAY, reference="4"):
-        self.act(adopting.record_external_adoption, budget, day=day, reference=reference)
+        self.act(outside.record_external_adoption, budget, day=day, reference=reference)
         return budget
 
     def read(self, budget):
@@ -255,7 +255,7 @@ def test_rule_frame_adoption_sets_the_frames_and_undoing_it_removes_them(db_sess
     with refused(db_session, "budget.future"):
         treasurer.adopt(budget, date(2017, 2, 16))
     with refused(db_session, "budget.stands"):
-        treasurer.act(adopting.undo_external_adoption, budget)
+        treasurer.act(outside.undo_external_adoption, budget)
 
     with record_effects(db_session, "budget.", "frame.") as effects:
         treasurer.adopt(budget)
@@ -264,8 +264,8 @@ def test_rule_frame_adoption_sets_the_frames_and_undoing_it_removes_them(db_sess
         with refused(db_session, "budget.changed"):
             treasurer.adopt(budget)
         with refused(db_session, "budget.changed"):
-            treasurer.act(adopting.undo_external_adoption, budget, version=1)
-        treasurer.act(adopting.undo_external_adoption, budget)
+            treasurer.act(outside.undo_external_adoption, budget, version=1)
+        treasurer.act(outside.undo_external_adoption, budget)
 
     assert (budget.state, budget.reference, budget.decided_on, treasurer.frames) == (BudgetState.DRAFT, "", None, {})
     assert effects.audit == [
@@ -291,7 +291,7 @@ def test_rule_frame_a_plan_year_leaves_a_later_budget_and_an_entered_frame(db_se
     treasurer.adopt(second)
     assert treasurer.frames == {2018: 8, 2019: 0, 2020: 3}
     with refused(db_session, "budget.stands"):
-        treasurer.act(adopting.undo_external_adoption, first)
+        treasurer.act(outside.undo_external_adoption, first)
 
 
 def test_a_held_version_is_locked_until_it_is_released(db_session, treasurer, director):

@@ -7,7 +7,7 @@ import pytest
 from app.association.register import services as register
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import adopting
+from app.finance.budget.services import adopting, effects, outside
 from app.funding.ledger.domain.activities import build_project_activity
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -191,7 +191,7 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
     case = register.open_case(session, heading="Verksamhetsplan", **actor_kwarg)
     decision = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
-        adopting.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)
+        effects.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)
     adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
 
     assert (desk.plan().words, desk.frames()) == ("version 1, fastställd 2017-02-15, § 9", {2018: 5_000_000})
@@ -203,7 +203,7 @@ def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
         adopting.propose_budget(desk.session, meeting_id=99, **kwargs)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        adopting.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
+        outside.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

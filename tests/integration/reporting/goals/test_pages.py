@@ -16,7 +16,7 @@ from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import adopting
+from app.finance.budget.services import outside
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
@@ -230,7 +230,7 @@ def adopt_budget(session, office):
     services.save_draft(session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which)
     session.flush()
     decided = {"day": date(2015, 11, 20), "reference": "§ 45"}
-    adopting.record_external_adoption(session, version=year.version_id, **decided, **which)
+    outside.record_external_adoption(session, version=year.version_id, **decided, **which)
 
 
 def test_results_come_from_reports_surveys_and_books_and_stay_once_final(client, send, db_session, director):

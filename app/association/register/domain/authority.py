@@ -1,0 +1,219 @@
+"""On whose authority a ruling takes effect: who must sign, and what each may do. Pure."""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import Protocol
+
+from app.association.register.domain.rulings import MatterRuling
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import format_day
+
+_NEW_DECISION = "Sätt upp ärendet på dagordningen till ett sammanträde för ett nytt beslut."
+SENTENCES = {
+    "authority.unsigned": "Beslutet får verkan först när alla som ska underteckna det har gjort det.",
+    "authority.other_verdict": f"En rättelse kan inte ändra utgången i ärendet. {_NEW_DECISION}",
+    "authority.against_winner": (
+        f"Beslutet är det som vann när frågan ställdes, och en rättelse kan inte ändra det. {_NEW_DECISION}"
+    ),
+    "authority.minutes_held": (
+        "Protokollet från sammanträdet den {day} förs i Klubba, och då gäller det som står i paragrafen. "
+        f"Ange beslutet där om protokollet inte är låst. {_NEW_DECISION[:-1]} om det är justerat."
+    ),
+    "authority.ruled_since": (
+        f"Ärendet behandlades på sammanträdet den {{day}}, och ett äldre beslut kan inte ersätta det. {_NEW_DECISION}"
+    ),
+}
+_EXPLAINING_TERMS = frozenset({"reasons"})  # they give nobody a right or a duty
+
+
+class Origin(StrEnum):
+    """The authority of a stored ruling."""
+
+    MINUTES = "minutes"  # signed with the §
+    CORRECTION = "correction"  # signed with a rättelse
+    STATED = "stated"  # read from the signed text by two people
+
+
+class CorrectorRole(StrEnum):
+    """Why somebody signs a rättelse."""
+
+    DIRECTOR = "director"
+    CHAIR = "chair"
+    ATTESTER = "attester"
+
+
+class Situation(Protocol):
+    """What is stored about a matter, and about the decision that would rule on it."""
+
+    @property
+    def day(self) -> date: ...
+
+    @property
+    def is_open_to_body(self) -> bool:
+        """Whether the matter can be ruled on now, and by the body of the decision."""
+
+    @property
+    def has_later_ruling(self) -> bool: ...
+
+    @property
+    def lacks_signatures(self) -> bool:
+        """Whether a signer of the § has not signed."""
+
+    @property
+    def takes_statement(self) -> bool:
+        """Whether the § was signed as text alone, or with a ruling that never took effect."""
+
+    @property
+    def in_effect(self) -> MatterRuling | None:
+        """The ruling in effect, if it rests on this decision."""
+
+    @property
+    def as_signed(self) -> MatterRuling | None:
+        """The ruling of the § before any rättelse."""
+
+    @property
+    def was_put(self) -> bool:
+        """Whether the § has a proposition or a ballot on the substance of the matter."""
+
+    @property
+    def has_locked_ruling(self) -> bool:
+        """Whether another § on the matter is locked and awaits its signatures."""
+
+    @property
+    def has_minutes_of_day(self) -> bool:
+        """Whether Klubba holds the minutes of the body's meeting on the day of the decision."""
+
+    @property
+    def last_treated_on(self) -> date | None:
+        """The day of the deciding body's latest signed § on the matter."""
+
+
+class Authority:
+    """A ground on which a ruling takes effect. Each check raises DomainError."""
+
+    origin: Origin | None  # None if Klubba holds no record of the decision
+
+    def check_open(self, situation: Situation) -> None:
+        """Refuse a matter that this authority cannot rule on now."""
+        raise NotImplementedError
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        """Refuse a ruling that goes further than this authority may."""
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        """Refuse a ruling that those who must sign it have not signed."""
+        raise NotImplementedError
+
+
+@dataclass(frozen=True)
+class SignedParagraph(Authority):
+    """The deciding body's latest § on the matter may rule anything, once all have signed it."""
+
+    origin = Origin.MINUTES
+
+    def check_open(self, situation: Situation) -> None:
+        _require_latest_paragraph(situation)
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if ruling is None:
+            raise DomainError("decision.no_verdict")
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if situation.lacks_signatures:
+            raise DomainError("authority.unsigned")
+
+
+@dataclass(frozen=True)
+class Statement(Authority):
+    """Two people say what a § means that was signed without a ruling."""
+
+    stated_by_id: int | None = None
+    confirmed_by_id: int | None = None
+    origin = Origin.STATED
+
+    def check_open(self, situation: Situation) -> None:
+        _require_latest_paragraph(situation)
+        if not situation.takes_statement:
+            raise DomainError("matter.signed_with_ruling")
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if None in {self.stated_by_id, self.confirmed_by_id} or self.stated_by_id == self.confirmed_by_id:
+            raise DomainError("matter.same_person")
+
+
+@dataclass(frozen=True)
+class SignedCorrection(Authority):
+    """A rättelse mends a slip in the terms. It is measured against the §, not an earlier rättelse."""
+
+    signers: Collection[tuple[int, CorrectorRole]] = ()
+    origin = Origin.CORRECTION
+
+    def check_open(self, situation: Situation) -> None:
+        if situation.in_effect is None:
+            raise DomainError("matter.later_ruling")
+        if situation.has_locked_ruling:
+            raise DomainError("decision.awaits_signatures")
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        as_signed = situation.as_signed
+        if ruling is None or as_signed is None or ruling.verdict is not as_signed.verdict:
+            raise DomainError("authority.other_verdict", field="ruling_verdict")
+        if situation.was_put and changes_substance(as_signed, ruling):
+            raise DomainError("authority.against_winner", field="ruling_verdict")
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        role_by_person = dict(self.signers)  # nobody counts twice
+        if not role_by_person or list_missing_correctors(situation.in_effect, ruling, role_by_person.values()):
+            raise DomainError("authority.unsigned")
+
+
+@dataclass(frozen=True)
+class OutsideDecision(Authority):
+    """The office registers, or takes back, what the board decided in minutes kept elsewhere."""
+
+    origin = None
+
+    def check_open(self, situation: Situation) -> None:
+        """Any matter may have been decided before Klubba was used."""
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        if ruling is None:
+            return
+        if situation.has_minutes_of_day:
+            raise DomainError("authority.minutes_held", field="day", day=format_day(situation.day))
+        _require_no_later_paragraph(situation, field="day")
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        """The signatures are on the minutes outside Klubba."""
+
+
+def _require_latest_paragraph(situation: Situation) -> None:
+    if not situation.is_open_to_body:
+        raise DomainError("matter.not_open")
+    if situation.has_later_ruling:
+        raise DomainError("matter.later_ruling")
+
+
+def _require_no_later_paragraph(situation: Situation, *, field: str) -> None:
+    treated_on = situation.last_treated_on
+    if treated_on and treated_on > situation.day:
+        raise DomainError("authority.ruled_since", field=field, day=format_day(treated_on))
+
+
+def changes_substance(before: MatterRuling | None, after: MatterRuling | None) -> bool:
+    """Return whether two rulings differ in verdict, version, an amount, a period or a condition."""
+    if before is None or after is None:
+        return before is not after
+    names = {*before.terms, *after.terms} - _EXPLAINING_TERMS
+    has_other_terms = any(before.terms.get(name) != after.terms.get(name) for name in names)
+    return has_other_terms or (before.verdict, before.version) != (after.verdict, after.version)
+
+
+def list_missing_correctors(
+    before: MatterRuling | None, after: MatterRuling | None, signed_as: Collection[CorrectorRole] = ()
+) -> list[CorrectorRole]:
+    """List who has yet to sign a rättelse: the chair and a justerare, if it changes the substance."""
+    required = (CorrectorRole.CHAIR, CorrectorRole.ATTESTER) if changes_substance(before, after) else ()
+    return [role for role in required if role not in signed_as]

@@ -1,0 +1,159 @@
+"""The one way in which a ruling takes effect (rule DEC). The rules are in ``authority``."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import Authority, Origin
+from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
+from app.decisions.matters import queries
+from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services.matter import Matter
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.minutes import queries as minutes
+from app.meetings.minutes import services as minutes_services
+from app.meetings.minutes.domain.terms import OptionKind
+
+_PROCEDURAL = frozenset({OptionKind.TODAY, OptionKind.ORDER_FOR, OptionKind.ORDER_AGAINST})
+
+
+def put_into_effect(
+    matter: Matter,
+    ruling: MatterRuling | None,
+    authority: Authority,
+    decision: DecisionRecorded,
+    *,
+    actor: Actor | None,
+    cause: str = "",
+    row: SignedRuling | None = None,
+) -> None:
+    """Check a ruling against its authority and its matter, put it into effect, and store it.
+
+    No ruling says that the decision does not decide the matter. ``cause`` explains a revision.
+    ``row`` is stored instead of a plain one, when it names people or has other att-satser.
+    """
+    session = matter.session
+    matter.lock()
+    check_ruling(matter, ruling, authority, decision)
+    authority.check_signers(_Situation(matter, decision), ruling)
+
+    if ruling is None and authority.origin is None:
+        matter.on_registration_undone(actor)
+    elif ruling is None:
+        matter.await_ruling(None)
+    elif matter.stage is MatterStage.DECIDED:
+        clauses = row.clauses if row else decision.clauses
+        matter.on_revised(actor, ruling, decision, clauses=clauses, cause=cause or lifecycle.format_citation(decision))
+    elif ruling.verdict.postpones:
+        matter.on_returned(actor, ruling, decision)
+    else:
+        matter.on_adopted(actor, ruling, decision)
+
+    if authority.origin is not None:
+        row = row or build_row(decision, authority.origin, ruling, decision.clauses)
+        row.applied_at = clock.now()
+        session.add(row)
+        session.flush()
+        for overtaken in queries.list_unconfirmed(session, decision.record_id):
+            session.delete(overtaken)
+
+
+def check_open(matter: Matter, authority: Authority, decision: DecisionRecorded) -> None:
+    """Refuse a matter that the authority cannot rule on now. Read-only."""
+    authority.check_open(_Situation(matter, decision))
+
+
+def check_ruling(matter: Matter, ruling: MatterRuling | None, authority: Authority, decision: DecisionRecorded) -> None:
+    """Run every check of ``put_into_effect`` but that of the signatures. Read-only."""
+    check_open(matter, authority, decision)
+    authority.check_ruling(_Situation(matter, decision), ruling)
+    # A signed postponement stands as it is: releases 1 and 2 asked for no reason or day.
+    if ruling is not None and not (ruling.verdict.postpones and authority.origin is Origin.MINUTES):
+        minutes_services.check_ruling(matter, ruling, decision.meeting_on)
+
+
+def build_row(
+    decision: DecisionRecorded, origin: Origin, ruling: MatterRuling | None, clauses: Sequence[str]
+) -> SignedRuling:
+    return SignedRuling(
+        case_id=decision.case_id,
+        record_id=decision.record_id,
+        paragraph_id=decision.paragraph_id,
+        origin=origin,
+        content=ruling_to_json(ruling),
+        clauses=list(clauses),
+        stated_at=clock.now(),
+    )
+
+
+@dataclass(frozen=True)
+class _Situation:
+    """Answers an authority's questions from what is stored. ``Situation`` describes each."""
+
+    matter: Matter
+    decision: DecisionRecorded
+
+    @property
+    def day(self) -> date:
+        return self.decision.meeting_on
+
+    @property
+    def is_open_to_body(self) -> bool:
+        return self.matter.accepts_ruling and self.matter.is_decided_by(self.decision.body_id)
+
+    @property
+    def has_later_ruling(self) -> bool:
+        return lifecycle.has_later_ruling(self.matter, self.decision)
+
+    @property
+    def lacks_signatures(self) -> bool:
+        return queries.lacks_signatures(self.matter.session, self.decision.record_id)
+
+    @property
+    def takes_statement(self) -> bool:
+        return self.decision.text_only or (self.decision.ruling is not None and not self._list_applied())
+
+    @property
+    def in_effect(self) -> MatterRuling | None:
+        return self.matter.find_ruling_in_effect(self.decision.record_id)
+
+    @property
+    def as_signed(self) -> MatterRuling | None:
+        rows = [row for row in self._list_applied() if row.origin is not Origin.CORRECTION]
+        return MatterRuling.from_json(rows[-1].content) if rows else self.decision.ruling or self.in_effect
+
+    @property
+    def was_put(self) -> bool:
+        session, paragraph_id = self.matter.session, self.decision.paragraph_id
+        if paragraph_id is None:
+            return False
+        facts = minutes.load_minutes(session, minutes.get_paragraph(session, paragraph_id).meeting_id)
+        deliberation = facts.by_id(paragraph_id).deliberation
+        questions = [(proposition.winner, proposition.loser) for proposition in deliberation.propositions]
+        questions += [(ballot.yes, ballot.no) for ballot in deliberation.ballots]
+        # Releases 1 and 2 stored no sides, so their questions may have been about anything.
+        return any(_PROCEDURAL.isdisjoint(side.kind for side in sides if side) for sides in questions)
+
+    @property
+    def has_locked_ruling(self) -> bool:
+        return minutes.has_locked_ruling(self.matter.session, [self.matter.case_id])
+
+    @property
+    def has_minutes_of_day(self) -> bool:
+        meetings = agenda_queries.list_meetings_on_day(self.matter.session, body_id=self.decision.body_id, day=self.day)
+        return any(meeting.state not in {*AGENDA_OPEN, MeetingState.CANCELLED} for meeting in meetings)
+
+    @property
+    def last_treated_on(self) -> date | None:
+        treatments = minutes.list_signed_treatments(self.matter.session, self.matter.case_id)
+        meetings = [treatment.meeting for treatment in treatments if treatment.ruling]
+        return max((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
+
+    def _list_applied(self) -> list[SignedRuling]:
+        rows = queries.list_applied(self.matter.session, self.matter.case_id)
+        return [row for row in rows if row.record_id == self.decision.record_id]

@@ -1,0 +1,102 @@
+"""What a ruling does to a budget, the grant frames and the calendar duty."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain import DecisionRecorded
+from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetState
+from app.finance.budget.models import Budget, BudgetYear
+from app.finance.budget.services import lock_budget_year, record_change
+from app.finance.budget.services.consulting import close_consultation
+from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.services import frame
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.meetings.calendar import services as calendar
+from app.meetings.calendar.domain import DutyKind
+
+
+def adopt_by_paragraph(session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded) -> None:
+    """Adopt a budget version by a §; one from outside Klubba has no record (rule DEC). Idempotent."""
+    budget_year = lock_budget_year(session, budget.year)
+    if budget.state is not BudgetState.ADOPTED:
+        _mark_adopted(
+            session,
+            actor,
+            budget_year,
+            budget,
+            decision.paragraph_label,
+            decision.meeting_on,
+            decision.record_id or None,
+        )
+
+
+def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit_message: str) -> None:
+    """Turn an adopted version back into a draft, and update frames and calendar duty."""
+    budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
+    budget.adopted_by_id, budget.clause = None, ""
+    record_change(session, actor, lock_budget_year(session, budget.year), "taken_back", audit_message)
+    if budget.number == 1:
+        calendar.unmark_duty(session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET)
+    for year in queries.load_plan(session, budget).years:
+        _update_frame(session, actor, year, budget.year)
+
+
+def _mark_adopted(
+    session: Session,
+    actor: Actor | None,
+    budget_year: BudgetYear,
+    budget: Budget,
+    reference: str,
+    day: date,
+    record_id: int | None = None,
+) -> None:
+    """Mark a version adopted, update the frames, close the samråd and mark the duty done."""
+    budget.state, budget.reference, budget.decided_on = BudgetState.ADOPTED, reference, day
+    budget.adopted_by_id, budget.heard, budget.held = record_id, {}, False
+    message = f"registrerade att version {budget.number} fastställdes {day}, {reference}"
+    record_change(session, actor, budget_year, "adopted", message)
+    for plan_year in queries.load_plan(session, budget).years:
+        _update_frame(session, actor, plan_year, budget.year)
+    consultation = queries.find_consultation(session, budget.year)
+    if consultation and not consultation.closed_on:
+        close_consultation(session, actor=actor, consultation=consultation)
+    if budget.number == 1:  # rule F18
+        calendar.mark_duty(
+            session,
+            actor=actor,
+            year=budget.year - 1,
+            kind=DutyKind.BUDGET,
+            done_on=min(day, clock.today()),
+            reference=reference,
+        )
+
+
+def _update_frame(session: Session, actor: Actor | None, year: int, changed_year: int) -> None:
+    """Set a year's frame from its budget or latest plan, or remove it (rule FRAME).
+
+    ``changed_year`` is the year whose budget has just been adopted or revoked.
+    """
+    budget, current_frame = (queries.find_latest_adopted_until(session, year), frame_queries.find_frame(session, year))
+    plan = queries.load_plan(session, budget) if budget else None
+    if (
+        plan
+        and plan.year <= changed_year
+        and year in plan.planned_years
+        and (plan.year == year or plan.for_initiatives(year))
+    ):
+        source_label = "Budget" if plan.year == year else "Plan i budget"
+        ore, source = (plan.frame(year), f"{source_label} {plan.year}, {plan.reference}, {plan.decided_on}")
+        version = current_frame.version_id if current_frame else 0
+        frame.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
+    elif current_frame and current_frame.source.startswith(
+        (f"Budget {changed_year},", f"Plan i budget {changed_year},")
+    ):
+        frame.remove_frame(session, actor=actor, frame=current_frame)
+
+
+def adopt_with_plan(session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded) -> None:
+    """Adopt a version by the attested § that adopts its verksamhetsplan."""
+    adopt_by_paragraph(session, actor, session.get_one(Budget, budget_id), decision)

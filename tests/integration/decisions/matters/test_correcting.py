@@ -1,0 +1,172 @@
+"""How far a rättelse may go and who signs it, and decisions that are registered from outside."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from sqlalchemy import select
+
+from app.association.register.domain.authority import CorrectorRole, SignedCorrection
+from app.association.register.domain.rulings import Verdict
+from app.decisions.matters import queries
+from app.decisions.matters.services import find_matter, gate
+from app.finance.budget import queries as budget_queries
+from app.finance.budget.services import outside
+from app.funding.applications.domain import DecisionKind
+from app.funding.ledger.domain import Measure
+from app.funding.ledger.queries import read_grants
+from app.funding.rulings.queries import frame as frames
+from app.kernel.core.errors import DomainError, format_error
+from app.kernel.mail.outbox import OutboxMessage
+from app.meetings.agenda.domain import WaitingReason
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.corrections.models import Correction
+from app.site.public import queries as public
+from tests.factories import board, cycle
+from tests.factories.people import PASSWORD
+from tests.integration.decisions.matters.checks import BUDGET_YEAR
+from tests.integration.decisions.matters.office import Office, create_association
+from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, grant
+from tests.support import snapshots
+from tests.support.second_factor import build_signing_credentials
+
+REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
+
+
+def get_address(sitting):
+    return f"{sitting.home}/paragraf/{sitting.paragraph.number}/ratta"
+
+
+def review(sitting, browser, **fields):
+    address = get_address(sitting)
+    return browser.post(address, data=browser.get(address).form() | {"reason": "Felskrivning."} | fields)
+
+
+def write_and_sign(sitting, browser, user, **fields):
+    action = f"{get_address(sitting)}/underteckna"
+    form = review(sitting, browser, **fields).form(action)
+    proof = build_signing_credentials(sitting.session, user, PASSWORD)
+    assert browser.post(action, data=form | proof).status_code == 303
+    return form["sha256"]
+
+
+def countersign(sitting, browser, user, sha256):
+    proof = build_signing_credentials(sitting.session, user, PASSWORD)
+    return browser.post(f"{get_address(sitting)}/vantar", data={"sha256": sha256} | proof)
+
+
+def list_amounts(session, application):
+    """Return the kronor granted, by the application and by the ledger."""
+    return [application.granted_ore // KR, read_grants(session).total(Measure.GRANTED) // KR]
+
+
+def test_a_rattelse_does_not_overturn_a_rejection(db_session, sitting, application, office):
+    sitting.save(**REJECT)
+    sitting.attest()
+
+    refused = review(sitting, office, **grant(150_000))
+
+    assert refused.status_code == 422
+    assert format_error(DomainError("authority.other_verdict")) in refused.words
+    assert list_amounts(db_session, application) == [0, 0]
+
+
+def test_a_rattelse_does_not_raise_the_amount_that_won(db_session, sitting, application, office):
+    sitting.vote(PROPOSAL, sitting.amend(100_000), "jjnnn")
+    sitting.attest()
+
+    refused = review(sitting, office, **grant(150_000))
+
+    assert format_error(DomainError("authority.against_winner")) in refused.words
+    assert list_amounts(db_session, application) == [400_000, 400_000]
+
+
+def test_one_person_corrects_the_reasons_of_a_voted_rejection(db_session, world, sitting, application, office):
+    sitting.move("rejection")
+    sitting.vote(PROPOSAL, REJECTION, "jjnnn")
+    sitting.save(**REJECT)
+    sitting.attest()
+
+    write_and_sign(sitting, office, world.director, ruling_reasons="Ramen för året är förbrukad.")
+
+    in_effect = find_matter(db_session, application.case_id).find_latest_ruling()
+    assert (in_effect.verdict, in_effect.terms) == (Verdict.REJECT, {"reasons": "Ramen för året är förbrukad."})
+
+
+def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, sitting, application, office, as_user):
+    sitting.attest()
+    chair, _, attester = cycle.signers(world)
+    member = world.board_users[3]
+
+    sha256 = write_and_sign(sitting, office, world.director, **grant(100_000))
+    asked = db_session.scalars(select(OutboxMessage.recipient).filter_by(subject_type="correction_proposal"))
+    assert sorted(asked) == sorted([chair.person.email, attester.person.email])
+    assert f"{get_address(sitting)}/vantar" in as_user(attester).get("/", follow_redirects=True).text
+    assert countersign(sitting, as_user(member), member, sha256).status_code == 422
+    assert countersign(sitting, as_user(chair), chair, "0" * 64).status_code == 422
+    assert countersign(sitting, as_user(chair), chair, sha256).status_code == 303
+    assert countersign(sitting, as_user(chair), chair, sha256).status_code == 422
+    assert list_amounts(db_session, application) == [600_000, 600_000]
+    assert public.list_awards(db_session)[0].corrected_at is None
+
+    assert countersign(sitting, as_user(attester), attester, sha256).status_code == 303
+
+    assert list_amounts(db_session, application) == [400_000, 400_000]
+    correction = db_session.scalars(select(Correction)).one()
+    assert correction.made_by == f"{chair.person.name}, ordförande, och {attester.person.name}, justerare"
+    reported = db_session.scalars(select(WaitingMatter).filter_by(source=f"correction:{correction.id}")).one()
+    assert (reported.reason, reported.body_id) == (WaitingReason.NOTIFICATION, world.board.id)
+    assert public.list_awards(db_session)[0].award.is_corrected
+
+
+def test_the_justerare_calls_off_the_chairs_rattelse(db_session, world, sitting, application, as_user):
+    sitting.attest()
+    chair, _, attester = cycle.signers(world)
+    sha256 = write_and_sign(sitting, as_user(chair), chair, **grant(100_000))
+    action, signer = f"{get_address(sitting)}/avbryt", as_user(attester)
+    assert as_user(world.board_users[3]).post(action, data={"sha256": sha256}).status_code == 422
+
+    assert signer.post(action, data=signer.get(f"{get_address(sitting)}/vantar").form(action)).status_code == 303
+
+    assert countersign(sitting, signer, attester, sha256).status_code == 422
+    assert list_amounts(db_session, application) == [600_000, 600_000]
+
+
+def test_the_gate_refuses_one_person_in_both_roles(db_session, sitting, application):
+    sitting.attest()
+    matter, (signed,) = find_matter(db_session, application.case_id), queries.list_signed(db_session, sitting.case_id)
+    ruling = board.build_ruling(db_session, application, kind=DecisionKind.GRANT_IN_PART, amounts={(2017, 0): KR})
+    authority = SignedCorrection([(1, CorrectorRole.CHAIR), (1, CorrectorRole.ATTESTER)])
+
+    with pytest.raises(DomainError, match=r"authority\.unsigned"):
+        gate.put_into_effect(matter, ruling, authority, signed, actor=None)
+
+    assert list_amounts(db_session, application) == [600_000, 600_000]
+
+
+@pytest.mark.sqlite_only
+def test_a_budget_is_not_registered_against_its_paragraph(db_session, clock, new_client):
+    office = Office(db_session, new_client, clock, create_association(db_session))
+    snapshots.forget()
+    for step in ("propose_budget", "send", "hold"):
+        office.do(step)
+    office.do("enter_ruling", percent=0)
+    assert [office.do("lock"), office.do("sign")] == [None, None]
+    held_on = office.meetings[0].day
+    clock.stop(f"{held_on + timedelta(days=9)}T12:00")
+
+    def register(day: date):
+        version = budget_queries.find_budget_year(db_session, BUDGET_YEAR).version_id
+        outside.record_external_adoption(
+            db_session, actor=office.actor, budget=office.find_budget(), version=version, day=day, reference="§ 8"
+        )
+
+    with pytest.raises(DomainError, match=r"authority\.minutes_held"):
+        register(held_on)
+    with pytest.raises(DomainError, match=r"authority\.ruled_since"):
+        register(held_on - timedelta(days=1))
+    assert frames.find_frame(db_session, BUDGET_YEAR) is None
+
+    register(held_on + timedelta(days=7))
+    assert frames.find_frame(db_session, BUDGET_YEAR).ore == 5_000_000 * KR
