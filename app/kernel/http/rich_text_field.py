@@ -29,7 +29,7 @@ class _VisibleLength(Length):
 
     def __call__(self, _form: Any, field: Any) -> None:
         if count_characters(field.data or "") > self.max:
-            raise ValidationError(self.message)
+            raise ValidationError(self.message or "")
 
 
 class RichTextField(LongTextField):

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import io
 from typing import Any
 
 import pytest
+from docx import Document
 from playwright.sync_api import Page, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -386,6 +388,10 @@ def test_a_numbered_list_pasted_after_a_table_is_not_part_of_it(writing: Any, ap
     assert [format_words([item]).split() for item in items] == [["1.", "Kartläggning"], ["2.", "Praktik"]]
     page.goto(f"{EMPTY}/forhandsgranska")
     expect(page.get_by_role("table", name="Tabell: Grupp, Kvinnor, Män").get_by_role("row")).to_have_count(3)
+    word = Document(io.BytesIO(page.request.get(f"{EMPTY}/forhandsgranska.docx").body()))
+    printed = ["\n".join("\t".join(cell.text for cell in row.cells) for row in each.rows) for each in word.tables]
+    assert table in printed
+    assert {"Kartläggning", "Praktik"} <= {part for line in word.paragraphs for part in line.text.split()}
 
 
 def test_an_error_leads_to_the_editor_which_still_holds_the_text(writing: Any) -> None:

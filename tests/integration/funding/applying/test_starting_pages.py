@@ -45,6 +45,11 @@ class TestStart:
         assert "Du har redan ett utkast" in page.words
         assert re.findall(r'href="/ansokningar/(\d+)"', page.text) == [str(own.id)]
 
+    def test_a_refused_visit_suggests_that_the_account_is_wrong(self, client, fatima):
+        page = client.get("/forbundet/personer")
+
+        assert (page.status_code, "inloggad med fel konto" in page.words) == (403, True)
+
     def test_new_application_is_prefilled_from_last_one(self, client, db_session, fatima):
         open_call(db_session)
         last = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
