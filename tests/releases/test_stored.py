@@ -25,6 +25,9 @@ from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
 from app.finance.books import queries as books
+from app.finance.budget.domain.amending import compute_digest
+from app.finance.budget.models import Budget
+from app.finance.budget.queries import load_plan
 from app.funding.casework import exchange as of_applications
 from app.funding.payments.queries import list_payments, list_with_missing_payments
 from app.funding.reports.queries import list_all_schedules
@@ -84,6 +87,14 @@ def assert_release_1_is_not_misread(session: Session) -> None:
     assert [period for period in periods if period.is_late(date(2026, 1, 1))] == []
     unknown = [initiative.name for initiative in list_with_missing_payments(session)]
     assert unknown == ["Stegen vidare", "Vägen vidare"]
+
+
+def assert_budgets_keep_their_versions(session: Session) -> None:
+    """A ruling that a release stored names a budget by its number and one checksum."""
+    budgets = session.scalars(select(Budget)).all()
+    assert budgets
+    for budget in budgets:
+        assert budget.digest_at_upgrade == compute_digest(load_plan(session, budget), budget.comment)
 
 
 def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> None:
@@ -153,6 +164,7 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
         if manifest.schema:  # release 1 recorded none
             assert_payments_and_reports_are_kept(session, unpacked)
             assert_comparison_figures_are_kept(session)
+            assert_budgets_keep_their_versions(session)
         else:
             assert_release_1_is_not_misread(session)
         assert_paragraphs_have_their_records(session)

@@ -8,6 +8,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.finance.budget import queries
+from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.budget.domain.sharing import MemberShare, Request
 from app.finance.budget.models import Budget, BudgetYear, ContributionYear
 from app.finance.ledger import queries as ledger_queries
@@ -23,9 +24,9 @@ def _case_number(year: BudgetYear | None) -> str:
     return year.case.number if year and year.case else ""
 
 
-def build_budget_document(session: Session, budget: Budget) -> WholeDocument:
-    """Build the document for a budget version, with secret names masked (rule O3)."""
-    plan = queries.load_plan(session, budget)
+def build_budget_document(session: Session, budget: Budget, plan: BudgetPlan | None = None) -> WholeDocument:
+    """Build the document for a budget version, or its amended plan, with secret names masked (O3)."""
+    plan = plan or queries.load_plan(session, budget)
     equity = None if plan.adopted else ledger_queries.project_equity(session, plan)
     parts: list[str | Table | None] = [
         budget.comment,

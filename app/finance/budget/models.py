@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import MemberOrganisation
@@ -61,6 +61,10 @@ class Budget(Base):
     adopted_by_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     # An attested § worded differently from the proposal; the office must interpret it.
     heard: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    # What it held when it came from 0.3.0 or earlier, whose rulings name it by its sums alone.
+    digest_at_upgrade: Mapped[str | None]
+    # The öre that cells had before the ruling that adopted it changed them.
+    amended_from: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))
 
     lines: Mapped[list[BudgetLine]] = relationship(
         order_by="BudgetLine.id", cascade="all, delete-orphan", lazy="selectin"

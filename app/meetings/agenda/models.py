@@ -226,6 +226,7 @@ class Annex(Base):
     title: Mapped[str]
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     secrecy: Mapped[str] = mapped_column(default="")  # the provision that may apply, else empty
+    ruling_digest: Mapped[str | None]  # of the ruling that it shows, if it was added in the minutes
 
     file_version: Mapped[FileVersion] = relationship()
 

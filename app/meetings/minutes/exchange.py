@@ -122,7 +122,12 @@ MEETING = Format(
             omitted={"annex_references": Omitted("they name rows here; the text has the numbers")},
             parts={"clauses": FilePart(model=ProposalClause, parent="agenda_item_id", place="position", only="text")},
         ),
-        "annexes": FilePart(model=Annex, parent="meeting_id", order=("number",)),
+        "annexes": FilePart(
+            model=Annex,
+            parent="meeting_id",
+            order=("number",),
+            omitted={"ruling_digest": Omitted("it ties the annex to a budget or a document here")},
+        ),
         "summonses": FilePart(
             model=Summons,
             parent="meeting_id",

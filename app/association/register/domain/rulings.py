@@ -78,6 +78,7 @@ class TermField:
     help: str = ""
     default: int | str | None = None
     row: int = 0  # Amounts with the same row number are shown side by side.
+    is_change: bool = False  # The terms hold it only if it differs from the default. It is folded away.
 
 
 class MatterStage(Enum):
@@ -127,6 +128,12 @@ class RuledMatter(Protocol):
 
     def summarize(self, ruling: MatterRuling) -> str:
         """Return a line that helps to check the terms, such as their sum."""
+
+    def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
+        """Say whether an adoption is of something else than the proposal's annex shows."""
+
+    def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:
+        """Return the title and file version id of the paper that shows what a ruling adopts."""
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         """Record why something in the terms only looks like a personnummer."""

@@ -76,6 +76,12 @@ class Matter(ABC):
     def summarize(self, ruling: MatterRuling) -> str:  # noqa: ARG002
         return ""
 
+    def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
+        return proposed is not None and ruling.version != proposed.version
+
+    def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:
+        raise NotImplementedError("a kind of matter that has versions supplies its annex")
+
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:  # noqa: B027
         """Approve suspect numbers in a ruling's text fields; by default there are none."""
 

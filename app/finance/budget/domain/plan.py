@@ -212,6 +212,7 @@ class BudgetPlan:
     # Names of planned initiatives that are outside the grant frame.
     reserved: Collection[str] = ()
     line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
+    is_ruled: bool = False  # as a § has it that is not yet signed
 
     def purpose_of(self, item: BudgetItem) -> Activity | None:
         """Return the activity that a row is a cost of."""
@@ -232,7 +233,7 @@ class BudgetPlan:
     def words(self) -> str:
         """A status text such as "version 1, fastställd 2026-11-20, § 45"."""
         state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
-        return f"version {self.number}, {state}"
+        return f"version {self.number}, {'enligt styrelsens beslut' if self.is_ruled else state}"
 
     def _iter_year_amounts(self, year: int | None) -> Iterator[tuple[BudgetItem, int]]:
         year_offset = (year or self.year) - self.year
@@ -291,13 +292,18 @@ class BudgetPlan:
     @property
     def clause(self) -> str:
         """Return the att-sats that adopts this version and no other."""
+        return self.word_adoption(names_frame=True)
+
+    def word_adoption(self, *, names_frame: bool) -> str:
+        """Word the adoption; up to 0.3.0 it did not name the frame."""
+        frame = f"med en ram för ansökningar på {format_kronor(self.frame())}, " if names_frame else ""
         version_suffix = f" (version {self.number})" if self.number > 1 else ""
         return (
             f"fastställa budgeten för {self.year}{version_suffix} med intäkter på "
             f"{format_kronor(self.total(StatementSection.INCOME))} och kostnader på "
             f"{format_kronor(self.total(StatementSection.COST))}, "
             f"varav {format_kronor(self.for_initiatives())} till "
-            f"insatser, och planen för {self.year + 1}–{self.year + 2}"
+            f"insatser, {frame}och planen för {self.year + 1}–{self.year + 2}"
         )
 
     @property

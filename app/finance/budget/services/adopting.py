@@ -43,7 +43,11 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
     case_id = get_or_open_case_id(session, actor, budget_year)
-    budget.state, budget.clause, budget.heard = BudgetState.PROPOSED, plan.clause, {}
+    board_matter = db.or_404(matters.find_matter(session, case_id))
+    if budget.state is BudgetState.DRAFT and not matters.list_deciding(board_matter):
+        budget.digest_at_upgrade = None  # nothing open names it in the old way
+    ruling = board_matter.build_ruling(Verdict.ADOPT, {})
+    budget.state, budget.clause, budget.heard = BudgetState.PROPOSED, ruling.clauses[0], {}
     document = documents.build_budget_document(session, budget)
     file = store_as_word(session, document, actor=actor, filename=f"{document.title}, förslag.docx")
     content = f"Förslag till budget för {budget.year}, version {budget.number}"
@@ -60,12 +64,11 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
         papers.append(MatterPaper(views_document.title, annex.id))
         answers_summary = consulting.summarize_answers([view.answer for view in consultation.views])
         background.append(f"Förslaget har varit på samråd. {answers_summary}")
-    board_matter = db.or_404(matters.find_matter(session, case_id))
     matter = AgendaMatter(
         case_id,
         f"{plan.kind} för {budget.year}",
         "\n\n".join(filter(None, [*background, plan.in_short])),
-        ruling=board_matter.build_ruling(Verdict.ADOPT, {}),
+        ruling=ruling,
         papers=tuple(papers),
     )
     agenda_services.take_case_off_agenda(session, actor, case_id)  # with its earlier annexes

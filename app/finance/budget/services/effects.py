@@ -1,13 +1,16 @@
 """What a ruling does to a budget, the grant frames and the calendar duty."""
 
+from collections.abc import Mapping
 from datetime import date
 
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.rulings import Terms
 from app.finance.budget import queries
+from app.finance.budget.domain import amending
 from app.finance.budget.domain.plan import BudgetState
-from app.finance.budget.models import Budget, BudgetYear
+from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.budget.services import lock_budget_year, record_change
 from app.finance.budget.services.consulting import close_consultation
 from app.funding.rulings.queries import frame as frame_queries
@@ -18,10 +21,30 @@ from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 
 
-def adopt_by_paragraph(session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded) -> None:
-    """Adopt a budget version by a §; one from outside Klubba has no record (rule DEC). Idempotent."""
+def _write_cells(session: Session, budget: Budget, changes: Mapping[str, int]) -> dict[str, int]:
+    """Write amounts in some cells, and return what those held. An emptied row stays."""
+    cells = amending.map_cells(queries.load_plan(session, budget))
+    for name, ore in changes.items():
+        item = cells[name].item
+        if not any((row.line, row.name) == (item.line, item.name) for row in budget.lines):
+            budget.lines.append(BudgetLine(line=item.line, name=item.name, ore=0, next_ore=0, last_ore=0))
+        names = amending.name_cells(budget.year, ((row.line, row.name) for row in budget.lines))
+        row = next(row for row, row_names in zip(budget.lines, names, strict=True) if name in row_names)
+        setattr(row, ("ore", "next_ore", "last_ore")[cells[name].year_offset], ore)
+    return {name: cells[name].ore for name in changes}
+
+
+def adopt_by_paragraph(
+    session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded, terms: Terms | None = None
+) -> None:
+    """Adopt a budget version by a §, with the amounts that it changes (rule DEC). Idempotent.
+
+    A § from outside Klubba has no record.
+    """
     budget_year = lock_budget_year(session, budget.year)
     if budget.state is not BudgetState.ADOPTED:
+        changes = amending.find_changes(queries.load_plan(session, budget), terms or {})
+        budget.amended_from = _write_cells(session, budget, changes) or None
         _mark_adopted(
             session,
             actor,
@@ -35,8 +58,9 @@ def adopt_by_paragraph(session: Session, actor: Actor | None, budget: Budget, de
 
 def revoke_adoption(session: Session, actor: Actor | None, budget: Budget, audit_message: str) -> None:
     """Turn an adopted version back into a draft, and update frames and calendar duty."""
+    _write_cells(session, budget, budget.amended_from or {})
     budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
-    budget.adopted_by_id, budget.clause = None, ""
+    budget.adopted_by_id, budget.clause, budget.amended_from = None, "", None
     record_change(session, actor, lock_budget_year(session, budget.year), "taken_back", audit_message)
     if budget.number == 1:
         calendar.unmark_duty(session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET)

@@ -1,20 +1,25 @@
 """A year's budget as a matter before the board: its open version, or else the adopted one."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded
-from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
+from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.decisions.matters.services import Effect, Matter, format_citation, list_deciding
-from app.finance.budget import queries
-from app.finance.budget.domain.plan import BudgetState
+from app.finance.budget import documents, queries
+from app.finance.budget.domain import amending
+from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget, BudgetYear
 from app.finance.budget.services import adopting, effects, lock_budget_year, record_change
+from app.funding.figures.services import store_as_word
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
 from app.kernel.database import editing
 
 
@@ -59,47 +64,97 @@ class BudgetMatter(Matter):
 
     @property
     def version(self) -> str:
-        """A fingerprint of the latest version's number and amounts per line."""
-        plan = queries.load_plan(self.session, self.row)
-        amounts = [sorted(plan.by_line(year).items()) for year in plan.years]
-        return f"{plan.number}:{editing.content_version(amounts)}"
+        """A fingerprint of the latest version as it was before the board changed any amount.
+
+        It covers all that the annex prints of the budget. Stored rulings of 0.3.0 hold only the
+        first two parts, which identify the budget for as long as it is what it was at the upgrade.
+        """
+        plan = self._load_unamended(self.row)
+        sums = [sorted(plan.by_line(year).items()) for year in plan.years]
+        digest = amending.compute_digest(plan, self.row.comment)
+        version = f"{plan.number}:{editing.content_version(sums)}"
+        return version if digest == self.row.digest_at_upgrade else f"{version}:{digest}"
+
+    def _load_unamended(self, budget: Budget) -> BudgetPlan:
+        return amending.amend(queries.load_plan(self.session, budget), budget.amended_from or {})
+
+    def _is_as_upgraded(self, budget: Budget) -> bool:
+        return budget.digest_at_upgrade == amending.compute_digest(self._load_unamended(budget), budget.comment)
+
+    @property
+    def fields(self) -> tuple[TermField, ...]:
+        return amending.list_fields(self._load_unamended(self.row))
 
     @property
     def accepts_ruling(self) -> bool:
-        """Always true, even for a draft: the office enters the board's changes first."""
+        """Always true, even for a draft: the office adds a row that the board wants there first."""
         return True
 
-    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
-        clause = queries.load_plan(self.session, self.row).clause
+    def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
         if verdict is Verdict.REJECT:
             clause = f"inte fastställa {self.title} (version {self.row.number})"
-        return MatterRuling(verdict, {}, (clause,), self.version)
+            return MatterRuling(verdict, {}, (clause,), self.version)
+        return replace(self._build_adoption(self.row, terms), version=self.version)
+
+    def _build_adoption(self, budget: Budget, terms: Terms) -> MatterRuling:
+        plan = self._load_unamended(budget)
+        if changes := amending.find_changes(plan, terms):
+            clauses = (amending.amend(plan, changes).clause, amending.word_changes(plan, changes))
+            return MatterRuling(Verdict.ADOPT, changes, clauses)
+        return MatterRuling(Verdict.ADOPT, {}, (plan.word_adoption(names_frame=not self._is_as_upgraded(budget)),))
+
+    def _read_adoption(self, budget: Budget) -> MatterRuling:
+        """Return the ruling that an adopted version's own rows amount to."""
+        cells = amending.map_cells(queries.load_plan(self.session, budget))
+        return self._build_adoption(budget, {name: cells[name].ore for name in budget.amended_from or ()})
+
+    def _load_ruled(self, ruling: MatterRuling) -> BudgetPlan:
+        plan = self._load_unamended(self.row)
+        return replace(amending.amend(plan, amending.find_changes(plan, ruling.terms)), is_ruled=True)
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         super().check_ruling(ruling)
-        if ruling.verdict is Verdict.ADOPT and not queries.load_plan(self.session, self.row).by_line():
+        if ruling.verdict is not Verdict.ADOPT:
+            return
+        amending.check_changes(self._load_unamended(self.row), ruling.terms)
+        if ruling.terms and self.row.held:
+            raise DomainError("budget.held")
+        if not self._load_ruled(ruling).by_line():
             raise DomainError("budget.empty", year=self.year.year)
 
     def summarize(self, ruling: MatterRuling) -> str:
-        """Return a hint on how to change amounts before adoption, or ""."""
-        if ruling.verdict is not Verdict.ADOPT or self.stage is MatterStage.DECIDED:
-            return ""
-        return (
-            f"Ändrar styrelsen ett belopp? Öppna Budget {self.year.year} under Ekonomi, välj "
-            "”Ta bort från dagordningen och ändra” och ändra beloppet. Spara sedan paragrafen igen."
+        """Return the result after the ruling's changes, or "" if it has none."""
+        return f"Resultatet blir {format_kronor(self._load_ruled(ruling).result())}" if ruling.terms else ""
+
+    def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
+        """Say so also of a version that an earlier release unlocked, as it may have been changed."""
+        if self.stage is MatterStage.DECIDED:
+            return not ruling.has_same_effect(self.find_latest_ruling())
+        if self._is_as_upgraded(self.row) and not ruling.terms:
+            return self.row.state is BudgetState.DRAFT or super().needs_annex(ruling, proposed)
+        return not ruling.has_same_effect(proposed)
+
+    def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:
+        document = documents.build_budget_document(self.session, self.row, self._load_ruled(ruling))
+        file = store_as_word(self.session, document, actor=actor, filename=f"{document.title}, beslut.docx")
+        title = f"Budget för {self.year.year}, version {self.row.number}, enligt styrelsens beslut"
+        register.register_record(
+            self.session, actor=actor, case_id=self.case_id, content=title, file_version_ids=[file.id]
         )
+        return title, file.id
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.row.state is BudgetState.ADOPTED and self.row.adopted_by_id == record_id
-        return self.build_ruling(Verdict.ADOPT, {}) if is_adopted else None
+        return replace(self._read_adoption(self.row), version=self.version) if is_adopted else None
+
+    def find_latest_ruling(self) -> MatterRuling | None:
+        is_adopted = self.row.state is BudgetState.ADOPTED
+        return replace(self._read_adoption(self.row), version=self.version) if is_adopted else None
 
     def list_effects(self) -> list[Effect]:
         """List every adoption by a §, since money was granted within earlier frames too."""
         return [
-            Effect(
-                budget.adopted_by_id,
-                MatterRuling(Verdict.ADOPT, clauses=(queries.load_plan(self.session, budget).clause,)),
-            )
+            Effect(budget.adopted_by_id, self._read_adoption(budget))
             for budget in queries.list_versions(self.session, self.year.year)
             if budget.adopted_by_id is not None
         ]
@@ -133,7 +188,7 @@ class BudgetMatter(Matter):
     def on_adopted(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Apply an attested ruling: adopt the version, or reopen it if not adopted."""
         if ruling.verdict is Verdict.ADOPT:
-            effects.adopt_by_paragraph(self.session, actor, self.row, signed)
+            effects.adopt_by_paragraph(self.session, actor, self.row, signed, ruling.terms)
             return
         self._reopen()
         message = f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
@@ -169,7 +224,7 @@ class BudgetMatter(Matter):
         message = f"upphävde fastställandet av version {self.row.number}: {cause}"
         effects.revoke_adoption(self.session, actor, self.row, message)
         if ruling.verdict is Verdict.ADOPT:
-            effects.adopt_by_paragraph(self.session, actor, self.row, signed)
+            effects.adopt_by_paragraph(self.session, actor, self.row, signed, ruling.terms)
 
     def on_registration_undone(self, actor: Actor | None) -> None:
         row = self.row

@@ -16,6 +16,7 @@ from app.meetings.agenda.services.agenda import (
     requeue_matters,
     transition_meeting,
 )
+from app.meetings.agenda.services.annexes import set_ruling_annex
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting

@@ -82,6 +82,29 @@ def attach_stored_files(
             _audit_annex(session, actor, meeting, existing_annex, "annex_renewed", "bytte ut")
 
 
+def set_ruling_annex(
+    session: Session, *, actor: Actor, meeting: Meeting, item_id: int, paper: tuple[str, int, str] | None
+) -> None:
+    """Set or remove the annex that shows an item's ruling, while its minutes are written.
+
+    ``paper`` is (title, id of the file's version, digest of the ruling). No other annex gets a new
+    number, since the summons and the minutes cite them.
+    """
+    number = next_annex_number(session, meeting)
+    annexes = (annex for annex in agenda.list_annex_entities(session, meeting.id) if annex.agenda_item_id == item_id)
+    annex = next((annex for annex in annexes if annex.ruling_digest), None)
+    if paper:
+        action = ("annex_renewed", "bytte ut") if annex else ("annex_added", "lade till")
+        annex = annex or Annex(meeting_id=meeting.id, agenda_item_id=item_id, number=number)
+        annex.title, annex.file_version_id, annex.ruling_digest = paper
+        session.add(annex)
+        _audit_annex(session, actor, meeting, annex, *action)
+    elif annex:
+        session.delete(annex)
+        _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")
+    session.flush()
+
+
 def edit_annex(
     session: Session, *, actor: Actor | None, meeting: Meeting, number: int, title: str, secrecy: str = ""
 ) -> None:

@@ -44,6 +44,8 @@ class Decision:
     standing: Standing
     replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
     has_ruling_part: bool  # the draft has a ruling that an amendment could replace
+    # Winning motions with words of their own that are no att-sats and so have no effect.
+    worded_motions: tuple[MotionFacts, ...]
     # A hash of the texts and winners, which ties a confirmation to this decision.
     digest: str
 
@@ -65,6 +67,11 @@ class Decision:
     def has_free_text(self) -> bool:
         """Whether any att-sats is free text or comes from a motion's text."""
         return not self.sources.isdisjoint({ClauseSource.FREE, ClauseSource.MOTION})
+
+    @property
+    def has_own_words(self) -> bool:
+        """Whether any text that won may say more than the ruling does."""
+        return self.has_free_text or bool(self.worded_motions)
 
     @property
     def needs_quorum(self) -> bool:
@@ -135,6 +142,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     trailing_clauses.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
     immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
     clauses = (*parts.list_clauses(), *added, *trailing_clauses, *immediate)
+    worded = _list_worded_motions(paragraph, standing, set_aside=set_aside)
     return Decision(
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
@@ -143,7 +151,8 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
         standing=standing,
         replaces_all=set_aside or standing.rejected,
         has_ruling_part=draft.ruling is not None,
-        digest=_compute_digest(facts, paragraph, clauses, standing),
+        worded_motions=worded,
+        digest=_compute_digest(facts, paragraph, clauses, standing, worded),
     )
 
 
@@ -197,6 +206,28 @@ def _apply_motions(parts: _Parts, paragraph: ParagraphFacts, standing: Standing)
             parts.replace(motion.keys, [clause], None)
 
 
+def _list_worded_motions(paragraph: ParagraphFacts, standing: Standing, *, set_aside: bool) -> tuple[MotionFacts, ...]:
+    """List the motions on the winning side whose text is not printed as an att-sats."""
+    is_replaced = any(motions.overlap(motion.keys, [RULING_KEY]) for motion in standing.amendments)
+    adopted_ids = {motion.id for motion in standing.adopted}
+
+    def counts(motion: MotionFacts) -> bool:
+        if motion.kind in motions.POSTPONING:
+            return motion.id in adopted_ids
+        if set_aside or motion.kind is MotionKind.ADDITION:
+            return False
+        if motion.kind is MotionKind.AMENDMENT:
+            return motion.id in adopted_ids and motion.ruling is not None
+        approves = motion.kind is MotionKind.APPROVAL
+        if motion.target_id is not None:
+            return (motion.target_id in adopted_ids) == approves
+        if approves:
+            return not (standing.rejected or is_replaced)
+        return standing.rejected or motion.id in adopted_ids
+
+    return tuple(motion for motion in paragraph.deliberation.standing_motions if motion.text and counts(motion))
+
+
 def _find_ending(
     facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing, postponements: Sequence[Postponement]
 ) -> Ending:
@@ -209,11 +240,16 @@ def _find_ending(
 
 
 def _compute_digest(
-    facts: MinutesFacts, paragraph: ParagraphFacts, clauses: Iterable[Clause], standing: Standing
+    facts: MinutesFacts,
+    paragraph: ParagraphFacts,
+    clauses: Iterable[Clause],
+    standing: Standing,
+    worded: Iterable[MotionFacts],
 ) -> str:
     """Hash the decision's texts and winners, without motion ids, which change on import."""
     incidental = {ClauseSource.ASSIGNMENT, ClauseSource.IMMEDIATE}
     texts = [clause.text for clause in clauses if clause.source not in incidental]
+    texts += [motion.text for motion in worded]
     winners = [str(answer.winner.kind) for answer in standing.answers]
     elected = [
         ballots.compute_result(facts, paragraph.place, ballot).winner

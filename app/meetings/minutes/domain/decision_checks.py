@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.minutes.domain import motions, options, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
@@ -37,13 +38,22 @@ def find_confirmation_query(
 
     ``matter`` is the title of the matter that the § may affect.
     """
+    if matter and decision.worded_motions and decision.ruling:
+        words = join_words(f"”{motion.text}”" for motion in decision.worded_motions)
+        subject = "yrkandets egna ord" if len(decision.worded_motions) == 1 else "yrkandenas egna ord"
+        also = " och de fritt skrivna att-satserna" if decision.has_free_text else ""
+        return ConfirmationQuery(
+            f"Säger {subject}, {words},{also} något annat än beslutet om belopp, villkor eller utgång "
+            f"för {matter}? {_advise_on_words(paragraph, decision)}",
+            f"{capfirst(subject)}{also} ändrar inte belopp, villkor eller utgång i beslutet",
+        )
     if matter and decision.has_free_text and decision.ruling:
         return ConfirmationQuery(
             f"Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller utgång för "
-            f"{matter}? För i så fall in ändringen i beslutets fält.",
+            f"{matter}? {_advise_on_words(paragraph, decision)}",
             "De fritt skrivna att-satserna ändrar inte belopp, villkor eller utgång",
         )
-    if matter and decision.has_free_text:
+    if matter and decision.has_own_words:
         return ConfirmationQuery(
             f"Avgör eller ändrar paragrafen beslutet om {matter}? Ange det i så fall i beslutets "
             "fält. Enbart text får ingen verkan.",
@@ -59,6 +69,15 @@ def find_confirmation_query(
             "Att-satserna följer propositionen och omröstningen",
         )
     return None
+
+
+def _advise_on_words(paragraph: ParagraphFacts, decision: Decision) -> str:
+    """Say where a change that is only in words belongs, so that the lock accepts it there."""
+    if decision.ruling_motion:
+        return "För i så fall in ändringen i fälten i det yrkande som vann."
+    if decision.standing.rejected or not (decision.worded_motions or has_proposal_won(paragraph, decision)):
+        return "För i så fall in ändringen i beslutets fält."
+    return "Anteckna den i så fall som ett ändringsyrkande som vann, med ändringen i yrkandets fält."
 
 
 def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
@@ -141,7 +160,7 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
 
 
 def _motion_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
-    """Report motions whose target is gone, and winning amendments that lack a ruling."""
+    """Report motions whose target is gone, and winning amendments whose fields change nothing."""
     parts, standing = paragraph.draft.parts, paragraph.deliberation.standing_motions
     for motion in standing:
         name = motions.name_motion(facts, paragraph, motion)
@@ -152,6 +171,17 @@ def _motion_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: D
         elif motion in decision.standing.amendments and _lacks_ruling(paragraph, motion):
             sentence = f"{name} vann, men anger inte belopp och utgång. Fyll i dem i yrkandet."
             yield _problem_at_act(paragraph, motion, "motion_without_ruling", sentence)
+        elif motion in decision.standing.amendments and _changes_nothing(paragraph, motion):
+            sentence = (
+                f"{name} vann, men dess fält säger detsamma som förslaget. För in ändringen i fälten. "
+                "Gäller den något annat än fälten, anteckna yrkandet som ett tillägg eller ett bifall."
+            )
+            yield _problem_at_act(paragraph, motion, "motion_changes_nothing", sentence)
+
+
+def _changes_nothing(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:
+    proposed = paragraph.proposed_ruling or paragraph.draft.ruling
+    return motion.ruling is not None and motion.ruling.has_same_effect(proposed)
 
 
 def _lacks_ruling(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:
@@ -203,6 +233,18 @@ def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postpo
     return not is_same_outcome or moved[0].keys != postponement.keys
 
 
+def has_proposal_won(paragraph: ParagraphFacts, decision: Decision) -> bool:
+    """Return whether the proposed ruling stands because it has won a question."""
+    return not (decision.standing.rejected or decision.ruling_motion) and any(
+        answer.winner == PROPOSAL
+        and all(
+            motions.overlap(motion.keys, [RULING_KEY])
+            for motion in filter(None, [options.motion_of(paragraph, answer.loser)])
+        )
+        for answer in decision.standing.answers
+    )
+
+
 def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
     """Report a ruling not replaced after a rejection, or changed though the proposal won."""
     draft, standing, ruling = paragraph.draft, decision.standing, decision.ruling
@@ -216,15 +258,7 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
             sentence = "förslaget föll. Ange vad som beslutades i stället."
             yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
         return
-    proposal_won = any(
-        answer.winner == PROPOSAL
-        and all(
-            motions.overlap(motion.keys, [RULING_KEY])
-            for motion in filter(None, [options.motion_of(paragraph, answer.loser)])
-        )
-        for answer in standing.answers
-    )
-    if proposal_won and not draft.ruling.has_same_effect(proposed):
+    if has_proposal_won(paragraph, decision) and not draft.ruling.has_same_effect(proposed):
         sentence = (
             "förslaget vann, men beslutet är ett annat än förslaget. Återgå till förslaget, eller "
             "anteckna ändringen som ett yrkande."

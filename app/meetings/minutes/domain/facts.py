@@ -202,6 +202,7 @@ class AnnexFacts:
     title: str
     file_version_id: int
     filename: str = ""
+    ruling_digest: str | None = None  # of the ruling that it shows, if not the proposed one
 
 
 @dataclass(frozen=True, slots=True)

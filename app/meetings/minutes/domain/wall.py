@@ -164,7 +164,7 @@ def _iter_missing_marks(facts: MinutesFacts, paragraph: ParagraphFacts) -> Itera
     if _has_decision_error(facts, paragraph):
         yield ProgressMark("missing", "beslutet behöver rättas")
     decision = compute_decision(facts, paragraph)
-    needs_confirmation = paragraph.draft.ruling and decision.has_free_text
+    needs_confirmation = paragraph.draft.ruling and decision.has_own_words
     if not paragraph.draft.confirmation and (needs_confirmation or any(confirmation_problems(paragraph, decision))):
         yield ProgressMark("missing", "fråga att besvara")
     if is_unread(facts, paragraph):

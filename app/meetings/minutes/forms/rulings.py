@@ -88,8 +88,9 @@ class RulingFields:
         if term.type is TermType.DATE:
             return forms.DateField(term.label, description=term.help)
         proposed = self.proposed.terms.get(term.name) if self.proposed else None
+        proposed = term.default if term.is_change else proposed
         note = f"\nFöreslaget {format_kronor(proposed)}" if isinstance(proposed, int) else ""
-        return forms.MoneyField(term.label, validators=[_unless_unchosen], description=term.help + note)
+        return forms.MoneyField(term.label, validators=[_unless_unchosen], description=(term.help + note).strip())
 
     @property
     def data(self) -> dict[str, Any]:
@@ -98,8 +99,9 @@ class RulingFields:
         stored = {name: value for ruling in rulings for name, value in ruling.terms.items()}
         unchosen = NO_RULING if self.no_ruling else None
         data: dict[str, Any] = {VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen}
+        shown = next(filter(None, (self.initial, self.base)), None)
         for term in self.terms:
-            value = stored.get(term.name, term.default)
+            value = (shown.terms if shown and term.is_change else stored).get(term.name, term.default)
             is_date = term.type is TermType.DATE and value
             data[f"{FIELD_PREFIX}{term.name}"] = date.fromisoformat(str(value)) if is_date else value
         return data
@@ -114,7 +116,12 @@ class RulingFields:
         if form[VERDICT_FIELD].data in {None, "", NO_RULING}:
             return None
         verdict = Verdict(form[VERDICT_FIELD].data)
-        values = {term.name: form[f"{FIELD_PREFIX}{term.name}"].data for term in self.terms if verdict in term.verdicts}
+        values = {
+            term.name: form[f"{FIELD_PREFIX}{term.name}"].data
+            for term in self.terms
+            # A page that lacks such a field, as one from before an upgrade does, changes nothing.
+            if verdict in term.verdicts and (not term.is_change or f"{FIELD_PREFIX}{term.name}" in request.form)
+        }
         if verdict.postpones:
             outcome = Outcome.TABLED if verdict is Verdict.TABLE else Outcome.REFERRED_BACK
             ending = Ending(outcome, values.get("reason") or "", values.get("until"))

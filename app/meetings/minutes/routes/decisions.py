@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import Paragraph
 
-AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
+AS_PROPOSED, CONFIRM, RESTORE, ANNEX = "as_proposed", "confirm", "restore", "annex"
 
 
 def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None) -> dict[str, Any]:
@@ -48,6 +48,7 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
             for problem in problems
             if problem.field.startswith(rulings.FIELD_PREFIX)
         ],
+        "lacks_annex": any(problem.field == rulings.ANNEX_FIELD for problem in problems),
         "motion": build_act_url(facts.held_on, paragraph.place, motion.part, motion.id)
         if motion and paragraph.draft.ruling
         else "",
@@ -84,12 +85,14 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 
 
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
-    """Confirm the text or approve as proposed, if pressed; flash and False if refused."""
+    """Confirm, update the annex or approve as proposed, if pressed; flash and False if refused."""
     action = request.form.get("do")
     common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting, "paragraph_id": paragraph.id}
     try:
         if action == CONFIRM:
             rulings.confirm_text(session, digest=request.form.get("digest", ""), **common_kwargs)
+        elif action == ANNEX:
+            rulings.update_annex(session, **common_kwargs)
         elif action == AS_PROPOSED:
             outcomes.approve_decision(session, as_proposed=True, **common_kwargs)
     except DomainError as error:

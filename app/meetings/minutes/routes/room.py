@@ -46,6 +46,7 @@ _CONFIRMING_ACTIONS = {
     "next",
     decisions.AS_PROPOSED,
     decisions.CONFIRM,
+    decisions.ANNEX,
 }  # somebody has read the decision and pressed the button
 
 

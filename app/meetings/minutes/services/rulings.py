@@ -22,7 +22,9 @@ from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, Confirmat
 from app.meetings.minutes.domain.drafts import Confirmation
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.freezing import filter_blocking
 from app.meetings.minutes.domain.terms import Outcome, Problem
+from app.meetings.minutes.services import ruling_annex
 from app.meetings.minutes.services.access import record_audit
 from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 FIELD_PREFIX = "ruling_"
+ANNEX_FIELD = f"{FIELD_PREFIX}annex"
 _LEAVES_UNDECIDED = frozenset({Outcome.WITHDRAWN, Outcome.NOTED, Outcome.FILED})
 
 
@@ -105,6 +108,19 @@ def confirm_text(
         record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
 
 
+def update_annex(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
+    """Let the §'s annexes show the budget or the document as its ruling adopts it.
+
+    Raises:
+        DomainError: as :func:`check_ruling`.
+    """
+    _, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    matter, ruling = find_matter(session, facts.body_id, paragraph.case_id), compute_decision(facts, paragraph).ruling
+    if matter and ruling and ruling.verdict is Verdict.ADOPT:
+        check_ruling(matter, ruling, meeting.held_on)
+    ruling_annex.update(session, actor, meeting, matter, paragraph, ruling)
+
+
 def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
     """List what keeps a § from being locked because of its matter or its free text."""
     if paragraph.immediate_version is not None:
@@ -112,8 +128,13 @@ def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: Parag
     decision = compute_decision(facts, paragraph)
     matter = find_matter(session, facts.body_id, paragraph.case_id)
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
-    title = matter.title if matter else ""
-    return problems or list(decision_checks.confirmation_problems(paragraph, decision, title))
+    if problems:
+        return problems
+    problems += decision_checks.confirmation_problems(paragraph, decision, matter.title if matter else "")
+    fault = ruling_annex.describe_fault(matter, paragraph, decision.ruling)
+    if fault and not filter_blocking(list(decision_checks.decision_problems(facts, paragraph))):
+        problems.append(replace(paragraph.problem("annex_outdated", fault), field=ANNEX_FIELD))
+    return problems
 
 
 def _list_other_rulings(session: Session, matter: RuledMatter, paragraph: ParagraphFacts) -> list[queries.Treatment]:
@@ -141,6 +162,14 @@ def _find_fault(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, ruling: MatterRuling, matter: RuledMatter
 ) -> tuple[str, str, str] | None:
     """Return the code, message and field of what stops a ruling from taking effect, or None."""
+    if ruling.version != matter.version and decision_checks.has_proposal_won(
+        paragraph, compute_decision(facts, paragraph)
+    ):
+        sentence = (
+            f"förslaget vann, men {matter.title} har ändrats sedan det lades fram. Ta tillbaka "
+            "ändringen. Beslutade styrelsen den, anteckna den som ett ändringsyrkande som vann."
+        )
+        return "ruling_outdated", sentence, VERDICT_FIELD
     if ruling.version != matter.version:
         sentence = f"{matter.title} har ändrats sedan beslutet skrevs. Läs det och spara det igen."
         return "ruling_outdated", sentence, VERDICT_FIELD

@@ -8,6 +8,7 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
 from app.decisions.matters.services import Effect, Matter, format_citation
 from app.kernel.core.actor import Actor
+from app.kernel.database import db
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.models import YearDocument
@@ -45,6 +46,9 @@ class DocumentMatter(Matter):
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
         return adopting.build_ruling(self.document, verdict)
+
+    def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:  # noqa: ARG002
+        return f"{self.title}, enligt styrelsens beslut", db.or_404(self.document.frozen_id)
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.document.adopted_on and self.document.record_id == record_id

@@ -57,7 +57,7 @@ def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_chang
     form = office.get(f"{BUDGET}/andra").form() | {"individual-0": "4 000 000"}
     office.post(f"{BUDGET}/andra", data=form)
     sitting.assert_lock_refuses("ruling_outdated", "ruling_verdict")
-    sitting.save("")
+    sitting.save("", do="annex")
     sitting.attest()
 
     assert (budget.state, budget.reference) == (BudgetState.ADOPTED, sitting.paragraph.label)

@@ -1,0 +1,257 @@
+"""The budget that is adopted is the one that the signed § and its annex show (ADR 52)."""
+
+from __future__ import annotations
+
+import io
+import re
+from zlib import crc32
+
+import pytest
+from docx import Document
+from sqlalchemy import select
+
+from app.decisions.matters.services import find_matter
+from app.documents.files import services as files
+from app.finance.budget import documents
+from app.finance.budget import queries as budgets
+from app.finance.budget import services as drafting
+from app.finance.budget.domain.amending import compute_digest
+from app.finance.budget.domain.plan import BudgetItem, BudgetState
+from app.finance.budget.services import adopting, effects
+from app.funding.rulings.queries import frame as frames
+from app.meetings.agenda.models import Annex
+from tests.factories import cycle
+from tests.factories.meetings import create_meeting
+from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, hold
+from tests.support.snapshots import snapshot
+
+PAGE = "/budget/2018/1"
+OPEN, TEAMS = "Individinriktade insatser, ej fördelat 2018", "Samverkansteamen 2018"
+MOVED = {OPEN: "1 500 000", TEAMS: "2 500 000"}
+
+
+def write_draft(session, world):
+    """Return a budget with 1 000 000 kr to apply for, and 3 000 000 kr outside the frame."""
+    actor = cycle.office(world)
+    budget = drafting.create_draft(session, actor=actor, year=2018)
+    amounts = {
+        BudgetItem("individual"): (1_000_000 * KR, 900_000 * KR, 800_000 * KR),
+        BudgetItem("individual", "Samverkansteamen"): (3_000_000 * KR, 2_900_000 * KR, 2_800_000 * KR),
+    }
+    version = drafting.lock_budget_year(session, 2018).version_id
+    texts = {"comment": "Oförändrad inriktning.", "reserved": ["Samverkansteamen"]}
+    drafting.save_draft(session, actor=actor, budget=budget, version=version, amounts=amounts, **texts)
+    session.flush()
+    return budget
+
+
+@snapshot
+def propose(session, world):
+    budget, meeting = write_draft(session, world), create_meeting(session, world)
+    version = budgets.find_budget_year(session, 2018).version_id
+    adopting.propose_budget(session, actor=cycle.office(world), budget=budget, version=version, meeting_id=meeting.id)
+    return budget, meeting
+
+
+@snapshot
+def propose_and_hold(session, world):
+    budget, meeting = propose(session, world)
+    return budget, hold(session, world, meeting)
+
+
+class BudgetSitting(Sitting):
+    def __init__(self, session, world, office, budget, meeting):
+        super().__init__(session, world, office, meeting, budgets.find_budget_year(session, 2018).case_id)
+        self.budget, self.matter = budget, find_matter(session, self.case_id)
+
+    def fill(self, amounts):
+        """Return the ruling's fields for amounts by their labels."""
+        names = {field.label: f"ruling_{field.name}" for field in self.matter.fields}
+        return {"ruling_verdict": "adopt"} | {names[label]: amount for label, amount in amounts.items()}
+
+    def change_budget(self, unallocated, teams):
+        if self.budget.state is BudgetState.PROPOSED:
+            version = budgets.find_budget_year(self.session, 2018).version_id
+            self.office.post(PAGE, data={"do": "las-upp", "version": version})
+        row = BudgetItem("individual", "Samverkansteamen").field(0)
+        form = self.office.get(f"{PAGE}/andra").form() | {"individual-0": unallocated, row: teams}
+        assert self.office.post(f"{PAGE}/andra", data=form).status_code == 303
+
+    def read_annexes(self):
+        """Return what each annex gives Samverkansteamen in 2018."""
+        found = []
+        for annex in self.session.scalars(select(Annex).order_by(Annex.number)):
+            tables = Document(io.BytesIO(files.read_content(annex.file_version))).tables
+            rows = ([cell.text for cell in row.cells] for table in tables for row in table.rows)
+            found += [int(re.sub(r"\D", "", row[1])) for row in rows if row[0] == "Samverkansteamen"]
+        return found
+
+    def read_effect(self):
+        """Return the frame, and what the budget's rows hold."""
+        return frames.find_frame(self.session, 2018).ore // KR, sorted(row.ore // KR for row in self.budget.lines)
+
+
+@pytest.fixture
+def sitting(db_session, world, as_user):
+    budget, meeting = propose_and_hold(db_session, world)
+    return BudgetSitting(db_session, world, as_user(world.director), budget, meeting)
+
+
+def squeeze(text):
+    return " ".join(text.split())
+
+
+def test_the_proposal_names_the_frame_and_is_adopted_without_a_further_step(sitting):
+    sitting.attest()
+
+    assert "med en ram för ansökningar på 1 000 000 kr" in squeeze(sitting.paragraph.clauses[0])
+    assert (sitting.read_effect(), sitting.read_annexes()) == ((1_000_000, [1_000_000, 3_000_000]), [3_000_000])
+
+
+def test_money_moved_within_a_line_stops_the_lock_until_it_is_moved_back(sitting):
+    sitting.vote(PROPOSAL, REJECTION, "jjjnn")
+    sitting.change_budget("1 500 000", "2 500 000")
+    sitting.assert_lock_refuses("ruling_outdated", "ruling_verdict")
+
+    sitting.change_budget("1 000 000", "3 000 000")
+    sitting.attest()
+
+    assert (sitting.read_effect(), sitting.read_annexes()) == ((1_000_000, [1_000_000, 3_000_000]), [3_000_000])
+
+
+def test_a_budget_that_is_changed_for_the_board_gets_an_annex_that_shows_it(sitting):
+    sitting.change_budget("1 500 000", "2 500 000")
+    sitting.save()
+    sitting.assert_lock_refuses("annex_outdated", "ruling_annex")
+
+    sitting.save(do="annex")
+    sitting.attest()
+
+    assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])
+    assert sitting.read_annexes() == [3_000_000, 2_500_000]
+    assert sitting.paragraph.annexes[1].title == "Budget för 2018, version 1, enligt styrelsens beslut"
+
+
+def test_an_amendment_in_words_stops_the_lock_until_its_amounts_are_in_its_fields(sitting):
+    amendment = sitting.move("amendment", "ramen höjs med 500 000 kr", ruling_verdict="adopt")
+    sitting.vote(PROPOSAL, amendment, "jjnnn")
+    sitting.save(do="confirm")
+    sitting.assert_lock_refuses("motion_changes_nothing")
+
+    sitting.submit(f"yrkande/{amendment.removeprefix('motion')}", **sitting.fill(MOVED))
+    sitting.save(do="confirm")
+    sitting.save(do="annex")
+    sitting.attest()
+
+    adoption, changes = map(squeeze, sitting.paragraph.clauses)
+    assert "med en ram för ansökningar på 1 500 000 kr" in adoption
+    assert changes == (
+        f"därvid ändra {TEAMS} från 3 000 000 kr till 2 500 000 kr och {OPEN} från 1 000 000 kr till 1 500 000 kr"
+    )
+    assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])
+    assert sitting.read_annexes() == [3_000_000, 2_500_000]
+
+
+def test_the_annex_follows_the_ruling_and_goes_when_the_proposal_is_restored(sitting):
+    sitting.save(do="annex", **sitting.fill(MOVED))
+    sitting.save(**sitting.fill({TEAMS: "2 000 000"}))
+    sitting.assert_lock_refuses("annex_outdated")
+    sitting.save(do="annex")
+    assert sitting.read_annexes() == [3_000_000, 2_000_000]
+
+    sitting.save(do="restore")
+    sitting.assert_lock_refuses("annex_outdated")
+    sitting.save(do="annex")
+    sitting.attest()
+
+    assert (sitting.read_effect(), sitting.read_annexes()) == ((1_000_000, [1_000_000, 3_000_000]), [3_000_000])
+
+
+def test_a_revoked_adoption_gives_the_draft_its_own_amounts_back(db_session, sitting):
+    version = sitting.matter.version
+    sitting.save(do="annex", **sitting.fill({TEAMS: "", "Strukturövergripande insatser, ej fördelat 2018": "70 000"}))
+    sitting.attest()
+    assert sitting.read_effect() == (1_070_000, [0, 70_000, 1_000_000])
+
+    effects.revoke_adoption(db_session, None, sitting.budget, "upphävde")
+
+    assert sorted(row.ore // KR for row in sitting.budget.lines) == [0, 1_000_000, 3_000_000]
+    assert sitting.matter.version == version
+
+
+@pytest.mark.parametrize("amount", ["-1", "100,50"])
+def test_an_amount_that_no_budget_can_hold_is_refused_at_its_field(sitting, amount):
+    fields = sitting.fill({TEAMS: amount})
+
+    page = sitting.office.post(sitting.editor, data=sitting.read_form() | fields)
+
+    assert page.status_code == 422
+    assert page.tree.find(f".//a[@href='#{[*fields][-1]}']") is not None
+
+
+def test_a_page_without_the_amount_fields_changes_no_amount(sitting):
+    form = {name: value for name, value in sitting.read_form().items() if not name.startswith("ruling_ore_")}
+
+    assert sitting.office.post(sitting.editor, data=form).status_code == 303
+
+    assert sitting.paragraph.ruling == sitting.paragraph.proposed_ruling
+
+
+def test_the_version_changes_with_each_value_of_the_budget_that_the_annex_prints(db_session, world):
+    """Sums per line are kept. The forecast of equity and the members' shares are not the board's to adopt."""
+    budget, _ = propose(db_session, world)
+    matter = find_matter(db_session, budgets.find_budget_year(db_session, 2018).case_id)
+    unallocated, teams = sorted(budget.lines, key=lambda row: row.name)
+    changes = [
+        [(budget, "comment", "Ny inriktning.")],
+        [(budget, "reserved", [])],
+        [(teams, "name", "Teamen"), (budget, "reserved", ["Teamen"])],
+        [(teams, "line", "structural")],
+        *(
+            [(teams, column, getattr(teams, column) - KR), (unallocated, column, getattr(unallocated, column) + KR)]
+            for column in ("ore", "next_ore", "last_ore")
+        ),
+    ]
+
+    def read():
+        printed = (documents.build_budget_document(db_session, budget), budgets.load_plan(db_session, budget).clause)
+        return repr(printed), matter.version
+
+    seen = [read()]
+    for change in changes:
+        before = [(row, name, getattr(row, name)) for row, name, _ in change]
+        for values in (change, before):
+            for row, name, value in values:
+                setattr(row, name, value)
+            seen.append(read())
+
+    assert set(seen[::2]) == {seen[0]}
+    assert [len(set(column)) for column in zip(*seen, strict=True)] == [len(changes) + 1] * 2
+
+
+@pytest.fixture
+def upgraded(db_session, world, as_user):
+    """A budget that was put on the agenda before the upgrade, with the version and words of then."""
+    budget, meeting = write_draft(db_session, world), create_meeting(db_session, world)
+    budget.state = BudgetState.PROPOSED
+    budget.digest_at_upgrade = compute_digest(budgets.load_plan(db_session, budget), budget.comment)
+    where = {"version": budgets.find_budget_year(db_session, 2018).version_id, "meeting_id": meeting.id}
+    adopting.propose_budget(db_session, actor=cycle.office(world), budget=budget, **where)
+    sitting = BudgetSitting(db_session, world, as_user(world.director), budget, hold(db_session, world, meeting))
+    sums = [[("individual", kronor * KR)] for kronor in (4_000_000, 3_800_000, 3_600_000)]
+    assert sitting.paragraph.ruling.version == f"1:{crc32(repr(sums).encode())}"
+    assert squeeze(sitting.paragraph.clauses[0]).endswith("4 000 000 kr till insatser, och planen för 2019–2020")
+    return sitting
+
+
+def test_a_version_from_before_the_upgrade_holds_until_the_budget_is_changed(upgraded):
+    assert upgraded.list_problems() == []
+    upgraded.change_budget("1 500 000", "2 500 000")
+    upgraded.assert_lock_refuses("ruling_outdated")
+
+    upgraded.change_budget("1 000 000", "3 000 000")
+    upgraded.assert_lock_refuses("annex_outdated")  # it may also have been unlocked and changed before the upgrade
+    upgraded.save(do="annex")
+    upgraded.attest()
+
+    assert upgraded.read_effect() == (1_000_000, [1_000_000, 3_000_000])
