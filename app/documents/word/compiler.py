@@ -14,7 +14,7 @@ from lxml import etree
 from app.documents.word import exhibits, pictures, vocabulary
 from app.documents.word.ooxml import Element, Parts, find, find_text, parse_part, qname
 from app.documents.word.prose import spans_xml, split_spans
-from app.documents.word.tables import table_xml
+from app.documents.word.tables import prose_table_xml
 from app.documents.word.vocabulary import NewList, RenderState, Shape, TemplateStyles, Value, ValuePath
 from app.kernel.text.cleaning import remove_unprintable
 from app.kernel.text.rich_text import format_label
@@ -135,7 +135,7 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
     written after the paragraph that holds its caption.
     """
     if "tabell" in (block := state.current_item(paths[0])):
-        state.out.append(table_xml(block, state))
+        state.out.append(prose_table_xml(block, state))
         return
     if "poster" in block:
         state.out.append(exhibits.toc_xml(block["poster"], state))
@@ -154,10 +154,12 @@ def _write_lines(paths: ValuePaths, steps: list[Step], state: RenderState) -> No
         state.out.append(exhibits.exhibit_xml(exhibit, state))
 
 
-def _write_container(_paths: ValuePaths, steps: list[Step], state: RenderState) -> None:
+def _write_container(width: int, steps: list[Step], state: RenderState) -> None:
     """Write a cell, header or text box, which must end with a paragraph even if empty."""
-    start = len(state.out)
+    start, outer_width = len(state.out), state.cell_width
+    state.cell_width = width or outer_width
     run_steps(steps, state)
+    state.cell_width = outer_width
     if not "".join(state.out[start:][-1:]).endswith("</w:p>"):
         state.out.append("<w:p/>")
 
@@ -187,7 +189,6 @@ _BRANCHES: Mapping[str, Callable[[ValuePaths, list[Step], RenderState], None]] =
     "any": _write_if_any,
     "lines": _write_lines,
     "point": _write_numbering,
-    "container": _write_container,
     "table": _write_table,
     "row": _write_row,
 }
@@ -222,9 +223,12 @@ def _compile_instruction(instruction: str, stack: list[list[Step]], shape: Shape
     if command == "close":
         stack.pop()
     elif command == "open":
-        paths = tuple(ValuePath.parse(path, shape.lists) for path in args[1:])
         nested: list[Step] = []
-        stack[-1].append(partial(_BRANCHES[args[0]], paths, nested))
+        if args[0] == "container":
+            stack[-1].append(partial(_write_container, int(args[1]), nested))
+        else:
+            paths = tuple(ValuePath.parse(path, shape.lists) for path in args[1:])
+            stack[-1].append(partial(_BRANCHES[args[0]], paths, nested))
         stack.append(nested)
     elif command == "field":
         field_path = ValuePath.parse(args[0], shape.lists)
@@ -267,7 +271,7 @@ def clamp_tab_stops(parts: Parts) -> Parts:
 
 
 def read_styles(parts: Parts) -> TemplateStyles:
-    """Read a template's style ids, colours, font and text width."""
+    """Read a template's style ids, colours, font, sizes and text width."""
     root = parse_part(parts.blob_by_type("styles+xml"))
     styles = {find_text(style, "w:name/@w:val").lower(): style for style in find(root, "./w:style")}
     colours = {key: find_text(style, "w:rPr/w:color/@w:val") for key, style in styles.items()}
@@ -282,7 +286,20 @@ def read_styles(parts: Parts) -> TemplateStyles:
         {key: rgb for key, rgb in colours.items() if re.fullmatch("[0-9A-Fa-f]{6}", rgb)},
         fonts[0].get(qname("w:ascii"), "") if fonts else defaults.font,
         min(_iter_text_widths(parts), default=defaults.width),
+        {key: _find_size(root, style) for key, style in styles.items()},
     )
+
+
+def _find_size(styles: Element, style: Element) -> int:
+    """Return a style's font size in half points, which it may inherit."""
+    chain = [style]
+    for link in chain:
+        if (size := find_text(link, "w:rPr/w:sz/@w:val")).isdecimal():
+            return int(size)
+        base = find_text(link, "w:basedOn/@w:val")
+        chain += [other for other in styles if other.get(qname("w:styleId")) == base and other not in chain]
+    size = find_text(styles, "w:docDefaults/w:rPrDefault/w:rPr/w:sz/@w:val")
+    return int(size) if size.isdecimal() else vocabulary.DEFAULT_SIZE
 
 
 def _iter_text_widths(parts: Parts) -> Iterator[int]:

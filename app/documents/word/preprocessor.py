@@ -51,7 +51,8 @@ class Preprocessor:
         children = [child for child in container if child.tag not in _PROPERTIES]
         if children and "{{" in "".join(str(text) for text in container.itertext()):
             if container.tag != _BODY:
-                ooxml.wrap("container", children[0], children[-1])
+                width = ooxml.find_text(container, "w:tcPr/w:tcW[@w:type='dxa']/@w:w")
+                ooxml.wrap(f"container {width if width.isdecimal() else 0}", children[0], children[-1])
             self._visit_sequence(children)
 
     def _visit_sequence(self, children: Sequence[Element]) -> None:

@@ -10,6 +10,7 @@ from lxml import etree
 from app.documents.word import charts, compiler, ooxml, pictures
 from app.documents.word.compiler import Numbering, Step
 from app.documents.word.preprocessor import Preprocessor
+from app.documents.word.template_tables import fit_tables
 from app.documents.word.vocabulary import RenderState, Shape, TemplateStyles, Value, Vocabulary
 
 _XML_DECLARATION = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
@@ -65,7 +66,7 @@ def render(
         state.links = None if rels_xml is None else {}
         state.out = []
         compiler.run_steps(steps, state)
-        changed[name] = "".join(state.out).encode()
+        changed[name] = fit_tables("".join(state.out).encode(), compiled.look, state.printed_tables)
         if rels_xml and state.links:
             changed[rels_name] = ooxml.add_hyperlinks(rels_xml, state.links)
     if state.new_lists:

@@ -124,6 +124,7 @@ def _walk(prefix: str, entries: Mapping[str, Entry]) -> Iterator[tuple[str, Entr
 
 
 GAP = "—"
+DEFAULT_SIZE = 22  # half points, for a template that names none
 TEXT_TAG = '<w:t xml:space="preserve">'
 
 
@@ -195,6 +196,11 @@ class TemplateStyles:
     colours: Mapping[str, str] = field(default_factory=dict)  # hex RGB by lower-case style name
     font: str = "Arial"
     width: int = 9070  # of the text, in twips
+    sizes: Mapping[str, int] = field(default_factory=dict)  # half points by lower-case style name
+
+    def size(self, name: str) -> int:
+        """Return a style's font size in half points, or that of ordinary text."""
+        return self.sizes.get(name.lower()) or self.sizes.get("normal") or DEFAULT_SIZE
 
     def style_xml(self, name: str, tag: str = "pStyle") -> str:
         """Return a style reference, or "". A missing "… liten" style falls back to its base."""
@@ -222,6 +228,8 @@ class RenderState:
     index: dict[str, int] = field(default_factory=dict)
     line: str | None = None  # the current line of a text that is split into paragraphs
     has_data_row: bool = False  # whether the current table has a data row
+    cell_width: int = 0  # of the template's cell that is being written, in twips; 0 outside one
+    printed_tables: set[bytes] = field(default_factory=set)  # what stands within each <w:tbl> of the table printer
     # The last drawing id used.
     pictures: int = 0
     lists: dict[str, dict[int, int]] = field(default_factory=dict)

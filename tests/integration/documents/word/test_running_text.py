@@ -155,8 +155,8 @@ def test_letters_are_a_list_of_their_own_and_a_number_after_them_starts_another(
     assert (first[1:], third[1:]) == (("lowerLetter", "%1)"), ("decimal", "%1."))
 
 
-@pytest.mark.parametrize(("count", "widths"), [(63, [63]), (70, [9] * 8 + [6])])
-def test_a_table_with_more_columns_than_word_opens_is_split(count, widths):
+@pytest.mark.parametrize(("count", "widths"), [(12, [12]), (70, [20, 18, 18, 17])])
+def test_a_table_with_more_columns_than_the_page_holds_is_split(count, widths):
     text = "\n".join("\t".join(f"{row}{column}" for column in range(count)) for row in "ab")
     body = docx.Document(BytesIO(render_with_text(PROTOKOLL, False, "bakgrund", text))).element
 

@@ -98,7 +98,7 @@ def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(sess
     file = docx.Document(BytesIO(render_word(session, build_one_chapter_document(wide))))
 
     sums = [[cell.text for cell in word_table.rows[-1].cells] for word_table in file.tables]
-    assert [row[0] for row in sums] == ["Summa"] * 3
+    assert [row[0] for row in sums] == ["Summa"] * 2
     assert [text for row in sums for text in row[1:] if text] == [cell.text for cell in wide.rows[-1].cells]
     assert max(sum(column.width.twips for column in piece.columns) for piece in file.tables) == 9070
 
@@ -112,7 +112,7 @@ def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
     assert (len(charted.inline_shapes), len(charted.tables)) == (1, 0)
     assert (len(tabled.inline_shapes), len(tabled.tables)) == (0, 1)
     bars = [row.cells[2].paragraphs[0].paragraph_format for row in tabled.tables[0].rows[1:3]]
-    assert [bar.right_indent.twips for bar in bars] == [0, 790]
+    assert [bar.right_indent.twips for bar in bars] == [0, 815]
 
 
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
