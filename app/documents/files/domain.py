@@ -142,6 +142,10 @@ SENTENCES = {
     "documents.pdf_too_slow": "Filen tog för lång tid att göra om till PDF.",
     "documents.pdf_killed": "Omvandlingen till PDF avbröts på servern. Minnet kan ha tagit slut.",
     "documents.pdf_failed": ("Filen gick inte att göra om till PDF. Den kan vara skadad eller skyddad med lösenord."),
+    "documents.pdf_text_missing": (
+        "En del av texten föll bort när filen gjordes om till PDF, så PDF-filen används inte. Word-filen är "
+        "fullständig. Öppna den i Word, spara den som PDF och använd den PDF-filen i stället."
+    ),
     "documents.pdf_not_whole": (
         "LibreOffice gjorde en PDF som inte innehåller dokumentets rubrik och början. Försök igen, "
         "och öppna dokumentet i Word om det händer igen."

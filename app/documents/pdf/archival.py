@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 from lxml import etree
 
 from app.documents.pdf.libreoffice import ConversionError, find_missing_characters, to_pdf
+from app.documents.pdf.word_text import UNREADABLE, find_main_part
 from app.kernel.text.safe_xml import parse_untrusted_xml
 
 if TYPE_CHECKING:
@@ -135,9 +136,9 @@ def _read_source(content: bytes) -> _Source:
         with zipfile.ZipFile(BytesIO(content)) as archive:
             names = archive.namelist()
             core = archive.read(_CORE_PART) if _CORE_PART in names else b"<no/>"
-            body = archive.read(_main_part(archive))
+            body = archive.read(find_main_part(archive))
             headers = [archive.read(name) for name in names if _HEADER_PART.fullmatch(name)]
-    except (zipfile.BadZipFile, KeyError, RuntimeError, OSError, EOFError) as error:
+    except (*UNREADABLE, OSError) as error:
         raise ConversionError("documents.pdf_failed") from error
     properties, document = _parse_xml(core), _parse_xml(body)
     created = properties.findtext(_CREATED) or ""
@@ -149,14 +150,6 @@ def _read_source(content: bytes) -> _Source:
         headers=tuple(map(_parse_xml, headers)),
         charts=_chart_alt_texts(document),
     )
-
-
-def _main_part(archive: zipfile.ZipFile) -> str:
-    """Return the name of the main document part; Word for the web calls it document2.xml."""
-    relations = _parse_xml(archive.read("_rels/.rels"))
-    matches = (relation for relation in relations if (relation.get("Type") or "").endswith("/officeDocument"))
-    target = next(matches, relations).get("Target") or "word/document.xml"
-    return target.removeprefix("/")
 
 
 def _parse_xml(xml: bytes) -> etree._Element:

@@ -5,16 +5,20 @@ import re
 import shutil
 import signal
 import subprocess
+import time
 import unicodedata
 import zipfile
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache
+from itertools import chain
 from pathlib import Path
 from threading import Lock
 
 from app.config import ROOT
 from app.documents.pdf import sandbox
+from app.documents.pdf.completeness import find_missing_text
+from app.documents.pdf.loosening import iter_loosened_copies
 from app.documents.pdf.sections import put_headers_first
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import RetryableError, ServiceUnavailableError
@@ -91,8 +95,11 @@ class _ConversionTimeoutError(Exception):
 def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = "") -> bytes:
     """Convert a file to PDF with LibreOffice. ``suffix`` is its extension, such as ".docx".
 
-    ``timeout`` is in seconds, and ``options`` are LibreOffice's PDF export options as JSON.
-    Safe to call from several threads and processes at once.
+    Every conversion passes here. The PDF of a Word file is compared with the file's text, and made
+    again from a looser copy if some is missing.
+
+    ``timeout`` is in seconds for all copies together, and ``options`` are LibreOffice's PDF export
+    options as JSON. Safe to call from several threads and processes at once.
 
     Raises:
         ConverterUnavailableError: ``documents.pdf_no_program`` if LibreOffice is not installed,
@@ -100,7 +107,8 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
             ``documents.pdf_program_down`` if it cannot convert anything.
         ConversionTimeoutError: ``documents.pdf_too_slow`` on timeout.
         ConversionKilledError: ``documents.pdf_killed`` if something else ends LibreOffice.
-        ConversionError: ``documents.pdf_failed`` if LibreOffice works but cannot read the file.
+        ConversionError: ``documents.pdf_failed`` if LibreOffice works but cannot read the file,
+            ``documents.pdf_text_missing`` if no copy gives all of a Word file's text.
     """
     program = find_executable()
     if program is None:
@@ -108,8 +116,18 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
     for component in list_missing_components(program):
         if suffix.lower() in _COMPONENT_SUFFIXES[component]:
             raise ConverterUnavailableError("documents.pdf_no_part", package=f"libreoffice-{component}-nogui")
-    if suffix.lower() == ".docx":
-        content = put_headers_first(content)
+    if suffix.lower() != ".docx":
+        return _convert(program, content, suffix, timeout, options)
+    deadline, ordered = time.monotonic() + timeout, put_headers_first(content)
+    for copy in chain([ordered], iter_loosened_copies(ordered)):
+        pdf = _convert(program, copy, suffix, deadline - time.monotonic(), options)
+        if not find_missing_text(content, pdf):
+            return pdf
+    raise ConversionError("documents.pdf_text_missing")
+
+
+def _convert(program: str, content: bytes, suffix: str, timeout: float, options: str) -> bytes:
+    """Return LibreOffice's PDF unchecked, or raise the error that says whose fault it is."""
     error = ConversionError("documents.pdf_failed")
     for _ in range(2):  # the first run may have been ended by a restart
         try:

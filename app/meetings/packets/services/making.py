@@ -12,12 +12,14 @@ from pathlib import Path
 from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO
 
+from sqlalchemy import delete
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.domain import PDF, get_extension
 from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
+from app.documents.pdf.completeness import find_missing_text
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.libreoffice import ConversionKilledError
 from app.documents.screening.services.scanning import ensure_scanned
@@ -113,15 +115,24 @@ def _convert_to_pdf(paper: Paper) -> bytes:
 
 
 def convert_office_file(content: bytes, suffix: str) -> bytes:
-    """Convert an office file to PDF, using the cached copy if there is one."""
+    """Convert an office file to PDF, using the cached copy if there is one and it has all the text."""
     sha256 = hashlib.sha256(content).hexdigest()
     with db.new_session(read_only=True) as session:
         cached_sha256 = queries.find_pdf_copy_sha256(session, sha256)
     if cached_sha256 is not None:
-        return get_storage().get(cached_sha256)
+        cached = get_storage().get(cached_sha256)
+        if not find_missing_text(content, cached):  # earlier releases stored copies unchecked
+            return cached
+        _discard_pdf_copy(sha256, cached_sha256)
     converted = to_pdf(content, suffix=suffix)
     _store_pdf_copy(sha256, get_storage().put(converted))
     return converted
+
+
+def _discard_pdf_copy(source_sha256: str, pdf_sha256: str) -> None:
+    with db.new_transaction() as session:
+        session.execute(delete(PdfCopy).filter_by(source_sha256=source_sha256, pdf_sha256=pdf_sha256))
+        erasure.release_file(session, pdf_sha256)
 
 
 def _store_pdf_copy(source_sha256: str, pdf_sha256: str) -> None:

@@ -210,7 +210,8 @@ def test_an_annex_in_word_needs_libreoffice_too(db_session, world, director, mee
     run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
-    db_session.add(PdfCopy(source_sha256=sent.sha256, pdf_sha256=get_storage().put(build_pdf("Kallelse"))))
+    db_session.commit()
+    making.convert_office_file(files.read_content(sent), ".docx")
     monkeypatch.setenv("PATH", "/finns/inte")
 
     packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
