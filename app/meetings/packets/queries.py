@@ -48,3 +48,14 @@ def find_unconverted_annex(
 def find_pdf_copy_sha256(session: Session, sha256: str) -> str | None:
     """Return the SHA-256 of an office file's PDF copy, or None."""
     return session.scalar(select(PdfCopy.pdf_sha256).where(PdfCopy.source_sha256 == sha256))
+
+
+def list_pdf_copies(session: Session, media_type: str) -> list[tuple[FileVersion, str]]:
+    """Return each stored file of this type that has a PDF copy, with the copy's SHA-256."""
+    rows = session.execute(
+        select(FileVersion, PdfCopy.pdf_sha256)
+        .join(PdfCopy, PdfCopy.source_sha256 == FileVersion.sha256)
+        .where(FileVersion.media_type == media_type)
+        .order_by(FileVersion.id)
+    )
+    return [(source, pdf_sha256) for source, pdf_sha256 in rows]

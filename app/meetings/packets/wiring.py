@@ -2,15 +2,17 @@
 
 from flask import Flask
 
+from app.kernel.cli import audit_commands
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 from app.meetings.agenda.services import by_link
-from app.meetings.packets import domain, routes, services
+from app.meetings.packets import cli, domain, routes, services
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
+    audit_commands.add_command(cli.audit_pdfs)
     worker.awaited_jobs.subscribe(make_packets)
     worker.long_jobs.subscribe(copy_annexes)
     by_link.packet_wanted.subscribe(services.on_packet_wanted)
