@@ -2,9 +2,10 @@
 
 The floors are what the libraries take by themselves: LibreOffice for a plain PDF, pyHanko for a
 signature that neither prepares a field for screen readers nor keeps the metadata as it is, and
-pyHanko's own validation.
+pyHanko's own validation. ``python -m app.devtools.bench.pdf`` measures only the check of the text.
 """
 
+import resource
 import tempfile
 import time
 from collections.abc import Callable
@@ -18,11 +19,13 @@ from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 
-from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, documents, median_ms
+from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, create_throwaway_app, documents, median_ms
 from app.documents.pdf import archival, to_archival_pdf, to_pdf
+from app.documents.pdf.completeness import find_missing_text
 from app.documents.sealing.services import keys, pades
 
 _ROUNDS = 5
+_CHECK_BUDGET = 1.2
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 
@@ -36,6 +39,7 @@ def measure() -> list[BenchRow]:
     sealed = pades.seal(archival_pdf, key=key, moment=_NOW)
     return [
         _measure_conversion(word, archival_pdf),
+        measure_text_check(word),
         _measure_sealing(archival_pdf, sealed, key),
         _measure_verification(sealed, key),
     ]
@@ -51,6 +55,25 @@ def _measure_conversion(word: bytes, archival_pdf: bytes) -> BenchRow:
         DOCUMENT_BUDGET,
         f"of which metadata {postprocess_ms:.0f} ms; {len(archival_pdf) / 1000:.0f} kB",
     )
+
+
+def measure_text_check(word: bytes) -> BenchRow:
+    """Compare a conversion with itself less its check, since two conversions differ by more than a check takes."""
+    pdf = to_pdf(word, suffix=".docx")
+    checked_ms = median_ms(lambda: to_pdf(word, suffix=".docx"), _ROUNDS, _get_processor_time)
+    check_ms = median_ms(lambda: find_missing_text(word, pdf), _ROUNDS, _get_processor_time)
+    return BenchRow(
+        "protokoll, 20 §§ → PDF, checked against the Word file",
+        checked_ms - check_ms,
+        checked_ms,
+        _CHECK_BUDGET,
+        f"processor time, with LibreOffice's; the check takes {check_ms:.0f} ms",
+    )
+
+
+def _get_processor_time() -> float:
+    children = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return time.process_time() + children.ru_utime + children.ru_stime
 
 
 def _measure_sealing(archival_pdf: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
@@ -84,3 +107,8 @@ def _measure_verification(sealed: bytes, key: keys.SealKey) -> BenchRow:
 def _median(work: Callable[[], object]) -> float:
     """Return the work's median wall-clock time in milliseconds."""
     return median_ms(work, _ROUNDS, time.perf_counter)  # on the clock, for LibreOffice is a process
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as home, create_throwaway_app(Path(home)).app_context():
+        print(measure_text_check(documents.render_sample_minutes()).line())
