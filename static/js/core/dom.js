@@ -52,7 +52,12 @@ export const isField = (element) => isInputOrTextarea(element) || element instan
  * @param {string} name
  * @returns {HTMLInputElement | null} for a group of radio buttons their list, which also has a value
  */
-export const fieldOf = (form, name) => /** @type {HTMLInputElement | null} */ (form.elements.namedItem(name));
+export function fieldOf(form, name) {
+  // Firefox forgets the name of a field that has lost an equal id, as a textarea does to its editor.
+  const field =
+    form.elements.namedItem(name) ?? [...form.elements].find((other) => other.getAttribute("name") === name);
+  return /** @type {HTMLInputElement | null} */ (field ?? null);
+}
 
 /** @param {ParentNode} root */
 export const csrfTokenOf = (root) => query(root, "[name=csrf_token]", HTMLInputElement)?.value;
