@@ -406,3 +406,32 @@ def test_an_error_leads_to_the_editor_which_still_holds_the_text(writing: Any) -
     expect(editor).to_have_attribute("aria-invalid", "true")
     page.locator('a[href="#need"]').first.click()
     expect(page.get_by_role("textbox", name="Behov", exact=True)).to_be_focused()
+
+
+def test_an_older_draft_is_named_and_the_text_that_it_replaces_comes_back(writing: Any, app: Any) -> None:
+    page = writing("Fatima", f"{FULL}/del/need")
+    editor = page.locator("running-text [contenteditable]#need")
+    editor.press("Control+a")
+    editor.press("Control+b")
+    expect(page.get_by_text(SAVED)).to_be_visible()
+    before = get_stored_answers(app, 1, "need")
+    page.evaluate(
+        """() => {
+          const form = document.querySelector('form[data-autosave]')
+          const key = `klubba:${document.body.dataset.person}:${new URL(form.action).pathname}:${form.id}`
+          const fields = [['need', 'Skrivet på tåget.']]
+          localStorage.setItem(key, JSON.stringify({saved: '2016-11-17T10:00Z', version: form.version.value, fields}))
+        }"""
+    )
+
+    page.goto(f"{FULL}/skicka-in")
+    page.locator("[data-unsent-drafts] a").click()
+    page.get_by_role("button", name="Hämta tillbaka texten").click()
+    expect(editor).to_have_text("Skrivet på tåget.")
+    page.get_by_text("Ersatt text (1)").click()
+    assert get_stored_answers(app, 1, "need")["need"] == "Skrivet på tåget."
+    page.get_by_role("button", name="Återställ texten").click()
+
+    expect(page.get_by_text("Ersatt text (2)")).to_be_visible()
+    after = get_stored_answers(app, 1, "need")
+    assert (after["need"], after["need_blocks"]) == (before["need"], before["need_blocks"])
