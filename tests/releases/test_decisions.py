@@ -72,22 +72,26 @@ def submit(client: HtmlClient, path: str, action: str | None = None, **values: A
 
 
 class Installation:
-    """Release 2's data under today's program, with the director and a colleague signed in."""
+    """A release's data under today's program, with the director and a colleague signed in."""
 
-    def __init__(self, app: Flask) -> None:
+    def __init__(self, app: Flask, office: str = "helena", colleague: str = "jonas") -> None:
         self.app = app
-        self.office, self.colleague = self.sign_in("helena"), self.sign_in("jonas")
+        self.office, self.colleague = self.sign_in(office), self.sign_in(colleague)
 
     def sign_in(self, name: str) -> Any:
         client = self.app.test_client()
         with self.app.app_context(), db.new_session() as session:
-            user = session.scalars(select(User).filter_by(email=f"{name}@klubba.example")).one()
+            user = session.scalars(select(User).where(User.email.startswith(f"{name}@"))).one()
             people.sign_in(session, client, user)
         return client
 
     def query(self, statement: str) -> list[tuple[Any, ...]]:
         with self.app.app_context(), db.new_session(read_only=True) as session:
             return [tuple(row) for row in session.execute(text(statement))]
+
+    def execute(self, statement: str) -> None:
+        with self.app.app_context(), db.new_transaction() as session:
+            session.execute(text(statement))
 
     def audit(self) -> list[dict[str, Any]]:
         cli_result = run(self.app, "audit", "decisions", "--json")

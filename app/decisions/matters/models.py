@@ -49,6 +49,18 @@ class SignedRuling(Base):
 freeze_once_set(SignedRuling, "applied_at", "case_id", "record_id", "origin", "stated_by_id", "confirmed_by_id")
 
 
+class EarlierDecision(Base):
+    """The file of minutes, a rättelse or a delegated decision that 0.3.0 or earlier stored.
+
+    Those releases let words pass that had no effect, so the audit asks more about them.
+    """
+
+    __tablename__ = "earlier_decision"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    file_version_id: Mapped[int] = mapped_column(unique=True)
+
+
 class DecisionFinding(Base):
     """A finding as the last check saw it. An open one goes when its cause does; a closed one stays.
 

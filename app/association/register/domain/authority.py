@@ -17,6 +17,9 @@ SENTENCES = {
     "authority.against_winner": (
         f"Beslutet är det som vann när frågan ställdes, och en rättelse kan inte ändra det. {_NEW_DECISION}"
     ),
+    "authority.beyond_paragraph": (
+        "Beslutet går emot paragrafen eller det som vann när frågan ställdes. Ange det som beslutades."
+    ),
     "authority.minutes_held": (
         "Protokollet från sammanträdet den {day} förs i Klubba, och då gäller det som står i paragrafen. "
         f"Ange beslutet där om protokollet inte är låst. {_NEW_DECISION[:-1]} om det är justerat."
@@ -64,6 +67,13 @@ class Situation(Protocol):
     @property
     def takes_statement(self) -> bool:
         """Whether the § was signed as text alone, or with a ruling that never took effect."""
+
+    @property
+    def is_doubted(self) -> bool:
+        """Whether the audit has an open finding on the ruling that the § was signed with."""
+
+    def is_within_paragraph(self, ruling: MatterRuling) -> bool:
+        """Tell whether a ruling puts that finding right, and goes no further."""
 
     @property
     def in_effect(self) -> MatterRuling | None:
@@ -127,7 +137,7 @@ class SignedParagraph(Authority):
 
 @dataclass(frozen=True)
 class Statement(Authority):
-    """Two people say what a § means that was signed without a ruling."""
+    """Two people say what a § means that was signed without a ruling, or that the audit doubts."""
 
     stated_by_id: int | None = None
     confirmed_by_id: int | None = None
@@ -135,8 +145,16 @@ class Statement(Authority):
 
     def check_open(self, situation: Situation) -> None:
         _require_latest_paragraph(situation)
-        if not situation.takes_statement:
+        if not (situation.takes_statement or situation.is_doubted):
             raise DomainError("matter.signed_with_ruling")
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:
+        if situation.takes_statement:
+            return
+        if ruling is None or not situation.is_within_paragraph(ruling):
+            raise DomainError("authority.beyond_paragraph", field="ruling_verdict")
+        if situation.has_locked_ruling:
+            raise DomainError("decision.awaits_signatures")
 
     def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
         if None in {self.stated_by_id, self.confirmed_by_id} or self.stated_by_id == self.confirmed_by_id:

@@ -7,6 +7,7 @@ from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.decisions.assignments.models import Commission
+from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.models import DecisionFinding, SignedRuling
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -46,6 +47,13 @@ def list_closed_keys(session: Session) -> set[str]:
     return set(session.scalars(select(DecisionFinding.key).where(~IS_OPEN)))
 
 
+def list_closed_violations(session: Session, invariants: Sequence[str]) -> set[tuple[str, int | None]]:
+    """Return (invariant, § id) for the closed violations of some invariants."""
+    is_wanted = and_(DecisionFinding.kind == FindingKind.VIOLATION, DecisionFinding.invariant.in_(invariants))
+    rows = session.scalars(select(DecisionFinding).where(~IS_OPEN, is_wanted))
+    return {(row.invariant, row.paragraph_id) for row in rows}
+
+
 def list_related(session: Session, key: str, *, locked: bool = False) -> Sequence[DecisionFinding]:
     """List a finding and the others about the same case and §; raises NotFound."""
     finding = db.or_404(session.scalar(select(DecisionFinding).filter_by(key=key)))
@@ -57,6 +65,14 @@ def list_related(session: Session, key: str, *, locked: bool = False) -> Sequenc
     if locked:
         statement = statement.with_for_update().execution_options(populate_existing=True)
     return session.scalars(statement).all()
+
+
+def list_statements_resting_on(session: Session, finding: DecisionFinding) -> Sequence[SignedRuling]:
+    """List the unconfirmed rulings on a § that takes one only while it has an open finding."""
+    rows = session.scalars(select(SignedRuling).filter_by(paragraph_id=finding.paragraph_id or 0)).all()
+    waiting = [row for row in rows if not row.applied_at]
+    paragraph = find_paragraph(session, finding)
+    return waiting if len(waiting) < len(rows) and paragraph and paragraph.ruling else []
 
 
 def find_paragraph(session: Session, finding: DecisionFinding) -> Paragraph | None:

@@ -15,6 +15,7 @@ from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import Doubt, list_doubts
+from app.decisions.matters.services.rereading import list_unsettled
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -57,10 +58,13 @@ def list_findings(session: Session) -> list[Finding]:
     blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
     doubts = [
         doubt
-        for doubt in list_doubts(session)
+        for doubt in (*list_doubts(session), *list_unsettled(session))
         if doubt.kind is not FindingKind.OTHER_BODY or ("I3", doubt.paragraph_id) not in blamed
     ]
     closed = queries.list_closed_keys(session)
+    # A locked §'s questions never change, but the sentences about them have changed between releases.
+    read = queries.list_closed_violations(session, ("I4", "I5"))
+    violations = [each for each in violations if (each.invariant, each.paragraph_id) not in read]
     by_key = {_compute_key(doubt): doubt for doubt in (*violations, *doubts)}
     findings = [_build_finding(session, key, doubt) for key, doubt in by_key.items() if key not in closed]
     return sorted(findings, key=lambda finding: (finding.case_id or 0, finding.paragraph_id or 0, finding.invariant))
@@ -156,6 +160,8 @@ def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note
     for row in rows:
         row.closed_at, row.closed_by, row.note = clock.now(), actor.name, note.strip()
     first = rows[0]
+    for stated in queries.list_statements_resting_on(session, first):
+        session.delete(stated)
     subject = register_queries.get_case(session, first.case_id) if first.case_id else first
     sentence = f"avslutade kontrollen av {first.reference or 'beslutet'}: {first.note}"
     sentences = [row.sentence for row in rows]

@@ -9,7 +9,7 @@ from app.association.register.domain.authority import Authority, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services import lifecycle, mending
 from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -117,6 +117,13 @@ class _Situation:
     @property
     def takes_statement(self) -> bool:
         return self.decision.text_only or (self.decision.ruling is not None and not self._list_applied())
+
+    @property
+    def is_doubted(self) -> bool:
+        return self.decision.ruling is not None and bool(mending.list_open_kinds(self.matter, self.decision))
+
+    def is_within_paragraph(self, ruling: MatterRuling) -> bool:
+        return mending.is_within_paragraph(self.matter, self.decision, ruling)
 
     @property
     def in_effect(self) -> MatterRuling | None:

@@ -1,4 +1,7 @@
-"""Invariants I1–I7 of decisions (ADR 52), for the audit, the nightly check and tests. Read-only."""
+"""Invariants I1–I7 of decisions (ADR 52), for the audit, the nightly check and tests. Read-only.
+
+None of the lock's checks is used here: a fault in them would then hide itself.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -7,17 +10,19 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Origin
-from app.association.register.domain.rulings import MatterRuling, MatterStage
+from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
+from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
+from app.decisions.matters.services.recount import Recount, has_same_figures, recount
+from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.decision import list_returning
-from app.meetings.minutes.domain.decision_checks import decision_problems
-from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.terms import ATTESTED, ClauseSource, Severity
+from app.meetings.minutes.domain.endings import RETURNS
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.terms import ATTESTED, ClauseSource
 from app.meetings.minutes.services import returning
 
 
@@ -53,6 +58,8 @@ def check_matter(matter: Matter) -> Iterator[Violation]:
         yield from _check_effect(matter, carrying)
     yield from _check_unapplied(matter, signed)
     yield from _check_treatments(matter)
+    yield from _check_corrected(matter, signed)
+    yield from _check_outside(matter, signed)
 
 
 def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violation]:
@@ -70,6 +77,44 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
         yield Violation("I3", sentence, *where)
     if lifecycle.has_later_ruling(matter, signed):
         yield Violation("I3", "Ärendet har avgjorts igen i en senare paragraf.", *where)
+    version = evidence.find_holding_version(matter.session, signed.paragraph_id)
+    if signed.ruling and version and version.waiting:
+        yield Violation("I3", "Beslutet gäller, fast alla inte har justerat paragrafen.", *where)
+
+
+def _check_corrected(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
+    """Check that a rättelse in effect keeps the verdict (I1) and follows the winner (I4)."""
+    change = evidence.find_corrected_ruling(matter.session, matter.case_id)
+    if change is None or change.before is None or has_same_figures(change.after, change.before):
+        return
+    where = (matter.case_id, change.paragraph_id)
+    if change.after.verdict is not change.before.verdict:
+        yield Violation("I1", "En rättelse har gett ärendet en annan utgång än den som justerades.", *where)
+    elif any(each.paragraph_id == change.paragraph_id and each.ruling for each in signed):
+        meeting_id = minutes.get_paragraph(matter.session, change.paragraph_id).meeting_id
+        facts = minutes.load_minutes(matter.session, meeting_id)
+        if conflict := recount(facts, facts.by_id(change.paragraph_id)).describe_conflict(change.after):
+            yield Violation("I1", f"En rättelse har ändrat beslutet. {conflict}", *where)
+
+
+def _check_outside(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
+    """Check that what was registered from outside is not contradicted by minutes held here (I3)."""
+    for day, version in matter.list_outside_adoptions():
+        lead = f"Beslutet är registrerat som fattat utanför Klubba den {format_day(day)}, men "
+        against = [
+            each
+            for each in signed
+            if each.ruling
+            and each.ruling.verdict is not Verdict.ADOPT
+            and each.ruling.version.startswith(version)
+            and each.meeting_on >= day
+        ]
+        if against:
+            sentence = f"{lead}enligt {lifecycle.format_citation(against[-1])} fastställdes inte {matter.title}."
+            yield Violation("I3", sentence, matter.case_id, against[-1].paragraph_id)
+        elif evidence.has_minutes_with_rulings(matter.session, day):
+            sentence = f"{lead}styrelsens protokoll från den dagen finns här och fastställer inte {matter.title}."
+            yield Violation("I3", sentence, matter.case_id)
 
 
 def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
@@ -118,14 +163,16 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
                 yield Violation("I7", f"Uppdraget att {row.what} står inte så i beslutet.", *where)
         if paragraph.stored_draft is None:
             continue
-        for invariant, sentence in _check_paragraph(facts, paragraph):
-            yield Violation(invariant, sentence, *where)
+        counted = recount(facts, paragraph)
+        broken = list(_check_questions(counted))
+        if broken and not evidence.is_overtaken(session, paragraph.case_id, paragraph.id):
+            yield from (Violation(invariant, sentence, *where) for invariant, sentence in broken)
         keys = {clause.key for clause in paragraph.draft.clauses if clause.source is ClauseSource.ASSIGNMENT}
         # Imported without its side effects
         is_imported = queries.is_imported(session, facts.meeting_id)
         if keys - {row.clause_key for row in rows} and not is_imported:
             yield Violation("I7", "Beslutet ger ett uppdrag som inte är registrerat.", *where)
-        if not is_imported and not _is_requeued_once(session, facts, paragraph):
+        if not is_imported and not _is_requeued_once(session, facts, counted):
             sentence = (
                 "Det bordlagda eller återremitterade ärendet saknas bland de väntande "
                 "ärendena eller finns där flera gånger."
@@ -133,22 +180,29 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             yield Violation("I6", sentence, *where)
 
 
-def _check_paragraph(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[tuple[str, str]]:
+def _check_questions(counted: Recount) -> Iterator[tuple[str, str]]:
     """Check that the decision follows the winner (I4) of questions that could be put (I5)."""
-    for problem in decision_problems(facts, paragraph, even_if_locked=True):
-        if problem.weight is Severity.ERROR:
-            yield "I5" if problem.code == "freeze.question_unknown" else "I4", problem.sentence
+    if counted.has_unknown_option:
+        yield "I5", "En proposition eller omröstning gäller inget av det som föreslås eller yrkas."
+    if counted.has_defied_ballot:
+        yield "I4", "Efter omröstningen finner ordföranden något annat än omröstningens resultat."
+    ruling = counted.paragraph.ruling
+    if ruling and (conflict := counted.describe_conflict(ruling)):
+        yield "I4", conflict
+    elif fallen := next(counted.list_fallen_clauses(), ""):
+        yield "I4", f"Förslaget att {fallen} föll, men står i beslutet."
 
 
-def _is_requeued_once(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+def _is_requeued_once(session: Session, facts: MinutesFacts, counted: Recount) -> bool:
     """Say whether an attested §'s postponed parts are queued as they should be (I6)."""
+    paragraph = counted.paragraph
     immediate_version = paragraph.immediate_version
     if facts.state not in ATTESTED and not (immediate_version and immediate_version.attested_on):
         return True
-    parts = list_returning(facts, paragraph)
+    count = counted.count_postponements() if paragraph.outcome in RETURNS else 0
     queued = [
         agenda_queries.find_matter_by_source(session, returning.name_source(paragraph, number))
-        for number in range(1, len(parts) + 1)
+        for number in range(1, count + 1)
     ]
     record_id = minutes.get_paragraph(session, paragraph.id).record_id
     rows = queries.list_applied(session, paragraph.case_id) if paragraph.case_id else ()

@@ -4,6 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -170,6 +171,14 @@ class Matter(ABC):
     @property
     def remedy(self) -> str:
         """Advice to the office on correcting a wrong decision, beyond a new ruling."""
+        return ""
+
+    def list_outside_adoptions(self) -> list[tuple[date, str]]:
+        """List the days of adoptions that were registered without a §, with how their versions begin."""
+        return []
+
+    def compare_with_annexes(self, record_id: int, annexes: Sequence[Mapping[str, Any]]) -> str:  # noqa: ARG002
+        """Say in a sentence how what a § put into effect differs from its annexes' data, or ""."""
         return ""
 
     def list_violations(self) -> list[tuple[str, str]]:

@@ -1,8 +1,9 @@
 """A year's budget as a matter before the board: its open version, or else the adopted one."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -15,7 +16,7 @@ from app.finance.budget import documents, queries
 from app.finance.budget.domain import amending
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget, BudgetYear
-from app.finance.budget.services import adopting, effects, lock_budget_year, record_change
+from app.finance.budget.services import adopting, comparing, effects, lock_budget_year, record_change
 from app.funding.figures.services import store_as_word
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -159,6 +160,18 @@ class BudgetMatter(Matter):
             if budget.adopted_by_id is not None
         ]
 
+    def list_outside_adoptions(self) -> list[tuple[date, str]]:
+        return [
+            (budget.decided_on, f"{budget.number}:")
+            for budget in queries.list_versions(self.session, self.year.year)
+            if budget.decided_on and budget.adopted_by_id is None
+        ]
+
+    def compare_with_annexes(self, record_id: int, annexes: Sequence[Mapping[str, Any]]) -> str:
+        versions = queries.list_versions(self.session, self.year.year)
+        budget = next((budget for budget in versions if budget.adopted_by_id == record_id), None)
+        return comparing.compare_with_annexes(self.session, budget, annexes) if budget else ""
+
     @property
     def path(self) -> str:
         return f"/budget/{self.year.year}"
@@ -167,8 +180,8 @@ class BudgetMatter(Matter):
     def remedy(self) -> str:
         """Swedish advice for when the board decided other amounts."""
         return (
-            "Beslutade styrelsen andra belopp? Skapa då först en ny version av budgeten med de "
-            "beloppen, och ange sedan att paragrafen fastställer den."
+            "Beslutade styrelsen andra belopp? Ange då att paragrafen fastställer budgeten, och ändra "
+            "beloppen i beslutets fält. Behövs en ny rad, skapa först en ny version av budgeten."
         )
 
     def lock(self) -> None:

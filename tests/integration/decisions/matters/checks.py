@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters.services.invariants import list_violations
+from app.decisions.matters.services.rereading import list_unsettled
 from app.documents.files import services as files
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import AgreementState
@@ -60,6 +61,8 @@ def check_stored(office):
     for violation in violations:
         if not (is_held and violation.invariant == "I2"):
             yield violation.invariant, f"audit: {violation.sentence}"
+    for doubt in list_unsettled(office.session):
+        yield doubt.invariant, f"audit: {doubt.sentence}"
     for case in office.cases:
         if case.is_budget:
             yield from _check_budget(office, case)
