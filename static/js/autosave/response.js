@@ -54,7 +54,7 @@ export function showFieldErrors(form, errors) {
     oldNote.remove();
   }
   for (const { name, text } of errors) {
-    const field = [form.elements[name]].flatMap((control) =>
+    const field = [fieldOf(form, name)].flatMap((control) =>
       control instanceof RadioNodeList ? [...control] : control,
     )[0];
     const note = document.createElement("p");
