@@ -10,6 +10,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
+from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
@@ -38,14 +39,22 @@ def find_attested_document(session: Session, version_id: int) -> FileVersion | N
     )
 
 
-def find_last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeting, int, int] | None:
-    """Return the body's last earlier meeting with attested minutes.
+def find_previous_if_attested(session: Session, meeting: Meeting) -> tuple[Meeting, int, int] | None:
+    """Return the body's previous meeting, if its minutes are attested.
 
     With it come the ids of their files: with the signatures filled in, and as frozen.
     """
     is_earlier = or_(
         Meeting.held_on < meeting.held_on,
         and_(Meeting.held_on == meeting.held_on, Meeting.starts_at < meeting.starts_at),
+    )
+    previous_id = (
+        select(Meeting.id)
+        .where(Meeting.body_id == meeting.body_id, Meeting.state != MeetingState.CANCELLED, is_earlier)
+        .order_by(Meeting.held_on.desc(), Meeting.starts_at.desc())
+        .limit(1)
+        .correlate(None)
+        .scalar_subquery()
     )
     row = session.execute(
         select(
@@ -55,8 +64,7 @@ def find_last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeti
         )
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .join(AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id)
-        .where(Meeting.body_id == meeting.body_id, is_earlier, MinutesVersion.paragraph_id.is_(None))
-        .order_by(Meeting.held_on.desc(), Meeting.starts_at.desc())
+        .where(Meeting.id == previous_id, MinutesVersion.paragraph_id.is_(None))
         .limit(1)
     ).first()
     return (row.Meeting, row.attested_id, row.frozen_id) if row else None

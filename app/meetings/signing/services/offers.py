@@ -1,4 +1,4 @@
-"""Offers the last attested minutes as an annex to "Föregående protokoll"."""
+"""Offers the previous meeting's minutes as an annex to "Föregående protokoll"."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
 
 
 def offer_previous_minutes(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> list[AnnexOffer]:
-    """Offer the last attested minutes as an annex to the item on the previous minutes.
+    """Offer the previous meeting's minutes, once attested, as an annex to the item on them.
 
     The minutes are not masked, so the annex inherits the secrecy marks of their items.
     """
     item = next((item for item in items if item.standing is StandingPart.PREVIOUS_MINUTES), None)
-    attested = queries.find_last_attested_before(session, meeting) if item else None
+    attested = queries.find_previous_if_attested(session, meeting) if item else None
     if item is None or attested is None:
         return []
     earlier_meeting, attested_file_id, frozen_file_id = attested

@@ -53,6 +53,15 @@ def test_minutes_that_wait_for_signatures_are_not_offered(db_session, world):
     assert list_offers(db_session, make.create_meeting(db_session, world)) == []
 
 
+def test_older_minutes_than_the_item_names_are_not_offered(db_session, world):
+    cycle.create_attested_minutes(db_session, world)
+    meeting = make.create_meeting(db_session, world)
+    between = make.create_meeting(db_session, world, held_on=date(2017, 1, 13))
+
+    assert list_offers(db_session, meeting) == []
+    assert [offer.title for offer in list_offers(db_session, between)] == ["Protokoll 2016-11-18"]
+
+
 @pytest.mark.parametrize("marked", ["record", "case", "item"])
 def test_later_secrecy_mark_hides_the_attached_minutes_from_the_link(db_session, world, director, client, marked):
     earlier, version = cycle.create_attested_minutes(db_session, world)
