@@ -177,6 +177,11 @@ class CitingText:
                 remarks.setdefault(reference.key, Remark(mention, reference, is_warning))
         return list(remarks.values())
 
+    def quote_references(self, annex_id: int) -> list[str]:
+        """Return the passages that follow an annex."""
+        pairs = zip(find_mentions(self.wording), self.references, strict=True)
+        return list(dict.fromkeys(m.quote for m, r in pairs if (r.tie, r.annex_id) == (Tie.FOLLOWS, annex_id)))
+
     def settle(self, key: str, annex_id: int | None, numbering: Numbering) -> Self:
         """Tie the remarked reference to an annex, or with None keep it as its writer had it."""
 

@@ -318,7 +318,10 @@ def remove_annex(day: date, number: int) -> ViewResponse:
         flash(f"Bilagan ”{annex_row.title}” är borttagen.", "success")
         return sheet.redirect_to_item(day, annex_row.item_id)
     back_url = parts.item_url(day, annex_row.item_id)
-    return form.render("meetings/agenda/remove_annex.html", meeting=meeting, annex=annex_row, back=back_url)
+    items = item_queries.load_agenda(db.session(), meeting.id)
+    quotes = [quote for item in items for quote in item.citing_text.quote_references(annex_row.id)]
+    context = {"meeting": meeting, "annex": annex_row, "quotes": quotes, "back": back_url}
+    return form.render("meetings/agenda/remove_annex.html", **context)
 
 
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)

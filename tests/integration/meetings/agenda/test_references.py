@@ -153,6 +153,8 @@ def test_older_text_is_not_changed_but_warned_about_and_mended_with_one_press(de
 
 def test_a_removed_annex_is_warned_about_until_the_lock_although_another_has_its_number(desk, world, budget):
     desk.attach(budget, "Karta")
+    asked = [desk.client.get(f"{DAY}/bilaga/{number}/ta-bort").words for number in (1, 2)]
+    assert ["”fastställa budgeten enligt bilaga 1”" in words for words in asked] == [True, False]
     desk.run(annexes.remove_annex, number=1)
     assert list(desk.buttons(budget)) == ["Koppla till bilaga 1, Karta", "Behåll texten"]
     assert "Ärende 5 hänvisar till en borttagen bilaga" in desk.client.get(f"{DAY}/kallelse").words
