@@ -138,7 +138,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             return
         if unwanted_ids := request.form.getlist("delete_wording", type=int):
             wordings.delete_chosen(session, self.wording_owner, unwanted_ids)
-        if removed := list_removed_texts(self):
+        if removed := list_removed_texts(self, overrules="overrules" in request.form):
             actor = current_actor()
             wordings.keep(session, self.wording_owner, removed, user_id=actor.user_id if actor else None)
         self.has_new_wordings = bool(unwanted_ids or removed)

@@ -8,18 +8,19 @@ from wtforms import FieldList, TextAreaField
 from app.kernel.database.wordings import Text
 from app.kernel.http.autosave import walk_fields
 from app.kernel.http.rich_text_field import RichTextField
-from app.kernel.text.removal import removes_much
+from app.kernel.text.removal import removes_any, removes_much
 
 
-def list_removed_texts(fields: Iterable[Any]) -> list[Text]:
+def list_removed_texts(fields: Iterable[Any], *, overrules: bool) -> list[Text]:
     """Compare each text of several lines with what the form was filled with.
 
     Rows may have been moved, so a text in a list is compared with all that the list now says.
+    A form that ``overrules`` another writer on the conflict page may not lose one word of theirs.
     """
-    removed = []
+    removed, is_worth_keeping = [], removes_any if overrules else removes_much
     for field in fields:
         submitted = "\n".join(_get_words(cell) for cell in _list_text_cells(field))
-        removed += [text for text in list_stored_texts(field) if removes_much(text.words, submitted)]
+        removed += [text for text in list_stored_texts(field) if is_worth_keeping(text.words, submitted)]
     return removed
 
 

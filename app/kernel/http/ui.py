@@ -21,6 +21,7 @@ from app.kernel.http.authz import csrf_token, current_actor, url_if_allowed
 from app.kernel.http.components import ComponentsExtension
 from app.kernel.http.widgets import render_choice_rows
 from app.kernel.text.swedish import capfirst, format_day
+from app.kernel.text.word_diff import diff_words
 
 # Skips tags and the contents of textarea and select; group 1 is a date in running text.
 _DATE = re.compile(r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL)
@@ -154,7 +155,9 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS)
+    app.jinja_env.globals.update(
+        csrf_token=csrf_token, url_if_allowed=url_if_allowed, wording_days=KEPT_DAYS, diff_words=diff_words
+    )
 
 
 _CACHE_FOREVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

@@ -59,7 +59,7 @@ _STANDALONE_CODES = {500, 503}
 # A user can lose access to a page while typing on it, so these pages echo the submitted text.
 _ACCESS_DENIED_CODES = {403, 404}
 _VERSION_FIELD = frozenset({"version"})
-_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "delete_wording", "code", "assertion"})
+_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "delete_wording", "overrules", "code", "assertion"})
 _CHOICE_VALUE = re.compile(r"[a-z0-9_:.-]*")  # a choice value rather than typed text
 _MAX_DRAIN = 200 * 1024 * 1024  # bytes
 

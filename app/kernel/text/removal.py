@@ -13,9 +13,18 @@ def removes_much(before: str, after: str) -> bool:
     Moving words, or typing on in the middle of one, removes nothing.
     """
     old, new = "".join(before.split()), "".join(after.split())
-    lost_words = Counter(before.split()) - Counter(after.split())
-    removed = min(sum(map(len, lost_words.elements())), _count_changed(old, new))
+    removed = min(_count_lost(before, after), _count_changed(old, new))
     return removed >= MUCH or (removed >= LEAST and 2 * removed >= len(old))
+
+
+def removes_any(before: str, after: str) -> bool:
+    """Tell whether ``after`` lacks a word of ``before``."""
+    return _count_lost(before, after) > 0
+
+
+def _count_lost(before: str, after: str) -> int:
+    """Count the characters of the words that ``after`` lacks."""
+    return sum(map(len, (Counter(before.split()) - Counter(after.split())).elements()))
 
 
 def _count_changed(old: str, new: str) -> int:

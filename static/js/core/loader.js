@@ -21,6 +21,7 @@ const MODULES = [
   ["[data-reorder]", "../forms/reorder.js"],
   ["form[data-autosave]", "../autosave/autosave.js"],
   ["form[data-versioned]:not([data-autosave]):has(textarea, [type=text])", "../forms/values-in-history.js"],
+  ["form[data-leave-warning]", "../forms/leave-warning.js"],
   ["[data-wordings]", "../autosave/earlier-wordings.js"],
   ["[data-unsent-drafts]", "../autosave/unsent-drafts.js"],
   ["[data-swap-page]", "../meetings/page-swap.js"],

@@ -53,6 +53,28 @@ def test_text_typed_in_a_form_without_autosave_comes_back_with_its_own_version(o
     assert desk.colleague.get(address).value("place") == "Folkets hus"
 
 
+def test_the_conflict_page_is_not_left_unasked_with_merged_text(open_desk):
+    desk, address = open_desk(), f"{AGENDA}/andra"
+    page, asked = desk.page, []
+    page.on("dialog", lambda dialog: asked.append(dialog.type) or dialog.dismiss())
+    page.goto(address)
+    desk.settle()
+    desk.colleague.post(address, data=desk.colleague.get(address).form() | {"place": "Folkets hus"})
+    page.locator("#place").fill("Biblioteket")
+    page.locator("#place").press("Enter")
+    expect(page.locator(CONFLICT)).to_be_visible()
+    desk.settle()
+    page.locator(f"{CONFLICT} textarea").press_sequentially("Sal 2, ")
+
+    with page.expect_event("dialog"):
+        page.get_by_role("link", name="Hjälp").last.click(no_wait_after=True)
+    with page.expect_navigation():
+        page.get_by_role("button", name="Spara min text").click()
+
+    assert asked == ["beforeunload"]
+    assert desk.colleague.get(address).value("place") == "Sal 2, Biblioteket"
+
+
 def test_replaced_running_text_is_brought_back_with_its_look_by_one_press(open_desk, axe):
     desk = open_desk()
     desk.do(("open", 2), ("replace", "background"))

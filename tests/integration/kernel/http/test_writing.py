@@ -220,6 +220,20 @@ def test_a_save_that_is_refused_keeps_nothing(item, db_session):
     assert list_kept(db_session) == [TEXT]
 
 
+def test_the_conflict_page_marks_and_keeps_a_small_change_that_is_overruled(item, db_session):
+    item.save(background=f"{TEXT} Det kostar 480 000 kr.")
+    stale, theirs = form_values(item.find_form()), f"{TEXT} Det kostar 380 000 kr."
+    item.save(background=theirs)
+    action = item.find_form().get("action")
+
+    conflict = item.client.post(action, data=stale | {"background": f"{TEXT} Det kostar 480 000 kr. Bra."})
+    assert conflict.tree.xpath("//mark/text()") == ["380"]
+    [form] = conflict.tree.xpath("//form[@data-leave-warning]")
+    assert item.client.post(action, data=form_values(form)).status_code == 303
+
+    assert list_kept(db_session) == [TEXT, theirs]
+
+
 def test_deleting_piece_by_piece_keeps_the_whole_once(item, db_session):
     for text in (TEXT, TEXT[:15], ""):
         item.save(background=text)
