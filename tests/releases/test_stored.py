@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 import json
 import re
@@ -12,6 +13,7 @@ from datetime import date, datetime
 from pathlib import Path
 from typing import Any
 
+import lxml.html
 import pytest
 from docx import Document
 from flask import Flask
@@ -172,6 +174,7 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
     assert (audited.exit_code, audited.output) == (0, "")
 
     if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
+        assert_corrections_and_delegations_print_as_stored(app, unpacked)
         responses = opened(app)
         assert [path for path, response in responses.items() if response.status_code >= 500] == []
         ok_responses = [response for response in responses.values() if response.status_code == 200]
@@ -179,6 +182,38 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
         documents = [response for response in ok_responses if response.mimetype == WORD]
         assert len(documents) > 50
         assert all(Document(io.BytesIO(response.data)).element.body is not None for response in documents)
+
+
+def assert_corrections_and_delegations_print_as_stored(app: Flask, unpacked: Path) -> None:
+    """Their pages have the words, and their Word files the bytes, that the release's database has."""
+    with closing(sqlite3.connect(unpacked / "backup-sqlite" / "database.sqlite3")) as stored:
+        corrections = stored.execute(
+            """SELECT m.held_on, c.number, f.sha256, f.data FROM correction AS c
+            JOIN meeting AS m ON m.id = c.meeting_id JOIN file_version AS f ON f.id = c.file_version_id"""
+        ).fetchall()
+        delegations = stored.execute(
+            """SELECT d.id, f.sha256, f.data FROM delegated_decision AS d
+            JOIN file_version AS f ON f.id = d.file_version_id"""
+        ).fetchall()
+    assert (len(corrections), len(delegations)) == (1, 2)
+    office = next(client for actor, client in everybody(app) if is_office(actor, None))
+
+    def assert_prints(page: str, file: str, sha256: str, texts: list[str]) -> None:
+        words = " ".join(lxml.html.fromstring(office.get(page).text).text_content().split())
+        assert [text for text in texts if " ".join(text.split()) not in words] == []
+        with office.get(file) as response:
+            assert hashlib.sha256(response.data).hexdigest() == sha256
+
+    for day, number, sha256, data in corrections:
+        page, printed = f"/sammantraden/{day}/rattelser/{number}", json.loads(data)
+        assert_prints(
+            page, f"{page}.docx", sha256, [printed["mening"], printed["skal"], *printed["underskrift"].values()]
+        )
+    for number, sha256, data in delegations:
+        page, printed = f"/delegationsbeslut/{number}", json.loads(data)
+        assert_prints(
+            page, f"{page}/beslut.docx", sha256, [printed["beslutsfattare"], printed["stod"], *printed["att"]]
+        )
 
 
 def opened(app: Flask) -> dict[str, TestResponse]:

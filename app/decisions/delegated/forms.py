@@ -19,6 +19,7 @@ from app.kernel.http.forms import (
     ValidationError,
 )
 from app.kernel.http.widgets import LongSelect
+from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 
 class DecisionForm(ClauseForm):
@@ -57,4 +58,5 @@ class DecisionForm(ClauseForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values as arguments for the service."""
-        return {**self.service_kwargs_except(), "clauses": self.clause_texts}
+        ruling_names = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
+        return {**self.service_kwargs_except(*ruling_names), "clauses": self.clause_texts}

@@ -12,6 +12,7 @@ from app.association.accounts import queries as accounts
 from app.association.register.domain import CaseDeadline, CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
+from app.decisions.matters.routes import between
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
@@ -58,14 +59,16 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
-    form = DecisionForm()
+    form = between.build_form(DecisionForm, {})
     form.offer(accounts.list_people(session), services.build_case_choices(session))
-    if form.edit_rows_or_validate() and (
-        new_decision := form.run_for_result(services.register_decision, actor=require_actor(), **form.service_kwargs)
-    ):
+    if form.edit_rows_or_validate() and (new_decision := form.run_for_result(_register_from_form, form)):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
     return form.render("decisions/delegated/new.html", kind_help=domain.KIND_HELP)
+
+
+def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:
+    return services.register_decision(session, actor=require_actor(), **form.service_kwargs | between.read_ruling(form))
 
 
 @pages.get("/<int:decision_id>")

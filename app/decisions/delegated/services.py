@@ -18,18 +18,23 @@ from app.association.organisation.domain import BodyKind, build_letterhead, form
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import Delegation, UrgentDecision
+from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.services import between, gate
 from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.documents.word import parse_prose
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, Role
+from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters
 from app.kernel.http import ui
 from app.kernel.text import cleaning
+from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
@@ -66,6 +71,7 @@ class _Decider(NamedTuple):
     name: str
     title: str
     role: Role | None
+    roles: frozenset[Role] = frozenset()  # in the board and the office
 
     @property
     def text(self) -> str:
@@ -85,11 +91,14 @@ def register_decision(
     urgency: str = "",
     background: str = "",
     case_id: int | None = None,
+    ruling: MatterRuling | None = None,
+    leaves_matter: bool = False,
 ) -> DelegatedDecision:
     """Number, write and register a decision, and put it in the queue for notification (F17/K16).
 
     The number is the next of its kind and year, from a locked counter. Without ``case_id`` a case
-    is opened for it.
+    is opened for it. A ``ruling`` settles the case's matter; ``leaves_matter`` says that the
+    decision does not.
 
     Raises:
         DomainError: what :func:`check_decision` raises; ``delegation.not_on_board`` on
@@ -97,7 +106,8 @@ def register_decision(
             ``delegation.twice``.
         NotFound: when there is no such person or case.
     """
-    att_clauses, ground = cleaning.split_att_clauses(clauses), ground.strip()
+    typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
+    att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter)
     facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
     domain.check_decision(facts, today=clock.today())
     body = organisation_queries.get_board(session)
@@ -133,7 +143,12 @@ def register_decision(
     session.flush()
     _record_audit(session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}")
     summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
-    register_and_queue(session, actor, decision, decided_on, summary=summary, source=domain.SOURCE)
+    record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, source=domain.SOURCE)
+    if ruling is not None:
+        authority = (UrgentDecision if kind is DecisionKind.URGENT else Delegation)(decider.roles)
+        name = capfirst(f"{decider.title} {decider.name}".strip())
+        recorded = DecisionRecorded(case.id, record_id, decided_on, body.id, name, decision.label, ruling.clauses)
+        gate.put_into_effect(between.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
     return decision
 
 
@@ -156,7 +171,9 @@ def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
     if not seats:
         return _Decider(person.name, person.title, None)
-    return _Decider(person.name, seats[0].role_word, seats[0].role)
+    deciding = [seat for seat in seats if seat.body_id == decision.body_id or seat.role in OFFICE_ROLES]
+    seat = (deciding or seats)[0]
+    return _Decider(person.name, seat.role_word, seat.role, frozenset(seat.role for seat in deciding))
 
 
 def build_base_context(
@@ -209,10 +226,10 @@ def register_and_queue(
     summary: str,
     source: str,
     papers: Iterable[int] = (),
-) -> None:
-    """Register a decision in its case and queue its notification (rules F17/K16, PC)."""
+) -> int:
+    """Register a decision in its case and queue its notification; return the record's id."""
     content = f"{decision.label}, {decision.heading}"
-    register_services.register_record(
+    record = register_services.register_record(
         session,
         actor=actor,
         case_id=decision.case_id,
@@ -221,6 +238,8 @@ def register_and_queue(
         file_version_ids=[decision.file_version_id, *papers],
     )
     _queue_notification(session, actor, decision.body_id, content, decision.case_id, f"{source}{decision.id}", summary)
+    session.flush()
+    return record.id
 
 
 def _queue_notification(

@@ -18,6 +18,12 @@ SENTENCES = {
     "matter.signed_with_ruling": (
         "Paragrafen justerades med sitt beslut. Det ändras genom en rättelse eller ett nytt beslut."
     ),
+    "matter.unanswered": (
+        "Ärendet väntar på beslut. Ange i fälten vad som beslutas om {matter}, eller att beslutet inte avgör ärendet."
+    ),
+    "matter.own_clauses": (
+        "Att-satserna skrivs av beslutets fält. Ta bort de egna att-satserna, och skriv villkor under Villkor."
+    ),
     "matter.no_note": "Skriv vad du har kontrollerat, och vad som har gjorts.",
     "matter.findings_changed": (
         "Anmärkningarna har ändrats eller avslutats sedan du öppnade sidan. Läs det som gäller nu."

@@ -25,6 +25,7 @@ from app.kernel.http.forms import (
     TextField,
 )
 from app.kernel.http.widgets import LongSelect
+from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -35,6 +36,8 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
     """A question to every regular, with the proposal."""
 
     text_owner = "per_capsulam_decision"
+    linked_prefixes = (FIELD_PREFIX,)
+
     considered = BooleanField(
         "Vi har övervägt ett kort sammanträde på distans och ett brådskande beslut av ordföranden"
     )
@@ -54,16 +57,17 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
     )
     case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.coerce_id, widget=LongSelect())
 
-    @classmethod
-    def from_question(cls, question: PerCapsulamDecision) -> QuestionForm:
-        """Return the form filled with a draft."""
+    @staticmethod
+    def read_draft(question: PerCapsulamDecision) -> dict[str, Any]:
+        """Return the form's values for a draft. A ruling's att-satser are not typed."""
         names = ("heading", "reason", "background", "deadline", "case_id")
         values: dict[str, Any] = {name: getattr(question, name) for name in names}
-        return cls(data={**values, "clauses": list(question.clauses) or [""], "considered": True}, owner_id=question.id)
+        typed = [] if question.ruling else list(question.clauses)
+        return {**values, "clauses": typed or [""], "considered": True}
 
-    def to_facts(self) -> QuestionFacts:
+    def to_facts(self, **ruled: Any) -> QuestionFacts:
         """Convert the submitted fields to QuestionFacts."""
-        return QuestionFacts(**self.service_kwargs_except("clauses"), clauses=self.clause_texts)
+        return self.to_dataclass(QuestionFacts, clauses=self.clause_texts, **ruled)
 
 
 class PapersForm(Form):

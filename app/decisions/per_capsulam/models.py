@@ -50,6 +50,9 @@ class PerCapsulamDecision(Base):
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
     clauses: Mapped[list[str]] = mapped_column(JSON)
+    # What it proposes on the matter of its case, or else the office's word that it decides none.
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))  # a MatterRuling
+    leaves_matter: Mapped[bool] = mapped_column(default=False)
     deadline: Mapped[date]  # the last day to answer
     created_at: Mapped[datetime]
     created_by: Mapped[str]
@@ -193,5 +196,6 @@ freeze_once_set(
     "background_blocks",
     "marked_up",
     "deadline",
+    "ruling",
 )
 freeze_once_set(PerCapsulamDecision, "number", "year", "decided_on", "carried", "file_version_id")

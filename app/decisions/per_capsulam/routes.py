@@ -12,7 +12,9 @@ from app.association.accounts import domain
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
 from app.association.register.domain import CasePanel
+from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
+from app.decisions.matters.routes import between
 from app.decisions.per_capsulam import forms, policies, queries, services
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, SENTENCES, STATE_WORDS, PcState, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -63,6 +65,10 @@ def decision(decision_id: int) -> ViewResponse:
     places = queries.load_places(session, question) if is_open else None
     holder_ids = {voter.id for voter in (places.seated if places else question.holders)}
     file_id = question.file_version_id
+    # Nobody is led by the others: answers show when one has answered, or when it is over.
+    show_answers = not is_open or bool(own_voter_ids & answered.keys())
+    # Releases 1-3 logged what was answered.
+    entries = [entry for entry in audit_log.list_entries(session, question) if show_answers or not _is_answer(entry)]
     return render_template(
         "decisions/per_capsulam/decision.html",
         decision=question,
@@ -76,16 +82,19 @@ def decision(decision_id: int) -> ViewResponse:
         if places
         else {},
         holder_ids=holder_ids,
-        # Nobody is led by the others: answers show when one has answered, or when it is over.
-        show_answers=not is_open or bool(own_voter_ids & answered.keys()),
+        show_answers=show_answers,
         form_words=FORM_WORDS,
         matter_words=MATTER_WORDS,
         shown_by=domain.describe_assurance,
         votes=describe_votes(queries.list_counted_answers(question)) if question.number else "",
         export=sealing.find_export(session, file_id, sealed=True) if file_id else None,
-        entries=audit_log.list_entries(session, question),
+        entries=entries,
         blockers=_describe_blockers(session, question),
     )
+
+
+def _is_answer(entry: audit_log.AuditEntry) -> bool:
+    return entry.action == "per_capsulam.answered"
 
 
 def _describe_blockers(session: Session, question: PerCapsulamDecision) -> list[str]:
@@ -186,13 +195,20 @@ def new() -> ViewResponse:
     """Warn that the form is legally uncertain, and create a draft question."""
     if not organisation_queries.get_charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
-    form = forms.QuestionForm()
+    form = between.build_form(forms.QuestionForm, {})
     form.prevent_double_submit = True
-    if _is_submitted_and_valid(form) and (
-        question := form.run_for_result(services.create_question, actor=require_actor(), facts=form.to_facts())
-    ):
+    if _is_submitted_and_valid(form) and (question := form.run_for_result(_create_from_form, form)):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
     return form.render("decisions/per_capsulam/question.html", decision=None)
+
+
+def _create_from_form(session: Session, form: forms.QuestionForm) -> PerCapsulamDecision:
+    return services.create_question(session, actor=require_actor(), facts=form.to_facts(**between.read_ruling(form)))
+
+
+def _edit_from_form(session: Session, form: forms.QuestionForm, decision_id: int) -> None:
+    facts = form.to_facts(**between.read_ruling(form))
+    services.edit_question(session, actor=require_actor(), decision_id=decision_id, facts=facts)
 
 
 def _is_submitted_and_valid(form: forms.QuestionForm) -> bool:
@@ -214,10 +230,11 @@ def _get_draft_or_redirect(decision_id: int) -> PerCapsulamDecision:
 def edit(decision_id: int) -> ViewResponse:
     """Change a draft."""
     question = _get_draft_or_redirect(decision_id)
-    form = forms.QuestionForm.from_question(question)
-    if _is_submitted_and_valid(form) and form.run_service(
-        services.edit_question, actor=require_actor(), decision_id=decision_id, facts=form.to_facts()
-    ):
+    values, ruling = forms.QuestionForm.read_draft(question), MatterRuling.from_json(question.ruling)
+    form = between.build_form(
+        forms.QuestionForm, values, ruling, leaves_matter=question.leaves_matter, owner_id=question.id
+    )
+    if _is_submitted_and_valid(form) and form.run_service(_edit_from_form, form, decision_id):
         return flash_and_redirect("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
     return form.render("decisions/per_capsulam/question.html", decision=question)
 

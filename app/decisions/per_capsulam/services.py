@@ -13,8 +13,12 @@ from app.association.organisation import services as organisation
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
+from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import PerCapsulam
+from app.association.register.domain.rulings import MatterRuling, ruling_to_json
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
+from app.decisions.matters.services import between, gate
 from app.decisions.per_capsulam import documents, domain, models, notifications, queries
 from app.decisions.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState, format_label
 from app.documents import kinds
@@ -46,6 +50,8 @@ class QuestionFacts:
     considered: bool
     background: str = ""
     case_id: int | None = None
+    ruling: MatterRuling | None = None
+    leaves_matter: bool = False
 
 
 def create_question(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.PerCapsulamDecision:
@@ -86,8 +92,41 @@ def _apply_facts(session: Session, question: models.PerCapsulamDecision, facts: 
     background = facts.background.strip()
     if background != question.background:
         question.background = background
-    question.clauses = list(cleaning.split_att_clauses(facts.clauses))
-    question.deadline = facts.deadline
+    typed = cleaning.split_att_clauses(facts.clauses)
+    clauses = between.word_decision(session, question.case_id, typed, facts.ruling, leaves_matter=facts.leaves_matter)
+    question.clauses, question.deadline = list(clauses), facts.deadline
+    question.ruling, question.leaves_matter = ruling_to_json(facts.ruling), facts.leaves_matter
+    _check_matter(session, question)
+
+
+def _check_matter(session: Session, question: models.PerCapsulamDecision) -> None:
+    """Refuse a question that could not settle its case's matter today, or does not say if it would."""
+    ruling = MatterRuling.from_json(question.ruling)
+    if ruling is None:
+        between.word_decision(session, question.case_id, (), None, leaves_matter=question.leaves_matter)
+    else:
+        matter = between.get_matter(session, question.case_id)
+        gate.check_ruling(matter, ruling, PerCapsulam(), _cite(session, question, record_id=0))
+
+
+def _describe_obstacle(session: Session, question: models.PerCapsulamDecision) -> str:
+    try:
+        _check_matter(session, question)
+    except DomainError as error:
+        return format_error(error)
+    return ""
+
+
+def _cite(session: Session, question: models.PerCapsulamDecision, record_id: int) -> DecisionRecorded:
+    return DecisionRecorded(
+        question.case_id or 0,
+        record_id,
+        clock.today(),
+        question.body_id,
+        organisation_queries.get_board(session).name,
+        question.label,
+        tuple(question.clauses),
+    )
 
 
 def _lock_draft(session: Session, decision_id: int) -> models.PerCapsulamDecision:
@@ -137,16 +176,18 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
 
 def list_blockers(session: Session, question: models.PerCapsulamDecision) -> list[str]:
     """List the reasons that block sending a draft, other than recusal."""
-    return _list_blocking_reasons(queries.load_asking_facts(session, question, nobody_recused=True))
+    return _list_blocking_reasons(session, question, queries.load_asking_facts(session, question, nobody_recused=True))
 
 
-def _list_blocking_reasons(facts: AskingFacts) -> list[str]:
+def _list_blocking_reasons(session: Session, question: models.PerCapsulamDecision, facts: AskingFacts) -> list[str]:
     """Return what stops a question: codes, and a whole sentence where people are named."""
     names = join_words(facts.unreachable)
-    return [
+    reasons = [
         format_error(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
         for code in domain.per_capsulam_machine.blocking_reasons(PcState.DRAFT, PcEvent.SEND, facts)
     ]
+    obstacle = _describe_obstacle(session, question)
+    return [*reasons, obstacle] if obstacle else reasons
 
 
 def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bool) -> None:
@@ -159,7 +200,7 @@ def send_question(session: Session, *, actor: Actor, decision_id: int, nobody_re
     """
     question = _lock_draft(session, decision_id)
     facts = queries.load_asking_facts(session, question, nobody_recused=nobody_recused)
-    if reasons := _list_blocking_reasons(facts):
+    if reasons := _list_blocking_reasons(session, question, facts):
         raise DomainError("transition.blocked", reasons=reasons)
     if question.case_id is None:
         question.case = register_services.open_case(session, actor=actor, heading=question.heading)
@@ -206,6 +247,7 @@ def withdraw_question(session: Session, *, actor: Actor, decision_id: int, reaso
     _end_without_decision(session, actor, question, PcEvent.WITHDRAW, reason.strip() + full_stop)
 
 
+_OVERTAKEN = "Ärendet har ändrats, avgjorts eller tagits upp på ett sammanträde sedan frågan skickades."
 _STOP_REASONS = {
     FormAnswer.NO: "{name} sade nej till formen.",
     FormAnswer.RECUSED: "{name} är jävig, och då går formen inte att använda.",
@@ -254,7 +296,7 @@ def record_answer(
     )
     session.flush()
     session.refresh(question, ["answers"])
-    _record_audit(session, actor, question, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}")
+    _record_audit(session, actor, question, "answered", "svarade på frågan")
     event = _derive_event(session, question)
     if event is PcEvent.DECIDE:
         _decide(session, actor, question)
@@ -385,6 +427,12 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
+    ruling = MatterRuling.from_json(question.ruling)
+    if ruling is not None:
+        between.get_matter(session, question.case_id).lock()
+        if _describe_obstacle(session, question):
+            _end_without_decision(session, actor, question, PcEvent.STOP, _OVERTAKEN)
+            return
     number = counters.allocate(session, domain.build_counter_name(today.year))
     name, seats = format_label(number, today.year), queries.list_regulars(session, question.body_id)
     answers = queries.list_counted_answers(question, led_by=queries.find_tie_breaker(seats))
@@ -399,7 +447,15 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     sealing.request_pdf(session, source=stored, sealed=True, is_awaited=actor is not None)
     summary = f"beslutat per capsulam den {today.isoformat()}"
     paper_ids = [paper.file_version_id for paper in question.papers]
-    outside.register_and_queue(session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids)
+    record_id = outside.register_and_queue(
+        session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids
+    )
+    if ruling is not None and won:
+        accepted = sum(answer.form is FormAnswer.YES for answer in answers)
+        authority = PerCapsulam(len(question.holders), accepted, is_carried=won)
+        # No actor: the last answer triggered it.
+        matter = between.get_matter(session, question.case_id)
+        gate.put_into_effect(matter, ruling, authority, _cite(session, question, record_id), actor=None)
     email = render_email(
         "decisions/per_capsulam/email/decided.txt", decision=question, votes=domain.describe_votes(answers)
     )

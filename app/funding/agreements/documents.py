@@ -36,7 +36,9 @@ def build_agreement_context(
     comparison = ruling_queries.build_comparison(session, application)
     blank_row = dict.fromkeys(("ar", "kostnad", "dag"), "–")
     no_funds_row = blank_row | {"belopp": "Inga medel" if comparison else "Inga nya medel"}
-    correction = ruling_queries.get_correction(session, application.id)
+    remark = ruling_queries.get_correction(session, application.id) or ruling_queries.find_delegate(
+        session, application.decision_record_id
+    )
     is_cancellation = application.topic is Topic.CANCEL
     return {
         **header,
@@ -48,7 +50,7 @@ def build_agreement_context(
         "insats": application.name,
         "inriktning": application.direction_words,
         "period": "Genomförs inte" if is_cancellation else format_period(application),
-        "beslutet": _cite_decision(application) + (f" ({correction})" if correction else ""),
+        "beslutet": _cite_decision(application) + (f" ({remark})" if remark else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
         "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),

@@ -96,6 +96,7 @@ def build_letter_context(
     table = queries.build_comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
     decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
+    delegate = queries.find_delegate(session, paragraph.record_id)
     heading = f"Beslut om er ansökan, {application.name}"
     return {
         **build_header(session, "Beslutsmeddelande", heading, application.case_number, issuer=paragraph.body_name),
@@ -106,7 +107,7 @@ def build_letter_context(
         "insats": application.name,
         "inledning": _format_opening(session, row, paragraph),
         "beslutet": decision_reference,
-        "beslut_inledning": charter.decision_words.strip().rstrip(":"),
+        "beslut_inledning": f"{delegate} beslutar" if delegate else charter.decision_words.strip().rstrip(":"),
         "beslut": queries.get_clauses(row, paragraph),
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
         "summa": money.format_kronor(ruling.total) if ruling.total and not table else "",

@@ -42,7 +42,8 @@ APPLICATIONS: tuple[Rule, ...] = (
     Rule(
         "DEC",
         "Styrelsen beslutar, och en ansökan blir beviljad eller avslagen bara genom en justerad "
-        "paragraf. Dessförinnan ser sökanden att ärendet bereds.",
+        "paragraf, ett beslut på delegation eller ett beslut per capsulam. "
+        "Dessförinnan ser sökanden att ärendet bereds.",
         "lag (2003:1210) 7 och 10 §§",
         (E,),
         "decisions.matters.services",

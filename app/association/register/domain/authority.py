@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Protocol
 
 from app.association.register.domain.rulings import MatterRuling
+from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 
@@ -24,6 +25,19 @@ SENTENCES = {
         "Protokollet från sammanträdet den {day} förs i Klubba, och då gäller det som står i paragrafen. "
         f"Ange beslutet där om protokollet inte är låst. {_NEW_DECISION[:-1]} om det är justerat."
     ),
+    "authority.needs_meeting": (
+        "Ärendet avgörs av styrelsen på ett sammanträde. Det kan inte delegeras eller avgöras per capsulam. "
+        "Sätt upp det på dagordningen, om det behövs till ett extra sammanträde."
+    ),
+    "authority.not_pending": "Ärendet väntar inte på beslut längre. Ett beslut ändras på ett sammanträde.",
+    "authority.not_ready": (
+        "Ärendet är inte färdigberett. Registrera ansökan, och avsluta den beredning eller komplettering som pågår."
+    ),
+    "authority.only_settles": "Mellan sammanträdena kan ett ärende bara beviljas eller avslås.",
+    "authority.not_a_delegate": (
+        "Bara en ledamot, en ersättare eller en tjänsteman hos förbundet kan besluta på förbundets vägnar. "
+        "Välj någon som hade ett sådant uppdrag den dagen."
+    ),
     "authority.ruled_since": (
         f"Ärendet behandlades på sammanträdet den {{day}}, och ett äldre beslut kan inte ersätta det. {_NEW_DECISION}"
     ),
@@ -37,6 +51,13 @@ class Origin(StrEnum):
     MINUTES = "minutes"  # signed with the §
     CORRECTION = "correction"  # signed with a rättelse
     STATED = "stated"  # read from the signed text by two people
+    DELEGATED = "delegated"
+    URGENT = "urgent"
+    PER_CAPSULAM = "per_capsulam"
+
+
+BY_DELEGATE = frozenset({Origin.DELEGATED, Origin.URGENT})
+BETWEEN_MEETINGS = BY_DELEGATE | {Origin.PER_CAPSULAM}
 
 
 class CorrectorRole(StrEnum):
@@ -98,6 +119,21 @@ class Situation(Protocol):
     @property
     def last_treated_on(self) -> date | None:
         """The day of the deciding body's latest signed § on the matter."""
+
+    @property
+    def needs_meeting(self) -> bool:
+        """Whether only a meeting of the board may decide this kind of matter."""
+
+    @property
+    def is_undecided(self) -> bool: ...
+
+    @property
+    def is_prepared(self) -> bool:
+        """Whether nothing is still being asked of the applicant or of a preparing group."""
+
+    @property
+    def is_before_meeting(self) -> bool:
+        """Whether a meeting that has begun has the matter, and its § has not taken effect."""
 
 
 class Authority:
@@ -184,6 +220,63 @@ class SignedCorrection(Authority):
     def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
         role_by_person = dict(self.signers)  # nobody counts twice
         if not role_by_person or list_missing_correctors(situation.in_effect, ruling, role_by_person.values()):
+            raise DomainError("authority.unsigned")
+
+
+class _BetweenMeetings(Authority):
+    """Settles a pending matter that no meeting has begun on. It never replaces a decision."""
+
+    def check_open(self, situation: Situation) -> None:
+        if situation.needs_meeting:
+            raise DomainError("authority.needs_meeting")
+        if not situation.is_undecided:
+            raise DomainError("authority.not_pending")
+        if situation.is_before_meeting:
+            raise DomainError("matter.meeting_begun")
+        if not situation.is_prepared:
+            raise DomainError("authority.not_ready")
+        _require_no_later_paragraph(situation, field="decided_on")
+
+    def check_ruling(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if ruling is None or ruling.verdict.postpones:
+            raise DomainError("authority.only_settles", field="ruling_verdict")
+
+
+@dataclass(frozen=True)
+class Delegation(_BetweenMeetings):
+    """A member, a substitute or an officer decides for the board (rule F17/K16)."""
+
+    roles: frozenset[Role]  # the decider's in the board and the office, on the day
+    origin = Origin.DELEGATED
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if self.roles.isdisjoint(BOARD_ROLES | OFFICE_ROLES):
+            raise DomainError("authority.not_a_delegate", field="decided_by_id")
+
+
+@dataclass(frozen=True)
+class UrgentDecision(_BetweenMeetings):
+    """Somebody on the board decides what cannot wait. It has the limits of a delegation."""
+
+    roles: frozenset[Role]
+    origin = Origin.URGENT
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if self.roles.isdisjoint(BOARD_ROLES):
+            raise DomainError("authority.not_a_delegate", field="decided_by_id")
+
+
+@dataclass(frozen=True)
+class PerCapsulam(_BetweenMeetings):
+    """Every regular has accepted the form, and the proposal has carried (rule PC)."""
+
+    places: int = 0
+    accepted: int = 0
+    is_carried: bool = False
+    origin = Origin.PER_CAPSULAM
+
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
+        if not (self.is_carried and self.accepted == self.places > 0):
             raise DomainError("authority.unsigned")
 
 

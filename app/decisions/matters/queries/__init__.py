@@ -7,6 +7,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.kernel.database.audit_log import AuditEntry
@@ -60,6 +61,11 @@ def list_unconfirmed(session: Session, record_id: int | None = None) -> Sequence
 def is_ruled(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
     """Build the condition that a §'s record has an applied ruling, even an empty one."""
     return exists().where(SignedRuling.record_id == record_id, SignedRuling.applied_at.is_not(None))
+
+
+def is_by_delegate(record_id: InstrumentedAttribute[int]) -> ColumnElement[bool]:
+    """Build the condition that a record is of a ruling that one person made for the board."""
+    return exists().where(SignedRuling.record_id == record_id, SignedRuling.origin.in_(sorted(BY_DELEGATE)))
 
 
 def lacks_signatures(session: Session, record_id: int) -> bool:

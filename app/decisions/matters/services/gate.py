@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.authority import Authority, Origin
+from app.association.register.domain.authority import BETWEEN_MEETINGS, Authority, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
@@ -14,6 +14,7 @@ from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -46,6 +47,9 @@ def put_into_effect(
         matter.on_registration_undone(actor)
     elif ruling is None:
         matter.await_ruling(None)
+    elif authority.origin in BETWEEN_MEETINGS:
+        agenda_services.take_case_off_agenda(session, actor, matter.case_id)
+        matter.on_decided_between_meetings(actor, ruling, decision)
     elif matter.stage is MatterStage.DECIDED:
         clauses = row.clauses if row else decision.clauses
         matter.on_revised(actor, ruling, decision, clauses=clauses, cause=cause or lifecycle.format_citation(decision))
@@ -160,6 +164,23 @@ class _Situation:
         treatments = minutes.list_signed_treatments(self.matter.session, self.matter.case_id)
         meetings = [treatment.meeting for treatment in treatments if treatment.ruling]
         return max((m.held_on for m in meetings if self.matter.is_decided_by(m.body_id)), default=None)
+
+    @property
+    def needs_meeting(self) -> bool:
+        return self.matter.needs_meeting
+
+    @property
+    def is_undecided(self) -> bool:
+        return self.matter.is_undecided
+
+    @property
+    def is_prepared(self) -> bool:
+        return self.matter.is_prepared
+
+    @property
+    def is_before_meeting(self) -> bool:
+        has_begun = any(each.meeting.state not in AGENDA_OPEN for each in lifecycle.list_deciding(self.matter))
+        return has_begun or self.matter.find_awaiting() is not None
 
     def _list_applied(self) -> list[SignedRuling]:
         rows = queries.list_applied(self.matter.session, self.matter.case_id)

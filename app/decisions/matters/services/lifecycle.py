@@ -7,7 +7,9 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_mid_sentence
 from app.association.register.domain import AgendaMatter, DecisionRecorded
+from app.association.register.domain.authority import BETWEEN_MEETINGS
 from app.association.register.domain.rulings import MatterStage
+from app.decisions.matters import queries
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -89,7 +91,10 @@ def sync_agenda_stage(session: Session, actor: Actor | None, case_id: int) -> No
 
 
 def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
-    """Tell whether the deciding body has settled the matter in a later attested §."""
+    """Tell whether the deciding body has settled the matter in a later attested §, or between meetings."""
+    rows = queries.list_applied(matter.session, matter.case_id)
+    if any(row.origin in BETWEEN_MEETINGS and row.record_id > signed.record_id for row in rows):
+        return True
     treatments = minutes.list_signed_treatments(matter.session, matter.case_id)
     ids = [treatment.paragraph.id for treatment in treatments if treatment.paragraph]
     later = treatments[ids.index(signed.paragraph_id) + 1 :] if signed.paragraph_id in ids else []

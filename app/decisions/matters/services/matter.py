@@ -33,6 +33,10 @@ class Matter(ABC):
     which § counts, and when, is decided in ``gate``, which alone calls the methods that apply a ruling.
     """
 
+    # A budget and the year's documents set the association's goals and scope, or are the board's
+    # own by statute, so they cannot be delegated (rule F17/K16).
+    needs_meeting = True
+
     def __init__(self, session: Session, case_id: int) -> None:
         self.session, self.case_id = session, case_id
 
@@ -55,6 +59,18 @@ class Matter(ABC):
     @property
     def accepts_ruling(self) -> bool:
         return self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA, MatterStage.DECIDED}
+
+    @property
+    def is_undecided(self) -> bool:
+        """Whether it has been put forward and awaits its decision."""
+        return self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
+
+    @property
+    def is_prepared(self) -> bool:
+        return self.is_undecided
+
+    def find_proposed_ruling(self) -> MatterRuling | None:
+        return None
 
     @property
     def verdict_labels(self) -> Mapping[Verdict, str]:
@@ -130,6 +146,15 @@ class Matter(ABC):
     ) -> None:
         """A new ruling replaces the one in effect. Only a kind that can be DECIDED gets one."""
         raise DomainError("matter.not_open")
+
+    def on_decided_between_meetings(
+        self,
+        actor: Actor | None,  # noqa: ARG002
+        ruling: MatterRuling,  # noqa: ARG002
+        decision: DecisionRecorded,  # noqa: ARG002
+    ) -> None:
+        """Put into effect a ruling that settles the matter, which is on no agenda by now."""
+        raise DomainError("authority.needs_meeting")
 
     def on_registration_undone(self, actor: Actor | None) -> None:  # noqa: ARG002
         """Take back a decision from outside Klubba that was registered by mistake."""

@@ -148,6 +148,9 @@ APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, Applicatio
         Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
         Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
         Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+        # A decision between meetings.
+        Transition(_S.REGISTERED, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
+        Transition(_S.READY_FOR_BOARD, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
         Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
         # A decision in effect is replaced by another.
         Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_guard_attested,)),

@@ -195,9 +195,7 @@ _STATED = NextStep(
     "Beslutet är angivet. Det gäller för ansökan när paragrafen är justerad.",
 )
 _LETTER = NextStep(
-    "Skriv beslutsmeddelandet",
-    "applications.letter",
-    "Paragrafen är justerad. Den sökande ska få veta vad styrelsen beslutade.",
+    "Skriv beslutsmeddelandet", "applications.letter", "Beslutet är fattat. Den sökande ska få veta vad som beslutades."
 )
 _AGREE = NextStep(
     "Skriv överenskommelsen", "applications.agreement", "Beslutet får genomföras när överenskommelsen är undertecknad."

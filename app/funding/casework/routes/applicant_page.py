@@ -62,7 +62,7 @@ _NEXT_STEP_BY_ACTION = {
         "Kansliet behöver fler uppgifter. Ansökan bereds inte vidare innan ni svarat.",
     ),
     ApplicantAction.READ_DECISION: NextStep(
-        "Läs beslutet", "applications.sent_letter", "Här står vad styrelsen beslutade, varför, och vad som händer nu."
+        "Läs beslutet", "applications.sent_letter", "Här står vad som beslutades, varför, och vad som händer nu."
     ),
     ApplicantAction.SIGN: NextStep(
         "Läs överenskommelsen",

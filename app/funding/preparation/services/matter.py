@@ -13,7 +13,7 @@ from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationEvent, ApplicationState
+from app.funding.applications.domain import UNDECIDED, ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.payments.services import adjusting
 from app.funding.preparation import queries as preparation_queries
@@ -41,6 +41,8 @@ def find_application_matter(session: Session, case_id: int) -> Matter | None:
 
 
 class ApplicationMatter(Matter):
+    needs_meeting = False
+
     def __init__(self, session: Session, application: Application) -> None:
         super().__init__(session, application_queries.get_case_id(application))
         self.application = application
@@ -61,6 +63,20 @@ class ApplicationMatter(Matter):
         if self._has_group_position():
             return MatterStage.WAITING
         return _STAGES.get(self.application.state, MatterStage.PREPARING)
+
+    @property
+    def is_undecided(self) -> bool:
+        return self.application.state in UNDECIDED
+
+    @property
+    def is_prepared(self) -> bool:
+        if application_queries.find_open_completion_request(self.session, self.application.id):
+            return False
+        return super().is_undecided or self.application.state is ApplicationState.REGISTERED
+
+    def find_proposed_ruling(self) -> MatterRuling | None:
+        proposal = queries.find_proposal(self.session, self.application.id)
+        return self._to_matter_ruling(queries.read_ruling(proposal)) if proposal else None
 
     def _has_group_position(self) -> bool:
         """Return whether the group has taken its position and the round only needs closing."""
@@ -184,6 +200,16 @@ class ApplicationMatter(Matter):
         adjusting.void_releases_after_decision(self.session, self.case_id)
 
     on_returned = on_adopted
+
+    def on_decided_between_meetings(
+        self, actor: Actor | None, ruling: MatterRuling, decision: DecisionRecorded
+    ) -> None:
+        session, application = self.session, self.application
+        if self._has_group_position():
+            rounds.close_round(session, actor=actor, application_id=application.id)
+        recorded = decisions.record_paragraph(session, application, decision, counts=True)
+        decisions.apply_ruling(session, actor, application, self._to_application_ruling(ruling), recorded, "beslutet")
+        adjusting.void_releases_after_decision(session, self.case_id)
 
     def on_revised(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded, *, clauses: Sequence[str], cause: str

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
 from app.association.register.domain.wording import word_as_release_2
-from app.decisions.matters.queries import is_ruled
+from app.decisions.matters.queries import is_by_delegate, is_ruled
 from app.funding.applications.domain import DecisionKind, changes, form
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Change, Grant
@@ -226,6 +226,12 @@ def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
 def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision | None:
     """Return the § of a record, or None."""
     return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))
+
+
+def find_delegate(session: Session, record_id: int | None) -> str | None:
+    """Return who made a decision for the board: "Förbundschef Maj Ek". None if a body made it."""
+    query = select(RecordedDecision.body_name).filter_by(record_id=record_id)
+    return session.scalar(query.where(is_by_delegate(RecordedDecision.record_id)))
 
 
 def find_paragraph_awaiting_ruling(session: Session, application: Application) -> RecordedDecision | None:

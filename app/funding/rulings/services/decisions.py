@@ -1,4 +1,4 @@
-"""What an attested § does to an application (rule DEC)."""
+"""What an attested §, or a decision between meetings, does to an application (rule DEC)."""
 
 from sqlalchemy.orm import Session
 
@@ -36,13 +36,18 @@ def record_paragraph(
 
 
 def apply_ruling(
-    session: Session, actor: Actor | None, application: Application, ruling: Ruling, paragraph: RecordedDecision
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    ruling: Ruling,
+    paragraph: RecordedDecision,
+    logged_as: str = "styrelsens beslut",
 ) -> None:
     """Store an attested §'s ruling as the current round's decision, and put it in effect."""
     stated = queries.find_decision(session, application.id)  # as releases 1 and 2 kept it beforehand
     version = stated.version_id if stated else 0
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
-    _put_in_effect(session, actor, application, row, paragraph)
+    _put_in_effect(session, actor, application, row, paragraph, logged_as)
 
 
 def _put_in_effect(
@@ -51,6 +56,7 @@ def _put_in_effect(
     application: Application,
     decision: ApplicationDecision,
     paragraph: RecordedDecision,
+    logged_as: str,
 ) -> None:
     """Put an attested § in effect; this is the only path to an outcome (rule DEC)."""
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
@@ -65,7 +71,7 @@ def _put_in_effect(
         DecisionKind.TABLE: "bordlägga ärendet",
     }[decision.kind]
     reference = f"{paragraph.paragraph_label} den {paragraph.meeting_on.isoformat()}"
-    log_text = f"registrerade styrelsens beslut i {reference}: {verdict_text}"
+    log_text = f"registrerade {logged_as} i {reference}: {verdict_text}"
     with session.no_autoflush:  # state and outcome reach the database together
         if decision.kind in OUTCOMES:
             application.outcome, application.granted_ore = OUTCOMES[decision.kind], total

@@ -57,7 +57,7 @@ def put_case_on_agenda(session: Session, actor: Actor, meeting_id: int, matter: 
 
 
 def take_case_off_agenda(
-    session: Session, actor: Actor, case_id: int, *, keep_meeting_ids: Collection[int] = ()
+    session: Session, actor: Actor | None, case_id: int, *, keep_meeting_ids: Collection[int] = ()
 ) -> bool:
     """Remove a case from every agenda that is still open; return whether it was on any.
 

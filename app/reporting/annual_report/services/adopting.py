@@ -1,4 +1,4 @@
-"""A document before the board: frozen, on an agenda, adopted by an attested § (rule DEC)."""
+"""A document before the board: frozen, and put on an agenda."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
-from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.register.domain import AgendaMatter, MatterPaper
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.reminders.services import queue_reminder_email
 from app.decisions.matters import services as matters
@@ -16,7 +16,6 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import list_open_board_meetings
 from app.finance.budget.services import adopting as budget
-from app.finance.budget.services import effects as budget_effects
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
 from app.kernel.core import clock
@@ -35,7 +34,6 @@ from app.reporting.annual_report.services import (
     build_paper,
     lock_document_in_state,
     record_audit,
-    signing,
     transition,
 )
 
@@ -108,10 +106,10 @@ def reopen_document(session: Session, *, actor: Actor, document_id: int) -> None
         DomainError: ``year_document.not_proposed``.
     """
     document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
-    _return_to_draft(session, actor, document, "låste upp dokumentet")
+    return_to_draft(session, actor, document, "låste upp dokumentet")
 
 
-def _return_to_draft(
+def return_to_draft(
     session: Session, actor: Actor | None, document: YearDocument, message: str, sent_back: str = ""
 ) -> None:
     """Reopen a document, releasing its held budget and clearing its meeting date."""
@@ -183,27 +181,3 @@ def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed documents that are on no agenda."""
     proposed = queries.list_documents_in_state(session, DocumentState.PROPOSED)
     return tuple(_build_agenda_matter(session, document) for document in proposed if _is_awaiting_agenda(document))
-
-
-def refer_back(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
-    """Turn a proposal that the board did not adopt back into a draft."""
-    decision_text = domain.format_decision_reference(decision.paragraph_label, decision.meeting_on)
-    reason = f"Styrelsen beslutade i {decision_text} att {' och att '.join(decision.clauses)}".rstrip(".") + "."
-    message = f"låste upp dokumentet, som inte fastställdes i {decision_text}"
-    _return_to_draft(session, actor, document, message, sent_back=reason if decision.clauses else "")
-
-
-def adopt_document(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
-    """Adopt a document and any held budget; then request signatures, or finalize."""
-    day = decision.meeting_on
-    decision_text = domain.format_decision_reference(decision.paragraph_label, day)
-    document.adopted_on = date(day.year, day.month, day.day)
-    message = f"registrerade att styrelsen fastställde dokumentet i {decision_text}"
-    transition(session, actor, document, DocumentEvent.ADOPT, message)
-    if document.budget_id is not None:
-        budget_effects.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
-    if document.kind is PaperKind.ANNUAL:
-        signers = queries.list_awaited_signers(session, document)
-        queue_reminder_email(session, notifications.build_signature_request(session, document, signers), document)
-    else:
-        signing.make_final(session, actor, document)

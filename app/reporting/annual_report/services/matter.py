@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, record_audit
+from app.reporting.annual_report.services import adopting, effects, record_audit
 
 
 def find_document_matter(session: Session, case_id: int) -> Matter | None:
@@ -96,16 +96,16 @@ class DocumentMatter(Matter):
         """Apply an attested ruling: adopt the document, or reopen it if rejected."""
         if ruling.verdict is Verdict.REJECT:
             self.await_ruling(None)
-            adopting.refer_back(self.session, actor, self.document, signed)
+            effects.refer_back(self.session, actor, self.document, signed)
             return
         self.await_ruling(signed)
-        adopting.adopt_document(self.session, actor, self.document, signed)
+        effects.adopt_document(self.session, actor, self.document, signed)
 
     def on_returned(self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded) -> None:
         """Reopen the document if it was referred back; else audit the postponement."""
         self.await_ruling(None)
         if ruling.verdict is Verdict.REFER_BACK:
-            adopting.refer_back(self.session, actor, self.document, signed)
+            effects.refer_back(self.session, actor, self.document, signed)
             return
         message = f"tog emot {format_citation(signed)}, som bordlägger ärendet"
         record_audit(self.session, actor, self.document, "put_off", message)

@@ -28,7 +28,7 @@ from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import attestation
-from tests.integration.decisions.matters.model import POSTPONED, REJECTED, Grant, find_in_effect
+from tests.integration.decisions.matters.model import POSTPONED, REJECTED, Grant, Settlement, find_in_effect
 from tests.support import measures
 from tests.support.page_lint import text_of
 
@@ -70,7 +70,7 @@ def check_stored(office):
             yield from _check_effect(office, case)
             yield from _check_agendas(office, case)
     for paragraph in office.paragraphs:
-        if not paragraph.is_open:
+        if not (paragraph.is_open or paragraph.is_text):
             yield from _check_locked(office, paragraph)
 
 
@@ -127,10 +127,14 @@ def sum_agreed(office):
     return sum(find_in_effect(office.paragraphs, case)[1].first_year for case in agreed)
 
 
+def _get_record_id(office, decision):
+    return (decision if isinstance(decision, Settlement) else office.session.get_one(Paragraph, decision.id)).record_id
+
+
 def _check_effect(office, case):
     application = office.get_application(case)
     paragraph, grant = find_in_effect(office.paragraphs, case) or (None, None)
-    record_id = paragraph and office.session.get_one(Paragraph, paragraph.id).record_id
+    record_id = paragraph and _get_record_id(office, paragraph)
     if application.decision_record_id != record_id:
         yield "I3", f"rests on record {application.decision_record_id}, not on {record_id}"
     elif grant:
@@ -142,7 +146,7 @@ def _check_effect(office, case):
 
 def _check_budget(office, case):
     paragraph, grant = find_in_effect(office.paragraphs, case) or (None, REJECTED)
-    record_id = office.session.get_one(Paragraph, paragraph.id).record_id if grant.total else None
+    record_id = _get_record_id(office, paragraph) if grant.total else None
     frame = frames.find_frame(office.session, BUDGET_YEAR)
     if (adopted_by_id := office.find_budget().adopted_by_id) != record_id:
         yield "I3", f"the budget rests on record {adopted_by_id}, not on {record_id}"
@@ -157,7 +161,9 @@ def _check_agendas(office, case):
     dropped = {p.meeting.id for p in office.paragraphs if p.case is case and p.is_dropped}
     proposed = Counter(i.meeting_id for i in items if i.ruling and i.meeting_id in live - dropped)
     state = office.get_application(case).state
-    if proposed.total() > 1 or (proposed and state is ApplicationState.READY_FOR_BOARD):
+    if case.settlement and proposed:
+        yield "I12", f"settled by {case.settlement.label}, and proposed at the meetings {list(proposed)}"
+    elif proposed.total() > 1 or (proposed and state is ApplicationState.READY_FOR_BOARD):
         yield "I6", f"{state}, and proposed at the meetings {list(proposed.elements())}"
 
 
@@ -208,6 +214,9 @@ def check_documents(office):
             if public:
                 yield "I8", f"the public page lists what is not granted: {public}"
             continue
+        if isinstance(paragraph, Settlement):
+            yield from _check_settlement(office, case, paragraph, public)
+            continue
         day = paragraph.meeting.day
         number = office.session.get_one(Paragraph, paragraph.id).number
         dated, cited = f"(?:{day}|{normalize_spaces(format_day(day))})", rf"§ {number}\b"
@@ -230,20 +239,38 @@ def check_documents(office):
         office.counts["documents read"] += len(documents)
 
 
-def _read_documents(office, case, paragraph, number):
-    session, meeting = office.session, office.get_meeting(paragraph.meeting)
-    by_itself = paragraph.id if paragraph.meeting.state != "attested" else None
+def _check_settlement(office, case, settlement, public):
+    """The letter, the agreement and the public page name the amount, the decision and who made it."""
+    stored = _list_letter_and_agreement(office, case)
+    documents = {name: _read_word(files.read_content(row.file_version)) for name, row in stored.items()}
+    for name, text in (documents | {"public page": public}).items():
+        for fact in (_format_amount(settlement.grant.total), settlement.label, settlement.decider):
+            if fact.casefold() not in text.casefold():
+                yield "I8", f"the {name} lacks {fact}: {text}"
+    if settlement.decider != "Styrelsen" and re.search("[Ss]tyrelsen (har )?beslut", documents["letter"]):
+        yield "I8", f"the letter says that the board decided: {documents['letter']}"
+
+
+def _list_letter_and_agreement(office, case):
+    session = office.session
     decision = rulings.find_decision_in_effect(session, case.application_id)
     letter = rulings.find_letter(session, decision.id) or letters.send_letter(
         session, actor=office.actor, application_id=case.application_id
     )
     session.flush()
-    stored = {"minutes": minutes.find_current_version(session, meeting.id, by_itself), "letter": letter}
     agreement = agreements.find_agreement(session, case.application_id)
     # A signed agreement is never rewritten; a later cut stands beside it.
     is_current = case.offered_for == find_in_effect(office.paragraphs, case)
     if agreement and (agreement.state is AgreementState.OFFERED or (case.is_agreed and is_current)):
-        stored["agreement"] = agreement
+        return {"letter": letter, "agreement": agreement}
+    return {"letter": letter}
+
+
+def _read_documents(office, case, paragraph, number):
+    session, meeting = office.session, office.get_meeting(paragraph.meeting)
+    by_itself = paragraph.id if paragraph.meeting.state != "attested" else None
+    stored = {"minutes": minutes.find_current_version(session, meeting.id, by_itself)}
+    stored |= _list_letter_and_agreement(office, case)
     contents = {name: files.read_content(row.file_version) for name, row in stored.items()}
     extract = attestation.make_extract(session, actor=office.actor, meeting=meeting, numbers=[number])
     session.flush()

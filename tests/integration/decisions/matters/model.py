@@ -27,6 +27,18 @@ class BrokenInvariant(AssertionError):  # noqa: N818
 
 
 @dataclass(eq=False)
+class Settlement:
+    """A decision that is no § in Klubba. It overtakes the §§ that were signed before it."""
+
+    grant: Grant
+    record_id: int | None
+    label: str
+    day: date
+    decider: str
+    overtakes: list[Paragraph]
+
+
+@dataclass(eq=False)
 class Case:
     """An application, a change of its grant, or a budget, whose amount is next year's frame."""
 
@@ -36,6 +48,7 @@ class Case:
     proposal: Grant | None = None
     offered_for: tuple[Paragraph, Grant] | None = None  # the decision that the agreement cites
     is_agreed: bool = False
+    settlement: Settlement | None = None
     versions: dict[str, Grant] = field(default_factory=dict)  # of a budget
 
     @property
@@ -84,6 +97,7 @@ class Paragraph:
     instead: Grant | None = None  # entered after the proposal fell
     is_tabled: bool = False
     is_dropped: bool = False
+    is_text: bool = False  # signed without a ruling, which two people have stated
     corrected: Grant | None = None
     at_once: str = ""  # "locked" or "signed", by itself
     motions: dict[Side, Motion] = field(default_factory=dict)
@@ -120,6 +134,10 @@ class Paragraph:
                     holder = answer.winner
         return postponing or holder
 
+    def may_be_corrected_to(self, grant: Grant) -> bool:
+        was_put = any(TODAY not in {answer.winner, answer.loser} for answer in self.answers)
+        return grant == self.verdict if was_put else (grant == REJECTED) == (self.verdict == REJECTED)
+
     def enter(self, grant: Grant) -> None:
         if self.find_winner() == REJECTION:
             self.instead = grant
@@ -141,8 +159,10 @@ class Paragraph:
         return (self.proposed if winner == PROPOSAL else None) or self.entered
 
 
-def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph, Grant] | None:
-    """Return the board's latest signed § that settles a case, and its amounts after rättelser."""
+def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph | Settlement, Grant] | None:
+    """Return the latest signed § or other decision that settles a case, and its amounts after rättelser."""
     settling = [p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)]
     latest = max(settling, key=lambda p: (p.meeting.day, p.place), default=None)
+    if case.settlement and (latest is None or latest in case.settlement.overtakes):
+        return case.settlement, case.settlement.grant
     return latest and (latest, latest.corrected or latest.verdict)

@@ -91,16 +91,17 @@ class Action:
     weight: int
     list_targets: Callable
     choices: dict[str, tuple]
+    take: Callable
 
 
 ACTIONS: dict[str, Action] = {}
 
 
 def action(weight, list_targets, **choices):
-    """Register a method as an action. A script that omits an argument gets its first choice."""
+    """Register a function of the office as an action. A script that omits an argument gets its first choice."""
 
     def register(method):
-        ACTIONS[method.__name__] = Action(weight, list_targets, choices)
+        ACTIONS[method.__name__] = Action(weight, list_targets, choices, method)
         return method
 
     return register
@@ -169,6 +170,7 @@ class Office:
         self.meetings, self.paragraphs = [], []
         self.requested = {}  # öre by request
         self.paid_while_held = set()
+        self.questions = []  # per capsulam, sent and not answered
         self.error = None  # what ended the run
         self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
         self.browsers, self.signed_in = {}, {}
@@ -179,7 +181,7 @@ class Office:
         self.script.append((name, {"target": target, **arguments}))
         defaults = {key: values[0] for key, values in ACTIONS[name].choices.items()}
         try:
-            getattr(self, name)(ACTIONS[name].list_targets(self)[target], **defaults | arguments)
+            ACTIONS[name].take(self, ACTIONS[name].list_targets(self)[target], **defaults | arguments)
         except DomainError as error:
             self.session.rollback()
             self.refusals[name, error.code] += 1
@@ -758,7 +760,12 @@ class Office:
         grant, ruling = self._build_ruling(paragraph.case, percent)
         where = (self.get_meeting(paragraph.meeting), self.session.get_one(Paragraph, paragraph.id).number)
         sha256 = propose_correction(self.session, self.world, *where, ruling)
+        before = paragraph.corrected or paragraph.verdict
+        if not paragraph.case.is_budget and self.get_application(paragraph.case).granted_ore != before.total:
+            raise BrokenInvariant([("I11", f"one person changed {before} to {grant}")])
         countersign_correction(self.session, self.world, *where, sha256)
+        if not paragraph.may_be_corrected_to(grant):
+            raise BrokenInvariant([("I11", f"a rättelse changed {paragraph.verdict} to {grant}")])
         paragraph.corrected = grant
 
     @action(3, cases(lambda office, case: not is_pending(office, case)))

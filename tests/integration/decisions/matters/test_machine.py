@@ -25,6 +25,7 @@ from app.funding.rulings.services import decisions
 from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
+from tests.integration.decisions.matters import authorities  # noqa: F401 -- registers its actions
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
 from tests.support import snapshots

@@ -141,8 +141,8 @@ def test_rule_pc_each_answer_is_logged_under_its_voter(db_session, world, sent_q
 
     entries = db_session.scalars(select(AuditEntry).filter_by(action="per_capsulam.answered").order_by(AuditEntry.id))
     assert [(entry.user_id, entry.subject_id, entry.sentence) for entry in entries] == [
-        (first.id, sent_question.id, "svarade: ja till formen"),
-        (second.id, sent_question.id, "svarade: nej till formen"),
+        (first.id, sent_question.id, "svarade på frågan"),
+        (second.id, sent_question.id, "svarade på frågan"),
     ]
 
 

@@ -1,0 +1,61 @@
+"""The fields of a ruling in the form of a decision between meetings. They follow the chosen case."""
+
+from dataclasses import replace
+from typing import Any, TypeVar
+
+from flask import request
+from werkzeug.datastructures import MultiDict
+
+from app.association.register.domain.rulings import MatterRuling
+from app.decisions.matters.services.between import find_undecided_matter
+from app.kernel.core import clock
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor
+from app.kernel.http.forms import Form
+from app.meetings.minutes.forms.rulings import NO_RULING, SETTLING, RulingFields
+from app.meetings.minutes.services.rulings import FIELD_PREFIX
+
+F = TypeVar("F", bound=Form)
+
+
+def build_form(
+    form_class: type[F],
+    data: dict[str, Any],
+    stored: MatterRuling | None = None,
+    *,
+    leaves_matter: bool = False,
+    **options: Any,
+) -> F:
+    """Build a form that has ``case_id``, with the fields of a ruling if that case awaits one."""
+    is_post = request.method == "POST"
+    case_id = request.form.get("case_id", type=int) if is_post else data.get("case_id")
+    matter = find_undecided_matter(db.session(), case_id)
+    if matter is None:
+        return form_class(data=data, **options)
+    if case_id != data.get("case_id"):
+        stored, leaves_matter = None, False
+    fields = RulingFields(
+        matter, clock.today(), stored, matter.find_proposed_ruling(), verdicts=SETTLING, no_ruling="Avgör inte ärendet"
+    )
+    values = (fields if leaves_matter else replace(fields, no_ruling="")).data
+    is_stored = stored is not None or leaves_matter
+    was_shown = is_post and request.form.get("ruled_case_id", type=int) == case_id
+    if is_post and not was_shown:
+        # What was entered about another case must not become the ruling on this one.
+        pairs = request.form.items(multi=True)
+        options["formdata"] = MultiDict(pair for pair in pairs if not pair[0].startswith(FIELD_PREFIX))
+    attributes = fields.fields | {"ruled_case_id": case_id}
+    form = form_class.with_fields(attributes, data=data | values if is_stored else data, **options)
+    if not (was_shown or is_stored):  # The proposal is only offered: as data, it would count as stored.
+        for name, value in values.items():
+            form[name].data = value
+    return form
+
+
+def read_ruling(form: Form) -> dict[str, Any]:
+    """Return the service's arguments ``ruling`` and ``leaves_matter``. Call it in a transaction."""
+    fields: RulingFields | None = getattr(form, "ruling", None)
+    ruling = fields.read(form) if fields else None
+    if fields and ruling:
+        fields.check(form, ruling, require_actor())
+    return {"ruling": ruling, "leaves_matter": bool(fields) and form.ruling_verdict.data == NO_RULING}

@@ -1,0 +1,72 @@
+"""Who must sign for each authority, and how far a rättelse may go."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from app.association.register.domain import authority
+from app.association.register.domain.authority import CorrectorRole
+from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+
+GRANT = MatterRuling(Verdict.ADOPT, {"ore_2017_0": 100, "ends_on": "2017-12-31", "conditions": "", "reasons": ""})
+REJECTION = MatterRuling(Verdict.REJECT, {"reasons": "Ramen är slut."})
+
+
+def find_refusal(check, ruling=GRANT, **situation):
+    try:
+        check(SimpleNamespace(**situation), ruling)
+    except DomainError as error:
+        return error.code
+    return None
+
+
+@pytest.mark.parametrize(
+    ("terms", "needs_two"),
+    [
+        ({"ore_2017_0": 99}, True),
+        ({"ends_on": "2018-12-31"}, True),
+        ({"conditions": "x"}, True),
+        ({"reasons": "x"}, False),
+    ],
+)
+def test_all_terms_but_the_reasons_need_the_chair_and_a_justerare(terms, needs_two):
+    corrected = replace(GRANT, terms=GRANT.terms | terms)
+    signers = [(1, CorrectorRole.DIRECTOR), (2, CorrectorRole.CHAIR), (3, CorrectorRole.ATTESTER)]
+
+    refusals = [
+        find_refusal(authority.SignedCorrection(signers[:count]).check_signers, corrected, in_effect=GRANT)
+        for count in range(4)
+    ]
+
+    assert [code is not None for code in refusals] == [True, needs_two, needs_two, False]
+
+
+def test_a_rattelse_may_restore_the_verdict_that_an_earlier_one_overturned():
+    check, situation = authority.SignedCorrection().check_ruling, {"as_signed": REJECTION, "in_effect": GRANT}
+
+    assert find_refusal(check, REJECTION, was_put=True, **situation) is None
+    assert find_refusal(check, GRANT, was_put=False, **situation) == "authority.other_verdict"
+
+
+@pytest.mark.parametrize(
+    ("ground", "is_signed"),
+    [
+        (authority.Delegation(frozenset({Role.SUBSTITUTE})), True),
+        (authority.Delegation(frozenset({Role.ADMINISTRATOR})), True),
+        (authority.Delegation(frozenset({Role.AUDITOR})), False),
+        (authority.UrgentDecision(frozenset({Role.REGULAR})), True),
+        (authority.UrgentDecision(frozenset({Role.DIRECTOR})), False),
+        (authority.PerCapsulam(5, 5, is_carried=True), True),
+        (authority.PerCapsulam(5, 4, is_carried=True), False),
+        (authority.PerCapsulam(5, 5, is_carried=False), False),
+        (authority.PerCapsulam(0, 0, is_carried=True), False),
+        (authority.Statement(1, 2), True),
+        (authority.Statement(1, 1), False),
+        (authority.SignedParagraph(), False),
+    ],
+)
+def test_who_must_sign(ground, is_signed):
+    assert (find_refusal(ground.check_signers, lacks_signatures=True) is None) == is_signed
