@@ -93,7 +93,7 @@ READ_APPLICATION = permission(
 APPLY = permission("applications.apply", is_applicant, is_office)
 # Change the answers, the attachments.
 WRITE_APPLICATION = permission("applications.write", is_writer, (is_office, is_on_paper))
-# Remarks between those who write.
+# Answers that are not sent yet, and remarks between those who write.
 COMMENT_APPLICATION = permission("applications.comment", is_collaborator, (is_office, is_on_paper))
 # Invite colleagues, submit, answer a request for completion, withdraw.
 SUBMIT_APPLICATION = permission("applications.submit", is_submitter, (is_office, is_on_paper))

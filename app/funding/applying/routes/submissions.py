@@ -10,7 +10,12 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications import routes
 from app.funding.applications.domain import Access, ApplicationState, refusals
 from app.funding.applications.models import Application
-from app.funding.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
+from app.funding.applications.policies import (
+    COMMENT_APPLICATION,
+    READ_APPLICATION,
+    SUBMIT_APPLICATION,
+    WRITE_APPLICATION,
+)
 from app.funding.applying import domain, queries
 from app.funding.applying.documents import rebuild_submission_context
 from app.funding.applying.domain import checks, completions
@@ -26,14 +31,14 @@ from app.kernel.http.web import GET_POST, ViewResponse
 
 def _get_editable_or_404(application_id: int) -> tuple[Application, Access]:
     """Return an application and its access facts; 404 unless its answers are editable."""
-    application, access = routes.get_application_or_404(application_id, READ_APPLICATION)
+    application, access = routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     if not access.can_be_written:
         raise NotFound
     return application, access
 
 
 @routes.pages.get(f"{routes.ONE}/kontroll")
-@requires(READ_APPLICATION)
+@requires(COMMENT_APPLICATION)
 def check(application_id: int) -> ViewResponse:
     """List an application's errors and warnings, page by page."""
     session = db.session()
@@ -44,7 +49,7 @@ def check(application_id: int) -> ViewResponse:
     return render_template(
         "funding/applying/check.html",
         application=application,
-        section_titles=title_by_key,
+        section_titles=title_by_key if may_write else {},
         groups=[
             (title_by_key[key], [_format_problem(application_id, problem, linked=may_write) for problem in problems])
             for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
@@ -77,7 +82,7 @@ def _format_problem(application_id: int, problem: refusals.FormProblem, *, linke
 
 
 @routes.pages.get(f"{routes.ONE}/forhandsgranska")
-@requires(READ_APPLICATION)
+@requires(COMMENT_APPLICATION)
 def preview(application_id: int) -> ViewResponse:
     """Show the application as it would be sent."""
     application, access = _get_editable_or_404(application_id)
@@ -90,7 +95,7 @@ def preview(application_id: int) -> ViewResponse:
 
 
 @routes.pages.get(f"{routes.ONE}/forhandsgranska.docx")
-@requires(READ_APPLICATION)
+@requires(COMMENT_APPLICATION)
 def preview_document(application_id: int) -> ViewResponse:
     """Download the application in Word as it would be submitted; nothing is stored."""
     application, _ = _get_editable_or_404(application_id)

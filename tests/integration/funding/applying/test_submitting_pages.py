@@ -90,6 +90,17 @@ class TestCheckAndPreview:
         assert "Ändringarna är inte inskickade." in page.words
         assert "Granska och skicka in" not in page.words
 
+    @pytest.mark.parametrize("role", [Role.DIRECTOR, Role.AUDITOR])
+    def test_an_unsent_completion_is_closed_to_the_association(self, new_client, sign_in, db_session, fatima, role):
+        application = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
+        ask_for_completion(db_session, application)
+        sign_in(reader := new_client(), role)
+
+        pages = ("", "/kontroll", "/forhandsgranska", "/forhandsgranska.docx")
+        statuses = [reader.get(f"/ansokningar/{application.id}{page}").status_code for page in pages]
+
+        assert [status == 200 for status in statuses] == [True, False, False, False]
+
     def test_an_empty_draft_can_be_looked_at(self, client, db_session, fatima):
         application = create_application(db_session, applicant=fatima, answers={})
         for page in ("", "/kontroll", "/forhandsgranska", "/skicka-in"):
