@@ -1,5 +1,6 @@
 """A group's report, and the brief and the office's letter to the board, as documents."""
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import Any
 
@@ -27,6 +28,7 @@ from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
 
 _MAX_OPINION_CHARS = 280  # Per opinion in the brief; the whole opinion is in the case.
+_WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
 
 
 def build_group_report_context(session: Session, meeting: GroupMeeting) -> Context:
@@ -221,9 +223,13 @@ def _format_reasons(opinion: Opinion) -> str:
 
 
 def _shorten_for_cell(text: str) -> str:
-    """Shorten a text for a table cell, keeping its points on separate lines."""
+    """Shorten a text for a table cell, keeping its points on separate lines and its own cells apart."""
+    text = text.replace("\t", " | ")
     lines = "\n".join(" ".join(line.split()) for line in text.splitlines() if line.strip())
-    return lines if len(lines) <= _MAX_OPINION_CHARS else f"{lines[:_MAX_OPINION_CHARS].rsplit(maxsplit=1)[0]} …"
+    if len(lines) <= _MAX_OPINION_CHARS:
+        return lines
+    *_, last_end = (0, *(word.start() for word in _WORD_END.finditer(lines, 0, _MAX_OPINION_CHARS)))
+    return f"{lines[: last_end or _MAX_OPINION_CHARS]} … (Förkortat. Hela yttrandet finns i ärendet.)"
 
 
 def _build_brief_frame_row(year: FrameImpact) -> dict[str, str]:

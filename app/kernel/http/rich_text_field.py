@@ -63,6 +63,10 @@ class RichTextField(LongTextField):
         return json.dumps(tree, ensure_ascii=False, separators=(",", ":"))
 
     @property
+    def has_formatting(self) -> bool:
+        return not is_plain(self._text.blocks)
+
+    @property
     def _text(self) -> RichText:
         return RichText.from_text(self.data or "", Notation.NONE)
 

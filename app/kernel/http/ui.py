@@ -25,6 +25,7 @@ from app.kernel.text.word_diff import diff_words
 
 # Skips tags and the contents of textarea and select; group 1 is a date in running text.
 _DATE = re.compile(r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL)
+_CELL_BREAK = Markup('<span class="cell-break">\t</span>')
 _LINE_BREAK = Markup("<br>")
 
 association_of_page: Hook[[], Any] = Hook()
@@ -72,6 +73,11 @@ def clock_time(value: time | datetime | None) -> str:
 def date_and_time(value: datetime | None) -> str:
     """Format as "fre 24 feb 2017 kl. 14.02"."""
     return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
+
+
+def show_cells(text: str) -> Markup:
+    """Escape plain text and mark its tabs, which would put a cell under the wrong column."""
+    return _CELL_BREAK.join(text.split("\t"))
 
 
 def join_lines(text: str | None) -> Markup:
@@ -123,6 +129,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "kronor": money.format_kronor,
     "capfirst": capfirst,
     "events": event_rows,
+    "cells": show_cells,
     "lines": join_lines,
     "whole_dates": nowrap_dates,
     "choice_rows": render_choice_rows,

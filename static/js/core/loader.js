@@ -20,7 +20,10 @@ const MODULES = [
   ["[data-copy-values]", "../pages/copy-values.js"],
   ["[data-reorder]", "../forms/reorder.js"],
   ["form[data-autosave]", "../autosave/autosave.js"],
-  ["form[data-versioned]:not([data-autosave]):has(textarea, [type=text])", "../forms/values-in-history.js"],
+  [
+    "form:not([data-autosave]):is([data-versioned]:has(textarea, [type=text]), :has(running-text))",
+    "../forms/values-in-history.js",
+  ],
   ["form[data-leave-warning]", "../forms/leave-warning.js"],
   ["[data-wordings]", "../autosave/earlier-wordings.js"],
   ["[data-unsent-drafts]", "../autosave/unsent-drafts.js"],

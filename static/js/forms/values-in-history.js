@@ -1,11 +1,12 @@
 /**
- * Keeps what was typed in a form that has a version, but no autosave, for the Back and Forward buttons.
+ * Keeps what was typed in a form that has a version or running text, but no autosave, for Back and Forward.
  *
  * The browser's own memory of fields is turned off in such forms, because it would put old values beside the newest
  * version, and saving them would undo other changes without a conflict. Here the version comes back with the values.
+ * The browser also forgets hidden fields, which hold the look of running text.
  */
 import { readValues, restore } from "../autosave/restore-draft.js";
-import { isInputOrTextarea } from "../core/dom.js";
+import { isInputOrTextarea, queryAll } from "../core/dom.js";
 
 const DEBOUNCE_MS = 400; // browsers limit how often the history may be changed
 
@@ -27,6 +28,8 @@ export function start(form) {
 
   if (remembered && navigation?.type === "back_forward") {
     restore(form, remembered);
+    for (const field of queryAll(form, "details textarea", HTMLTextAreaElement))
+      if (field.value !== field.defaultValue) field.closest("details").open = true;
     hasText = true;
   } else if (remembered) remember(undefined); // a reload shows what is stored
   form.addEventListener("input", ({ target }) => {

@@ -6,7 +6,10 @@ import json
 
 from playwright.sync_api import expect
 
+from app.kernel.core.actor import Role
 from tests.browser.writing.desk import AGENDA, CONFLICT, FORM, MINUTES
+from tests.factories.people import create_world
+from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
 
 NOTICE = "[data-unsent-drafts]"
 
@@ -142,3 +145,23 @@ def test_a_second_tab_leaves_the_draft_of_the_first(open_desk):
     assert desk.find_stored() == desk.row_of.keys()
     desk.page.goto(f"{MINUTES}/las")
     assert desk.find_on_device() == set()
+
+
+def load_submitted_application(session):
+    create_application_in_preparation(session, create_world(session))
+
+
+def test_running_text_in_a_form_without_a_version_comes_back_with_its_look(live_server, open_page, enter):
+    page = open_page(live_server(load_submitted_application))
+    enter(page, Role.DIRECTOR)
+    page.goto("/ansokningar/1/komplettering/ny")
+    page.get_by_text("Uppföljning", exact=True).first.click()
+    editor = page.locator("details[open] running-text [contenteditable=true]")
+    editor.press("Control+b")
+    editor.press_sequentially("Vem utvärderar?")
+    page.get_by_role("link", name="Hjälp").last.click()
+    page.wait_for_url("**/hjalp**")
+
+    page.go_back()
+
+    expect(editor.locator("strong")).to_have_text("Vem utvärderar?")

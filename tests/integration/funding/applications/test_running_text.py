@@ -17,6 +17,7 @@ from app.funding.applications.domain.differences import compare_answers
 from app.funding.applications.models import CompletionRequest
 from app.funding.applying.services import drafts
 from app.funding.casework import exchange
+from app.funding.preparation.documents import _shorten_for_cell
 from app.funding.preparation.services.agenda import build_default_background
 from app.funding.reports.models import ProgressReport
 from app.kernel.text.json_files import ImportRefused
@@ -262,6 +263,21 @@ def test_an_opinion_is_shown_as_it_was_written(db_session, world, office):
     preparing_acts.send_opinion_for_member(db_session, world, application, 0, text=TEXT)
 
     assert_shown(office.get(f"/ansokningar/{application.id}/beredning"))
+
+
+def test_the_brief_keeps_an_opinions_cells_apart_and_cuts_no_amount():
+    assert _shorten_for_cell("Post\t2027\t2028\nLots\t\t310 000 kr") == "Post | 2027 | 2028\nLots | | 310 000 kr"
+    for padding in range(260, 280):
+        kept, _, note = _shorten_for_cell(f"{'a' * padding} 1 310 000 kr {'b' * 30}").partition(" … ")
+        assert kept.lstrip("a") in {"", " 1 310 000 kr"}
+        assert note
+
+
+def test_a_formatted_answer_warns_those_without_scripts(client, need_url):
+    warning = "//running-text[textarea[@name='analysis']]/following-sibling::p[contains(@class, 'without-js')]"
+    for blocks, count in (([{"stycke": "Bara ord."}], 0), (BLOCKS, 1)):
+        save(client, need_url, written("analysis", blocks))
+        assert len(client.get(need_url).tree.xpath(warning)) == count
 
 
 def test_a_reports_text_reaches_the_annual_report(client, db_session, world, fatima, clock, sign_in):
