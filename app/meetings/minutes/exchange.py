@@ -210,6 +210,8 @@ MEETING = Format(
         "paragraph.notes_blocks": 3,
         "summons.outside_on": 3,
         "summons.outside_method": 3,
+        "paragraph.names_sides": 4,
+        "motion.is_fallback": 4,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

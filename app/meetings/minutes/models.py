@@ -192,6 +192,8 @@ class Paragraph(Base):
     tabled_until: Mapped[date | None]  # the meeting that a tabled matter waits for
     behind_closed_doors: Mapped[bool] = mapped_column(default=False)
     at_once: Mapped[bool] = mapped_column(default=False)  # attested at once (rule IMM)
+    # Locked after 0.3.0, which called an amended proposal "förslaget" and named motions otherwise.
+    names_sides: Mapped[bool] = mapped_column(default=False)
     from_proposal: Mapped[bool] = mapped_column(default=True)  # the decision is not yet touched
     # ``clauses``, ``ruling`` and the outcome are computed from the draft and the questions, and
     # written by ``services.decisions.store_decision`` alone. Without a draft the § is only text.
@@ -266,6 +268,7 @@ class Motion(Base):
     kind: Mapped[terms.MotionKind]
     text: Mapped[str] = mapped_column(default="")  # what follows "yrkar att"; empty for the usual
     withdrawn: Mapped[bool] = mapped_column(default=False)
+    is_fallback: Mapped[bool] = mapped_column(default=False)  # moved "i andra hand"
     part_keys: Mapped[list[Any] | None] = mapped_column(_JSON)  # of the §'s draft; None is all
     target_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
     ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)

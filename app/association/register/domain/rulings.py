@@ -1,7 +1,7 @@
 """A ruling as data, and what a meeting may ask of the matter that it rules on (ADR 52). Pure."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, StrEnum, auto
 from typing import Any, Protocol, Self
 
@@ -9,6 +9,9 @@ from app.kernel.core.actor import Actor
 
 Terms = Mapping[str, int | str | None]
 """The values of a ruling's fields by name: whole öre, text, or an ISO date."""
+
+CONDITIONS = "conditions"
+"""The term that holds a ruling's conditions, one on each line. Their att-satser come last."""
 
 
 class Verdict(StrEnum):
@@ -40,6 +43,14 @@ class MatterRuling:
         """Return whether verdict, terms and version are equal; the wording is ignored."""
         effect = (self.verdict, self.terms, self.version)
         return other is not None and effect == (other.verdict, other.terms, other.version)
+
+    def with_conditions(self, added: "MatterRuling") -> Self:
+        """Return the ruling with the conditions of another, except those that it has already."""
+        own = str(self.terms.get(CONDITIONS) or "").splitlines()
+        pairs = zip(str(added.terms[CONDITIONS]).splitlines(), added.clauses, strict=True)
+        new = {clause: condition for condition, clause in pairs if clause not in self.clauses}
+        terms = {**self.terms, CONDITIONS: "\n".join([*own, *new.values()])}
+        return replace(self, terms=terms, clauses=(*self.clauses, *new))
 
     def to_json(self) -> dict[str, Any]:
         return {

@@ -8,7 +8,7 @@ from typing import Any
 
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import minutes_between
-from app.meetings.minutes.domain import ballots, motions, options
+from app.meetings.minutes.domain import ballots, counting, motions, options, questions
 from app.meetings.minutes.domain.facts import (
     NO_DELIBERATION,
     ActFacts,
@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.facts import (
     split_nonblank_lines,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.terms import BallotKind, Problem, StatementKind
+from app.meetings.minutes.domain.terms import BallotKind, Choice, Problem, StatementKind
 
 
 def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -32,7 +32,7 @@ def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -
     A proposition put after a ballot is appended to that ballot's result, so that templates of any
     age keep the order.
     """
-    sentences = iter(options.proposition_sentences(facts, paragraph.place))
+    sentences = iter(questions.proposition_sentences(facts, paragraph.place))
     before_ballots: list[str] = []
     ballot_contexts: list[dict[str, Any]] = []
     for act in paragraph.deliberation.in_turn:
@@ -78,11 +78,25 @@ _ANNEX = re.compile(r"bilaga \d+( [a-zåäö])?", re.IGNORECASE)
 def list_possible_dissenters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """Return the people who took part in a §'s decision, and so may dissent (rule K2).
 
-    They serve at the §, are not recused, and have not opted out of the decision.
+    They serve at the §, are not recused, and have not opted out of the decision. One who lost on
+    postponing the matter, and only then opted out, may dissent from that.
     """
     table = facts.table
-    voters = [voter for question in table.questions_at(place) for voter in ballots.list_voters(facts, place, question)]
+    voters = [voter for question in table.questions_at(place) for voter in counting.list_voters(facts, place, question)]
+    voters += [person for person in table.servers(place) if person.id in list_beaten_postponers(facts, place)]
     return [person for person in facts.attendees if person in voters]
+
+
+def list_beaten_postponers(facts: MinutesFacts, place: int) -> set[int]:
+    """Return the ids of those who moved or voted for a postponement that lost."""
+    paragraph, ids = facts.at(place), set[int]()
+    for answer in questions.list_answers(facts, paragraph):
+        if answer.winner == options.TODAY and (motion := options.motion_of(paragraph, answer.loser)):
+            ids.update(motion.movers)
+            if isinstance(answer.act, BallotFacts):
+                losing = Choice.YES if answer.act.yes == answer.loser else Choice.NO
+                ids.update(attendee_id for attendee_id, choice in answer.act.votes if choice is losing)
+    return ids
 
 
 def is_dissent_in_time(facts: MinutesFacts, notified_at: time) -> bool:
@@ -102,11 +116,12 @@ def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the text of a §'s dissents: identical ones share a sentence, motivations follow."""
     lines: list[str] = []
     seen_ids: set[int] = set()
-    dissents = facts.at(place).deliberation.dissents
+    dissents, aside_ids = facts.at(place).deliberation.dissents, facts.at(place).deliberation.not_taking_part
     for dissent in dissents:
         if dissent.id in seen_ids:
             continue
-        group = [dissent, *(other for other in dissents if _can_share_sentence(dissent, other))]
+        alike = (other for other in dissents if (other.attendee_id in aside_ids) == (dissent.attendee_id in aside_ids))
+        group = [dissent, *(other for other in alike if _can_share_sentence(dissent, other))]
         seen_ids |= {other.id for other in group}
         lines += dissent_lines(facts, place, group)
     return lines
@@ -116,7 +131,9 @@ def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFac
     """Return one sentence for a group of identical dissents, then the first one's motivation."""
     attendee_ids = [dissent.attendee_id for dissent in dissents]
     favour = _describe_favoured_motion(facts, place, dissents[0], attendee_ids)
-    sentence = f"{motions.format_names(facts, attendee_ids)} reserverar sig mot beslutet{favour}."
+    is_aside = attendee_ids[0] in facts.at(place).deliberation.not_taking_part
+    today = " att avgöra ärendet i dag" if is_aside and attendee_ids[0] in list_beaten_postponers(facts, place) else ""
+    sentence = f"{motions.format_names(facts, attendee_ids)} reserverar sig mot beslutet{today}{favour}."
     return [sentence, *_format_motivation(dissents[0])]
 
 
@@ -217,7 +234,7 @@ def list_acts(facts: MinutesFacts, place: int) -> list[Act]:
     question_opt_outs = [
         Act("Deltar inte", ballots.describe_opt_out([person.name], question), id=person.id)
         for person in facts.attendees
-        for question in ballots.list_opted_out_questions(person, place)
+        for question in counting.list_opted_out_questions(person, place)
     ]
     return [*recorded_acts, *whole_opt_outs, *question_opt_outs]
 
@@ -240,8 +257,8 @@ def describe_act(facts: MinutesFacts, place: int, act: ActFacts) -> str:
 def _describe_proposition(facts: MinutesFacts, place: int, proposition: PropositionFacts) -> str:
     propositions = facts.at(place).deliberation.propositions
     if proposition in propositions:
-        return options.proposition_sentences(facts, place)[propositions.index(proposition)]
-    return options.word_proposition(facts, facts.at(place), proposition)
+        return questions.proposition_sentences(facts, place)[propositions.index(proposition)]
+    return questions.word_proposition(facts, facts.at(place), proposition)
 
 
 def _describe_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:

@@ -1,21 +1,26 @@
-"""Ballots: counting the votes, and wording the result (rules K1, F14, F15, OPEN). Pure.
+"""Ballots: their results, and the wording of those (rules K1, F14, F15, OPEN). Pure.
 
 The result is computed from the votes every time. Only what the votes cannot give is stored: the
 chair's casting vote and the outcome of the lot.
 """
 
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from fractions import Fraction
-from math import ceil
 
 from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words, pluralize
-from app.meetings.minutes.domain import options
+from app.meetings.minutes.domain import motions, options, questions
+from app.meetings.minutes.domain.counting import (
+    compute_required_yes,
+    count_choices,
+    count_voters,
+    has_passed,
+    list_ballot_voters,
+    list_opted_out_questions,
+)
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
+from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority
 
 CHOICE_WORDS = {Choice.YES: "Ja", Choice.NO: "Nej", Choice.ABSTAINS: "Avstår"}
 MAJORITY_WORDS = {
@@ -28,11 +33,6 @@ OPEN_VOTE_RULE = (
     "En omröstning ska vara öppen, utom i ärenden om val eller anställning av personal "
     "(5 kap. 54 § och 6 kap. 33 § kommunallagen)."
 )
-_SHARES = {
-    Majority.TWO_THIRDS: Fraction(2, 3),
-    Majority.THREE_QUARTERS: Fraction(3, 4),
-    Majority.UNANIMOUS: Fraction(1),
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,23 +62,6 @@ class BallotResult:
         return self.tie and self.passed is None
 
 
-def list_voters(facts: MinutesFacts, place: int, question: str = "") -> list[Attendee]:
-    """Return who may vote at a §, or on one question in it: those serving and taking part.
-
-    A recused person does not serve (rule K12); guests and co-opted people never do (rule K10).
-    """
-    services = facts.table.serving(place, question)
-    opted_out_ids = facts.at(place).deliberation.not_taking_part
-    people = [service.person for service in services if service.person.id not in opted_out_ids]
-    return [person for person in people if question not in list_opted_out_questions(person, place)]
-
-
-def list_opted_out_questions(person: Attendee, place: int) -> list[str]:
-    """Return the questions of a § in which the person takes no part in the decision (rule K1)."""
-    opt_outs = [c for c in person.changes if c.kind is ChangeKind.ASIDE and c.first == place]
-    return [change.question for change in opt_outs]
-
-
 def compute_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotResult:
     """Compute a ballot's result, with its sentence for the minutes (rules K1, F14, F15)."""
     if ballot.kind is BallotKind.ELECTION:
@@ -86,20 +69,12 @@ def compute_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
     return _compute_question_result(facts, place, ballot)
 
 
-def _count_choices(ballot: BallotFacts) -> Counter[Choice]:
-    """Count yes, no and abstain: from an open ballot's votes or a secret one's totals."""
-    if ballot.secret:
-        counts = (ballot.yes_count, ballot.no_count, ballot.abstain_count)
-        return Counter({choice: count or 0 for choice, count in zip(Choice, counts, strict=True)})
-    return Counter(choice for _, choice in ballot.votes)
-
-
 def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotResult:
-    votes = _count_choices(ballot)
+    votes = count_choices(ballot)
     yes, no, abstains = (votes[choice] for choice in Choice)
-    required_yes = _compute_required_yes(facts, place, ballot)
+    required_yes = compute_required_yes(facts, place, ballot)
     tie = required_yes is None and yes == no and yes + no + abstains > 0
-    passed = _has_passed(ballot, yes, no, abstains, required_yes)
+    passed = has_passed(facts, place, ballot)
     yes_side, no_side = describe_sides(facts, place, ballot)
     winning_side = yes_side if passed else no_side
     winner = winning_side.means if passed is not None else ""
@@ -114,7 +89,9 @@ def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFact
 def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[options.Wording]:
     """Return the wording for yes and for no; a custom label never changes what was decided."""
     paragraph = facts.at(place)
-    question = options.find_question(paragraph, ballot.yes, ballot.no)
+    question = questions.name_question(
+        facts, paragraph, options.find_question(paragraph, ballot.yes, ballot.no), ballot
+    )
     sides = []
     for option, label in ((ballot.yes, ballot.yes_means), (ballot.no, ballot.no_means)):
         if question and option and question != options.POINT_OF_ORDER:
@@ -126,31 +103,9 @@ def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list
     return sides
 
 
-def _has_passed(ballot: BallotFacts, yes: int, no: int, abstains: int, required_yes: int | None) -> bool | None:
-    """Return whether yes won; None without votes, or while a tie lacks a casting vote."""
-    if yes + no + abstains == 0:
-        return None
-    if required_yes is not None:
-        return yes >= required_yes
-    if yes != no:
-        return yes > no
-    return None if ballot.casting is None else ballot.casting is Choice.YES  # rule F14
-
-
 def format_tally(yes: int, no: int, abstains: int) -> str:
     """Return "5 ja, 3 nej, 1 avstår"."""
     return f"{yes} ja, {no} nej" + (f", {abstains} avstår" if abstains else "")
-
-
-def _compute_required_yes(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int | None:
-    """Return how many yes a qualified majority needs; None for a simple one (rule F15)."""
-    share = _SHARES.get(ballot.majority)
-    return None if share is None else max(1, ceil(share * count_voters(facts, place, ballot)))
-
-
-def count_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int:
-    """Return how many may vote in a ballot."""
-    return len(list_voters(facts, place, ballot.question))
 
 
 def _describe_qualified_majority(
@@ -251,23 +206,16 @@ def list_vote_rows(facts: MinutesFacts, ballot: BallotFacts) -> list[VoteRow]:
     ]
 
 
-_ORDINALS = ("första", "andra", "tredje", "fjärde", "femte", "sjätte")
-
-
 def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences naming who abstained in each open ballot of a § (K1)."""
     ballots = facts.at(place).deliberation.ballots
     sentences = []
     for index, ballot in enumerate(ballots):
         names = facts.names({attendee_id for attendee_id, choice in ballot.votes if choice is Choice.ABSTAINS})
-        ballot_text = f" i den {_format_ordinal(index)} voteringen" if len(ballots) > 1 else ""
+        ballot_text = f" i den {motions.format_ordinal(index)} voteringen" if len(ballots) > 1 else ""
         if names:
             sentences.append(f"{join_words(names)} avstår från att rösta{ballot_text}.")
     return sentences
-
-
-def _format_ordinal(index: int) -> str:
-    return _ORDINALS[index] if index < len(_ORDINALS) else f"{index + 1}:e"
 
 
 def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -298,13 +246,13 @@ def list_missing_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) ->
     if ballot.secret or ballot.kind is BallotKind.ELECTION:
         return []
     voted_ids = {attendee_id for attendee_id, _ in ballot.votes}
-    voters = list_voters(facts, place, ballot.question)
+    voters = list_ballot_voters(facts, place, ballot)
     return [person for person in voters if person.id not in voted_ids]
 
 
 def list_ineligible_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
     """Return who has a vote without serving at the place, or takes no part in the decision."""
-    voter_ids = {person.id for person in list_voters(facts, place, ballot.question)}
+    voter_ids = {person.id for person in list_ballot_voters(facts, place, ballot)}
     ineligible_ids = {attendee_id for attendee_id, _ in ballot.votes} - voter_ids
     return [person for person in facts.attendees if person.id in ineligible_ids]
 

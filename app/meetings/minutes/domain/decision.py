@@ -7,7 +7,7 @@ import hashlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.rulings import CONDITIONS, MatterRuling
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.minutes.domain import ballots, endings, motions, questions
@@ -40,6 +40,7 @@ class Decision:
     clauses: tuple[Clause, ...]
     ending: Ending
     ruling: MatterRuling | None
+    entered_ruling: MatterRuling | None  # before the conditions that additions bring
     postponements: tuple[Postponement, ...]
     standing: Standing
     replaces_all: bool  # a rejection, a postponement or the withdrawal stands for every part
@@ -115,6 +116,16 @@ class _Parts:
         if RULING_KEY in replaced_keys or (not keys and self.draft.ruling is None and not self.ruling):
             self.ruling = ruling
 
+    def add_conditions(self, added: MatterRuling | None) -> bool:
+        """Add conditions to the ruling and its att-satser; False if it is of a kind that has none."""
+        if added is None or self.ruling is None or CONDITIONS not in self.ruling.terms:
+            return False
+        before, self.ruling = _ruling_clauses(self.ruling), self.ruling.with_conditions(added)
+        for part in (self.leading, *self.clauses.values()):
+            if part == before:
+                part[:] = _ruling_clauses(self.ruling)
+        return True
+
     def list_clauses(self) -> list[Clause]:
         return [*self.leading, *(clause for part in self.clauses.values() for clause in part)]
 
@@ -134,7 +145,10 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
     added: list[Clause] = []
     if not set_aside:
         _apply_motions(parts, paragraph, standing)
-        added = [clause for motion in standing.additions for clause in _motion_clauses(motion)]
+    entered_ruling = parts.ruling
+    for motion in () if set_aside else standing.additions:
+        if not parts.add_conditions(motion.ruling):
+            added += _motion_clauses(motion)
     if source := _TAKES_NOTE.get(draft.outcome):
         parts.replace([RULING_KEY], [], None)
         added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
@@ -147,6 +161,7 @@ def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
         ruling=parts.ruling,
+        entered_ruling=entered_ruling if parts.ruling else None,
         postponements=postponements,
         standing=standing,
         replaces_all=set_aside or standing.rejected,

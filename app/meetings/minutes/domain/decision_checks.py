@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from app.association.register.domain.rulings import CONDITIONS, MatterRuling
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.minutes.domain import motions, options, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
@@ -21,6 +22,7 @@ from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome,
 
 VERDICT_FIELD = "ruling_verdict"
 CONFIRM_FIELD = "bekrafta"
+_MARK_CONDITION = "kryssa för ”Tillägget är ett villkor” i yrkandet"
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,6 +75,10 @@ def find_confirmation_query(
 
 def _advise_on_words(paragraph: ParagraphFacts, decision: Decision) -> str:
     """Say where a change that is only in words belongs, so that the lock accepts it there."""
+    if any(not motion.ruling for motion in decision.standing.additions):
+        has_conditions = decision.ruling is not None and CONDITIONS in decision.ruling.terms
+        condition = f"Är ett tillägg ett villkor, {_MARK_CONDITION}. " if has_conditions else ""
+        return f"{condition}Annat som ändras antecknar du som ett ändringsyrkande som vann, med ändringen i dess fält."
     if decision.ruling_motion:
         return "För i så fall in ändringen i fälten i det yrkande som vann."
     if decision.standing.rejected or not (decision.worded_motions or has_proposal_won(paragraph, decision)):
@@ -258,12 +264,32 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
             sentence = "förslaget föll. Ange vad som beslutades i stället."
             yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
         return
-    if has_proposal_won(paragraph, decision) and not draft.ruling.has_same_effect(proposed):
+    if not has_proposal_won(paragraph, decision) or _describe_effect(draft.ruling, decision) == _describe_effect(
+        proposed, decision
+    ):
+        return
+    in_words = next((motion for motion in standing.additions if not motion.ruling), None)
+    as_proposed = replace(draft.ruling, terms={**draft.ruling.terms, CONDITIONS: proposed.terms.get(CONDITIONS)})
+    if in_words and as_proposed.has_same_effect(proposed):
         sentence = (
-            "förslaget vann, men beslutet är ett annat än förslaget. Återgå till förslaget, eller "
-            "anteckna ändringen som ett yrkande."
+            f"beslutet har andra villkor än förslaget, som vann. Kommer de från ett tillägg, {_MARK_CONDITION}, "
+            "och skriv dem bara där."
         )
-        yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
+        yield _problem_at_act(paragraph, in_words, "condition_not_moved", sentence)
+        return
+    sentence = (
+        "förslaget vann, men beslutet är ett annat än förslaget. Återgå till förslaget, eller "
+        "anteckna ändringen som ett ändringsyrkande som vann."
+    )
+    yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
+
+
+def _describe_effect(ruling: MatterRuling, decision: Decision) -> MatterRuling:
+    """Return a ruling with the conditions that additions have won, and without its wording."""
+    for motion in decision.standing.additions:
+        if motion.ruling and CONDITIONS in ruling.terms:
+            ruling = ruling.with_conditions(motion.ruling)
+    return replace(ruling, clauses=())
 
 
 def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
@@ -273,8 +299,14 @@ def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: 
     for question in questions.list_pending(facts, paragraph):
         if questions.is_plain_approval(paragraph, question):
             continue
+        if question.is_renewed:
+            sentence = (
+                "förslaget har förlorat, och det som vann över det gäller inte längre. Anteckna den fråga "
+                "som avgjorde ärendet: bifall respektive avslag på förslaget."
+            )
+            yield paragraph.problem("proposal_lost", sentence)
+            continue
         sentence = (
-            ""
             f"det framgår inte att ordföranden ställde proposition på "
             f"{options.word_question(facts, paragraph, question)}. Lägg till propositionen, eller "
             "ange att "

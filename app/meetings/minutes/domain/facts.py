@@ -61,8 +61,9 @@ class MotionFacts:
     withdrawn: bool = False
     keys: tuple[int, ...] = ()  # the parts of the proposal that it is about; () is all of it
     target_id: int | None = None  # the motion that it supports or opposes, if not the proposal
-    ruling: MatterRuling | None = None  # of an amendment that replaces the proposed ruling
+    ruling: MatterRuling | None = None  # an amendment's own ruling, or the conditions of an addition
     ending: Ending | None = None  # until when, or what for, it postpones
+    is_fallback: bool = False  # it counts only if the movers' other motions lose
 
 
 @dataclass(frozen=True, slots=True)
@@ -245,6 +246,7 @@ class ParagraphFacts:
     tabled_until: date | None = None
     behind_closed_doors: bool = False
     at_once: bool = False  # attested at once (rule IMM)
+    names_sides: bool = False  # see ``MinutesFacts.keeps_old_wording``
     immediate_version: ImmediateFacts | None = None  # the § cannot be edited while it has one
     deliberation: Deliberation = NO_DELIBERATION
     stored_draft: Draft | None = None
@@ -345,6 +347,10 @@ class MinutesFacts:
     def writable(self) -> bool:
         """Whether the minutes can be edited: the meeting is opened and they are not frozen."""
         return self.state in WRITING_STATES
+
+    def keeps_old_wording(self, paragraph: ParagraphFacts) -> bool:
+        """Return whether 0.3.0 or earlier locked a §, whose questions then read as they were signed."""
+        return not paragraph.names_sides and (not self.writable or paragraph.immediate_version is not None)
 
     @property
     def span(self) -> str:

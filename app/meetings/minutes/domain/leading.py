@@ -36,7 +36,8 @@ def build_chair_prompt(facts: MinutesFacts, place: int) -> ChairPrompt | None:
     answers = tuple(zip(SIDES, (yes.finding, no.finding), strict=True))
     question_text = f"Jag ställer proposition på {options.word_question(facts, paragraph, question)}."
     if questions.is_plain_approval(paragraph, question):
-        question_text, answers = (f"Kan {motions.format_body_name(facts)} besluta enligt förslaget?", answers[:1])
+        name = options.name_side(facts, paragraph, question, question.first)
+        question_text, answers = (f"Kan {motions.format_body_name(facts)} besluta enligt {name}?", answers[:1])
     findings_text = " Eller: ".join(f"Jag finner att {finding}." for _, finding in answers)
     vote = f"Begärs votering: ja är {yes.means}, nej är {no.means}."
     return ChairPrompt(question, f"{question_text} … {findings_text}", vote, answers)

@@ -27,6 +27,7 @@ MOTION_WORDS = {
 NEEDS_TEXT = frozenset({MotionKind.AMENDMENT, MotionKind.ADDITION})
 TAKES_SIDES = frozenset({MotionKind.APPROVAL, MotionKind.REJECTION})
 POSTPONING = {MotionKind.TABLING: Outcome.TABLED, MotionKind.REFERRAL_BACK: Outcome.REFERRED_BACK}
+_ORDINALS = ("första", "andra", "tredje", "fjärde", "femte", "sjätte")
 _NOUNS = {
     MotionKind.AMENDMENT: "ändringsyrkande",
     MotionKind.ADDITION: "tilläggsyrkande",
@@ -56,17 +57,28 @@ def list_part_texts(paragraph: ParagraphFacts, keys: Collection[int]) -> list[st
 
 
 def name_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts) -> str:
-    """Return "Karin Wallmarks ändringsyrkande", with what is moved if she has moved several."""
+    """Return "Karin Wallmarks ändringsyrkande", or "… första …" if she has moved several."""
     name = f"{to_genitive(format_names(facts, motion.movers))} {_NOUNS.get(motion.kind, 'yrkande')}"
-    has_namesake = any(
-        other.id != motion.id and (other.kind, other.movers) == (motion.kind, motion.movers)
-        for other in paragraph.deliberation.standing_motions
-    )
-    if not has_namesake:
+    standing = paragraph.deliberation.standing_motions
+    namesake_ids = [other.id for other in standing if (other.kind, other.movers) == (motion.kind, motion.movers)]
+    if not set(namesake_ids) - {motion.id}:
         return name
     if motion.kind is MotionKind.REJECTION:
         return name + endings.format_parts(list_part_texts(paragraph, motion.keys))
-    return f"{name} att {motion.text or ' och att '.join(_ruling_clauses(motion))}"
+    if facts.keeps_old_wording(paragraph) or motion.id not in namesake_ids:
+        return f"{name} att {motion.text or ' och att '.join(_ruling_clauses(motion))}"
+    movers, _, noun = name.rpartition(" ")
+    return f"{movers} {format_ordinal(namesake_ids.index(motion.id))} {noun}"
+
+
+def format_ordinal(index: int) -> str:
+    return _ORDINALS[index] if index < len(_ORDINALS) else f"{index + 1}:e"
+
+
+def list_preferred(paragraph: ParagraphFacts, motion: MotionFacts) -> list[MotionFacts]:
+    """List what the movers of a fallback motion want in the first place; nothing for other motions."""
+    standing = paragraph.deliberation.standing_motions if motion.is_fallback else ()
+    return [other for other in standing if not other.is_fallback and set(motion.movers) <= set(other.movers)]
 
 
 def _ruling_clauses(motion: MotionFacts) -> tuple[str, ...]:
@@ -94,7 +106,10 @@ def motion_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def motion_sentence(facts: MinutesFacts, place: int, motion: MotionFacts) -> str:
     """Return "Karin Wallmark och Göran Lidgren yrkar avslag."."""
-    return f"{format_names(facts, motion.movers)} yrkar {_format_motion(facts, facts.at(place), motion)}."
+    paragraph = facts.at(place)
+    is_preferred = any(motion in list_preferred(paragraph, other) for other in paragraph.deliberation.standing_motions)
+    rank = "i andra hand " if motion.is_fallback else "i första hand " if is_preferred else ""
+    return f"{format_names(facts, motion.movers)} yrkar {rank}{_format_motion(facts, paragraph, motion)}."
 
 
 def withdrawn_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
@@ -114,7 +129,7 @@ def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: Motio
     if motion.kind in TAKES_SIDES:
         return _format_side(facts, paragraph, motion, parts)
     if motion.kind is MotionKind.ADDITION:
-        return f"som tillägg att {motion.text}"
+        return f"som tillägg att {' och att '.join(_ruling_clauses(motion)) or motion.text}"
     if motion.kind in POSTPONING:
         return f"att {motion.text or _format_postponement(motion)}{endings.format_parts(parts)}"
     if motion.ruling is None:

@@ -1,10 +1,11 @@
 """The questions that the chair can put at a §, and their standard wording (rule K3). Pure."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import combinations
 
+from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain import endings, motions
-from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, Option, ParagraphFacts, PropositionFacts
+from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, Option, ParagraphFacts
 from app.meetings.minutes.domain.terms import MotionKind, OptionKind
 
 PROPOSAL = Option(OptionKind.PROPOSAL)
@@ -18,6 +19,10 @@ class Question:
 
     first: Option
     second: Option
+    # Of the main question, where it is put: the amendments that stand in the proposal's place,
+    amended_by: tuple[MotionFacts, ...] = field(default=(), compare=False)
+    # and whether the proposal has lost, so that only this question can bring it back.
+    is_renewed: bool = field(default=False, compare=False)
 
     @property
     def sides(self) -> tuple[Option, Option]:
@@ -71,10 +76,11 @@ def find_question(paragraph: ParagraphFacts, side: Option | None, other: Option 
 
 def is_rejection_moved(paragraph: ParagraphFacts) -> bool:
     """Return whether a standing motion asks to reject the whole proposal."""
-    return any(
-        motion.kind is MotionKind.REJECTION and not motion.keys and motion.target_id is None
-        for motion in paragraph.deliberation.standing_motions
-    )
+    return any(map(rejects_proposal, paragraph.deliberation.standing_motions))
+
+
+def rejects_proposal(motion: MotionFacts) -> bool:
+    return motion.kind is MotionKind.REJECTION and not motion.keys and motion.target_id is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,15 +98,15 @@ def word_option(facts: MinutesFacts, paragraph: ParagraphFacts, question: Questi
     if question == POINT_OF_ORDER:
         return Wording("", "", "")
     if question.first == TODAY:
-        return _word_postponement(paragraph, question, option)
+        return _word_postponement(facts, paragraph, question, option)
     if option == REJECTION:
-        name = _name_option(facts, paragraph, question.first)
+        name = name_side(facts, paragraph, question, question.first)
         return Wording(f"avslag på {name}", f"{body} avslår {name}", f"att avslå {name}")
-    name = _name_option(facts, paragraph, option)
+    name = name_side(facts, paragraph, question, option)
     return Wording(f"bifall till {name}", f"{body} bifaller {name}", f"att bifalla {name}")
 
 
-def _word_postponement(paragraph: ParagraphFacts, question: Question, option: Option) -> Wording:
+def _word_postponement(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option) -> Wording:
     motion = motion_of(paragraph, question.second)
     parts = endings.format_parts(motions.list_part_texts(paragraph, motion.keys if motion else ()))
     if option == TODAY:
@@ -108,45 +114,42 @@ def _word_postponement(paragraph: ParagraphFacts, question: Question, option: Op
         return Wording("avgörande i dag", finding, f"att avgöra ärendet i dag{parts}")
     tables = motion is not None and motion.kind is MotionKind.TABLING
     noun, verb = ("bordläggning", "bordlägga") if tables else ("återremiss", "återremittera")
-    return Wording(noun, f"ärendet ska {verb}s{parts}", f"att {verb} ärendet{parts}")
+    return Wording(
+        noun + _name_postponer(facts, paragraph, question), f"ärendet ska {verb}s{parts}", f"att {verb} ärendet{parts}"
+    )
 
 
-def _name_option(facts: MinutesFacts, paragraph: ParagraphFacts, option: Option) -> str:
-    motion = motion_of(paragraph, option)
-    return motions.name_motion(facts, paragraph, motion) if motion else "förslaget"
+def name_side(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option) -> str:
+    """Name a motion, or the proposal as it stands at this question."""
+    if motion := motion_of(paragraph, option):
+        return motions.name_motion(facts, paragraph, motion)
+    if not question.amended_by:
+        return "förslaget"
+    names = join_words(motions.name_motion(facts, paragraph, amendment) for amendment in question.amended_by)
+    return f"förslaget med ändring enligt {names}" if question.amended_by[0].keys else names
+
+
+def _name_postponer(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:
+    """Return " enligt Karin Wallmarks yrkande" if several motions ask for this postponement."""
+    motion, standing = motion_of(paragraph, question.second), paragraph.deliberation.standing_motions
+    if motion is None or facts.keeps_old_wording(paragraph):
+        return ""
+    is_one_of_several = any(other != motion and other.kind is motion.kind for other in standing)
+    return f" enligt {motions.name_motion(facts, paragraph, motion)}" if is_one_of_several else ""
 
 
 def word_question(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question) -> str:
     """Word a question as it follows "ställer proposition på" in the minutes."""
     if question == POINT_OF_ORDER:
         return "en ordningsfråga"
-    if question == MAIN_QUESTION:
-        contested = is_rejection_moved(paragraph)
-        return "bifall respektive avslag" if contested else "bifall till förslaget"
+    name = name_side(facts, paragraph, question, question.first)
+    if question == MAIN_QUESTION and not (is_rejection_moved(paragraph) or question.is_renewed):
+        return f"bifall till {name}"
+    if question == MAIN_QUESTION and not (question.amended_by or question.is_renewed):
+        return "bifall respektive avslag"
     if question.first == TODAY:
         noun = word_option(facts, paragraph, question, question.second).means
         return f"{noun} mot avgörande i dag"
     if question.second == REJECTION:
-        return f"bifall respektive avslag på {_name_option(facts, paragraph, question.first)}"
-    return " mot ".join(_name_option(facts, paragraph, option) for option in question.sides)
-
-
-def word_proposition(
-    facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts, order: str = ""
-) -> str:
-    """Return the minutes' sentence for a proposition; a custom finding gets the standard too."""
-    question = find_question(paragraph, proposition.winner, proposition.loser)
-    question_text, finding = proposition.asked, proposition.found
-    if question and question != POINT_OF_ORDER and proposition.winner:
-        standard = word_option(facts, paragraph, question, proposition.winner).finding
-        question_text = question_text or word_question(facts, paragraph, question)
-        finding = f"{finding}, det vill säga att {standard}" if finding else standard
-    return f"Ordföranden ställer {order}proposition på {question_text or '–'} och finner att {finding or '–'}."
-
-
-def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
-    """Return how the chair put the questions at a §, in order (rule K3)."""
-    paragraph = facts.at(place)
-    propositions = paragraph.deliberation.propositions
-    orders = [""] if len(propositions) == 1 else ["först ", *["därefter "] * len(propositions)]
-    return [word_proposition(facts, paragraph, *pair) for pair in zip(propositions, orders, strict=False)]
+        return f"bifall respektive avslag på {name}"
+    return " mot ".join(name_side(facts, paragraph, question, option) for option in question.sides)

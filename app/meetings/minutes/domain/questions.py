@@ -1,9 +1,11 @@
 """Which side won each question at a §, which motions that adopts, and what is left to put. Pure."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import takewhile
 
-from app.meetings.minutes.domain import ballots, motions, options
+from app.meetings.minutes.domain import counting, motions, options
+from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
     MinutesFacts,
@@ -38,6 +40,7 @@ class Standing:
     answers: tuple[Answer, ...] = ()
     adopted: tuple[MotionFacts, ...] = ()
     rejected: bool = False  # the proposal, as a whole
+    has_lapsed: bool = False  # the proposal has lost on some part, and nothing stands in its place
 
     @property
     def postponing(self) -> list[MotionFacts]:
@@ -64,47 +67,134 @@ def find_winner(facts: MinutesFacts, paragraph: ParagraphFacts, act: Act) -> Opt
     """Return the side that won a proposition or ballot; None while it is undecided."""
     if isinstance(act, PropositionFacts):
         return act.winner
-    passed = ballots.compute_result(facts, paragraph.place, act).passed
+    passed = counting.has_passed(facts, paragraph.place, act)
     return None if passed is None else act.yes if passed else act.no
 
 
-def list_answers(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Answer]:
+def list_answers(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence[Act] | None = None) -> list[Answer]:
     """List the last answer to each question, in order. A ballot overrides the chair's finding."""
     answers: dict[Question, Answer] = {}
-    for act in paragraph.deliberation.in_turn:
-        question, winner = question_of(paragraph, act), find_winner(facts, paragraph, act)
-        if question is None or question == options.POINT_OF_ORDER or winner is None:
-            continue
+    for answer in _read_acts(facts, paragraph, acts):
+        question = answer.question
         was_voted = question in answers and isinstance(answers[question].act, BallotFacts)
-        if isinstance(act, BallotFacts) or not was_voted:
+        if isinstance(answer.act, BallotFacts) or not was_voted:
             answers.pop(question, None)
-            answers[question] = Answer(question, winner, act)
+            answers[question] = answer
     return list(answers.values())
 
 
-def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
-    """Work out a §'s adopted motions: the last question on each part decides (rule K3)."""
-    answers = list_answers(facts, paragraph)
+def _read_acts(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence[Act] | None) -> Iterator[Answer]:
+    for act in paragraph.deliberation.in_turn if acts is None else acts:
+        question, winner = question_of(paragraph, act), find_winner(facts, paragraph, act)
+        if question is not None and question != options.POINT_OF_ORDER and winner is not None:
+            yield Answer(question, winner, act)
+
+
+def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence[Act] | None = None) -> Standing:
+    """Work out a §'s adopted motions: the last question on each part decides (rule K3).
+
+    ``acts`` are the propositions and ballots that count; by default all.
+    """
+    answers = list_answers(facts, paragraph, acts)
+    if not answers:
+        return Standing()
+    results = {(answer.question, answer.winner) for answer in answers}
+    valid = [answer for answer in _read_acts(facts, paragraph, acts) if (answer.question, answer.winner) in results]
+    losses = {key: loss for key in paragraph.draft.parts if (loss := _find_loss(paragraph, valid, key))}
+    fatal = {loss.question for loss in losses.values() if _rejects_matter(paragraph, loss)}
     adopted: list[MotionFacts] = []
     rejected = False
-    for answer in answers:
+    for turn, answer in enumerate(answers):
         won, lost = (options.motion_of(paragraph, side) for side in (answer.winner, answer.loser))
-        if answer.question == MAIN_QUESTION:
+        is_main = answer.question == MAIN_QUESTION or (
+            answer.question in fatal and not any(is_main_amendment(motion) for motion in adopted if motion != lost)
+        )
+        if is_main:
             rejected = answer.winner == REJECTION
         elif won and motions.replaces_parts(won):
             rejected = False
-        if won and _is_defeated(answers, answer.winner):
+        # A later main question is about what stood then, and so brings no defeated motion back.
+        counted = [other for at, other in enumerate(answers) if at < turn or other.question != MAIN_QUESTION]
+        if won and _is_defeated(counted, answer.winner):
             won = None  # the question only chose the counter-proposal
-        falls = answer.question == MAIN_QUESTION and rejected
         adopted = [
             motion
             for motion in adopted
             if motion != lost
             and not (won and _are_competing(motion, won))
-            and not (falls and motion.kind not in motions.POSTPONING)
+            and not (is_main and rejected and motion.kind not in motions.POSTPONING)
         ]
         adopted += [won] if won else []
-    return Standing(tuple(answers), tuple(adopted), rejected)
+    taken = [motion.keys for motion in adopted if motion.kind is not MotionKind.ADDITION]
+    taken += [postponement.keys for postponement in paragraph.draft.postponements]
+    has_lapsed = not rejected and any(not any(motions.overlap(keys, [key]) for keys in taken) for key in losses)
+    return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed)
+
+
+def is_main_amendment(motion: MotionFacts) -> bool:
+    """Return whether a motion replaces the whole proposal or its ruling."""
+    return motion.kind is MotionKind.AMENDMENT and motions.overlap(motion.keys, [RULING_KEY])
+
+
+def _find_loss(paragraph: ParagraphFacts, answers: Sequence[Answer], key: int) -> Answer | None:
+    """Return the last loss of a proposed part or of what beat it, unless the proposal has won since."""
+
+    def concerns(side: Option) -> bool:
+        motion = options.motion_of(paragraph, side)
+        return motion is not None and motions.replaces_parts(motion) and motions.overlap(motion.keys, [key])
+
+    loss, heir = None, None
+    for answer in answers:
+        is_about_part = answer.question == MAIN_QUESTION or any(map(concerns, answer.question.sides))
+        if answer.winner == PROPOSAL and is_about_part:
+            loss, heir = None, None if answer.loser == heir else heir
+        elif answer.loser in {PROPOSAL, heir} and is_about_part:
+            loss, heir = answer, answer.winner if concerns(answer.winner) else None
+    return loss
+
+
+def _rejects_matter(paragraph: ParagraphFacts, loss: Answer) -> bool:
+    """Return whether a loss is avslag on what had taken the place of a proposal with its verdict."""
+    motion, proposed = options.motion_of(paragraph, loss.loser), paragraph.draft.ruling
+    if loss.winner != REJECTION or motion is None or not is_main_amendment(motion):
+        return False
+    return motion.ruling is None or proposed is None or motion.ruling.verdict is proposed.verdict
+
+
+def name_question(
+    facts: MinutesFacts, paragraph: ParagraphFacts, question: Question | None, act: Act | None = None
+) -> Question | None:
+    """Return the main question with what stood when ``act`` put it, or stands now; others as they are."""
+    has_rivals = any(map(motions.replaces_parts, paragraph.deliberation.standing_motions))
+    if question != MAIN_QUESTION or not has_rivals or facts.keeps_old_wording(paragraph):
+        return question
+    before = takewhile(
+        lambda other: not act or (other.part, other.id) != (act.part, act.id), paragraph.deliberation.in_turn
+    )
+    standing = find_standing(facts, paragraph, [other for other in before if question_of(paragraph, other) != question])
+    is_renewed = standing.has_lapsed or standing.rejected
+    return replace(MAIN_QUESTION, amended_by=tuple(standing.amendments), is_renewed=is_renewed)
+
+
+def word_proposition(
+    facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts, order: str = ""
+) -> str:
+    """Return the minutes' sentence for a proposition; a custom finding gets the standard too."""
+    question = name_question(facts, paragraph, question_of(paragraph, proposition), proposition)
+    question_text, finding = proposition.asked, proposition.found
+    if question and question != options.POINT_OF_ORDER and proposition.winner:
+        standard = options.word_option(facts, paragraph, question, proposition.winner).finding
+        question_text = question_text or options.word_question(facts, paragraph, question)
+        finding = f"{finding}, det vill säga att {standard}" if finding else standard
+    return f"Ordföranden ställer {order}proposition på {question_text or '–'} och finner att {finding or '–'}."
+
+
+def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return how the chair put the questions at a §, in order (rule K3)."""
+    paragraph = facts.at(place)
+    propositions = paragraph.deliberation.propositions
+    orders = [""] if len(propositions) == 1 else ["först ", *["därefter "] * len(propositions)]
+    return [word_proposition(facts, paragraph, *pair) for pair in zip(propositions, orders, strict=False)]
 
 
 def _is_defeated(answers: Sequence[Answer], side: Option) -> bool:
@@ -136,7 +226,11 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
     standing = find_standing(facts, paragraph)
     if any(not motion.keys for motion in standing.postponing):
         return []
-    moved = paragraph.deliberation.standing_motions
+    moved = tuple(
+        motion
+        for motion in paragraph.deliberation.standing_motions
+        if not any(preferred in standing.adopted for preferred in motions.list_preferred(paragraph, motion))
+    )
     answered = {answer.question for answer in standing.answers}
     tried = {side.motion_id for question in answered for side in question.sides}
     postponed = {key for motion in standing.postponing for key in motion.keys}
@@ -144,8 +238,10 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
     untried = [
         motion for motion in moved if motion.id not in tried and not (motion.keys and set(motion.keys) <= postponed)
     ]
-    main = [] if MAIN_QUESTION in answered else [MAIN_QUESTION]
-    contested = options.is_rejection_moved(paragraph)
+    is_disposed = MAIN_QUESTION in answered or _has_rejection_lost(paragraph, standing)
+    main_question = replace(MAIN_QUESTION, amended_by=tuple(standing.amendments), is_renewed=standing.has_lapsed)
+    main = [main_question] if standing.has_lapsed or not is_disposed else []
+    contested = standing.has_lapsed or any(map(options.rejects_proposal, moved))
     amended = any(motions.replaces_parts(motion) and not motion.keys for motion in moved)
     pending = list(_pending_postponements(moved, tried))
     if not standing.rejected:
@@ -153,12 +249,26 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
         pending += main if contested else []
         additions = [motion for motion in untried if motion.kind is MotionKind.ADDITION]
         pending += [Question(options.option_of(motion), REJECTION) for motion in additions]
-    return pending if contested or amended else [*pending, *main]
+    is_decided = standing.rejected or options.is_rejection_moved(paragraph)
+    return pending if contested or amended or is_decided else [*pending, *main]
+
+
+def _has_rejection_lost(paragraph: ParagraphFacts, standing: Standing) -> bool:
+    """Return whether a motion to reject was put against an amendment, and lost to what now stands."""
+    holder = next((options.option_of(m) for m in standing.amendments if is_main_amendment(m)), PROPOSAL)
+    in_line = {holder, *_list_beaten(standing.answers, holder)}
+    standing_motions = paragraph.deliberation.standing_motions
+    opposed_ids = {motion.target_id for motion in standing_motions if motion.kind is MotionKind.REJECTION}
+    winners = (answer.winner for answer in standing.answers if answer.loser == REJECTION and answer.winner in in_line)
+    return options.is_rejection_moved(paragraph) and any(
+        (motion := options.motion_of(paragraph, winner)) and is_main_amendment(motion) and motion.id not in opposed_ids
+        for winner in winners
+    )
 
 
 def is_plain_approval(paragraph: ParagraphFacts, question: Question) -> bool:
     """Return whether the question is an unopposed approval, which the minutes may omit."""
-    return question == MAIN_QUESTION and not options.is_rejection_moved(paragraph)
+    return question == MAIN_QUESTION and not (options.is_rejection_moved(paragraph) or question.is_renewed)
 
 
 def _pending_postponements(moved: tuple[MotionFacts, ...], tried: set[int | None]) -> Iterator[Question]:
@@ -189,7 +299,9 @@ def _pending_amendments(
         answer.winner == PROPOSAL and answer.question != MAIN_QUESTION for answer in standing.answers
     )
     if is_approval_moved or has_proposal_won:
+        # Avslag on an amendment stands for the proposal, unless somebody has moved avslag on that too.
+        rivals = {PROPOSAL} if _has_rejection_lost(paragraph, standing) else {PROPOSAL, REJECTION}
         for motion in standing.amendments:
             option = options.option_of(motion)
-            if _list_beaten(standing.answers, option).isdisjoint({PROPOSAL, REJECTION}):
+            if _list_beaten(standing.answers, option).isdisjoint(rivals):
                 yield Question(PROPOSAL, option)

@@ -62,7 +62,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
     return RulingFields(
         matter,
         facts.held_on,
-        initial=decision.ruling,
+        initial=decision.entered_ruling,
         proposed=paragraph.proposed_ruling,
         base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),

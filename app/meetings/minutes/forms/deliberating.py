@@ -27,7 +27,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.minutes.domain import acts, ballots, options, outcomes, terms
+from app.meetings.minutes.domain import acts, ballots, counting, options, outcomes, terms
 from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.endings import Ending
@@ -44,7 +44,7 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.motions import MOTION_WORDS, TAKES_SIDES, list_possible_movers, motion_sentence
-from app.meetings.minutes.domain.questions import list_pending
+from app.meetings.minutes.domain.questions import list_pending, name_question
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
@@ -92,7 +92,7 @@ class MotionForm(ActForm):
     """Who moves what, and about which parts of the proposal."""
 
     text_owner = "motion"
-    linked_prefixes = ("kind", "parts", "target", FIELD_PREFIX)
+    linked_prefixes = ("kind", "parts", "target", "is_condition", FIELD_PREFIX)
 
     movers = MultiCheckboxField("Yrkande av", coerce=forms.coerce_id)
     kind = EnumRadioField("Typ av yrkande", MOTION_WORDS, "Välj vad som yrkas.")
@@ -112,6 +112,10 @@ class MotionForm(ActForm):
     )
     reason = LongTextField("Återremiss: mottagare eller skäl", plain="reason", limit=1000)
     until = DateField("Bordläggning till", description="Lämna tomt för nästa sammanträde.")
+    is_condition = BooleanField(
+        "Tillägget är ett villkor", description="Det förs då in bland beslutets villkor och i överenskommelsen."
+    )
+    is_fallback = BooleanField("Yrkandet gäller i andra hand")
     withdrawn = BooleanField("Yrkandet är återtaget")
 
     @classmethod
@@ -124,6 +128,7 @@ class MotionForm(ActForm):
             motion,
             _build_ruling_fields(facts, paragraph, motion),
             parts=list(parts if replaces_all else motion.keys if motion else ()),
+            is_condition=bool(motion and motion.kind is terms.MotionKind.ADDITION and motion.ruling),
             target=(motion and motion.target_id) or NOBODY,
             reason=motion.ending.reason if motion and motion.ending else "",
             until=motion.ending.until if motion and motion.ending else None,
@@ -151,12 +156,16 @@ class MotionForm(ActForm):
         if self.ruling and amends and (ruling := self.ruling.read(self)):
             self.ruling.check(self, ruling)
             keys = (RULING_KEY, *keys)
+        adds_condition = self.kind.data is terms.MotionKind.ADDITION and self.is_condition.data
+        if self.ruling and self.ruling.takes_conditions and adds_condition and self.text.data:
+            ruling = self.ruling.build_conditions(self.text.data)
         return MotionFacts(
             motion_id,
             self.kind.data,
             tuple(self.movers.data or ()),
             self.text.data or "",
             withdrawn=bool(self.withdrawn.data),
+            is_fallback=bool(self.is_fallback.data),
             keys=keys,
             target_id=self.target.data or None,
             ruling=ruling,
@@ -172,20 +181,28 @@ def _build_ruling_fields(
     matter = find_matter(db.session(), facts.body_id, paragraph.case_id) if proposed else None
     if matter is None:
         return None
-    moved_ruling = motion.ruling if motion else None
+    moved_ruling = motion.ruling if motion and motion.kind is terms.MotionKind.AMENDMENT else None
     no_ruling = "Ändras inte" if len(paragraph.draft.parts) > 1 else ""
     return RulingFields(matter, facts.held_on, moved_ruling, proposed, verdicts=SETTLING, no_ruling=no_ruling)
 
 
-def _map_sides_by_token(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:
+def _map_sides_by_token(
+    facts: MinutesFacts, paragraph: ParagraphFacts, act: PropositionFacts | BallotFacts | None
+) -> dict[str, Sides]:
     """Return each question both ways round by its token, those left to put first."""
-    ordered = dict.fromkeys([*list_pending(facts, paragraph), *options.list_questions(paragraph)])
+    possible = dict.fromkeys([*list_pending(facts, paragraph), *options.list_questions(paragraph)])
+    ordered = filter(None, (name_question(facts, paragraph, question, act) for question in possible))
     return {
         f"{side.token}-{question.opposite(side).token}": (question, side)
         for question in ordered
         for side in question.sides
         if question != options.POINT_OF_ORDER or side == question.first
     }
+
+
+def _mark_main(question: options.Question) -> str:
+    """Tell the main question from the one about the amendment that it names."""
+    return "Huvudfrågan. " if question.amended_by else ""
 
 
 def _build_sides_token(side: Option | None, other: Option | None) -> str | None:
@@ -211,11 +228,11 @@ class PropositionForm(ActForm):
         form = cls.filled(
             paragraph, proposition, finding=proposition and _build_sides_token(proposition.winner, proposition.loser)
         )
-        form.pairs = _map_sides_by_token(facts, paragraph)
+        form.pairs = _map_sides_by_token(facts, paragraph, proposition)
         form.finding.choices = {
             token: _POINT_OF_ORDER
             if question == options.POINT_OF_ORDER
-            else f"Proposition på {options.word_question(facts, paragraph, question)}: "
+            else f"{_mark_main(question)}Proposition på {options.word_question(facts, paragraph, question)}: "
             f"{options.word_option(facts, paragraph, question, side).finding}."
             for token, (question, side) in form.pairs.items()
         }
@@ -414,7 +431,7 @@ class BallotForm(ActForm):
     ) -> Self:
         """Return the form for a ballot, with a row per voter and spare candidate rows."""
         votes_by_id = {attendee_id: _FORM_VALUES[choice] for attendee_id, choice in ballot.votes}
-        voters = ballots.list_voters(facts, paragraph.place, ballot.question)
+        voters = counting.list_ballot_voters(facts, paragraph.place, ballot)
         values = asdict(ballot) | {
             "votes": [{"person": p.id, "choice": votes_by_id.get(p.id, "")} for p in voters],
             "casting": _FORM_VALUES[ballot.casting] if ballot.casting else "",
@@ -424,7 +441,7 @@ class BallotForm(ActForm):
             values["candidates"] = [{"name": "", "votes": None}] * _SPARE_CANDIDATE_ROWS
         form = cls.filled(paragraph, stored, **values)
         form.way, form.question = get_ballot_method(ballot), ballot.question
-        form.pairs = _map_sides_by_token(facts, paragraph)
+        form.pairs = _map_sides_by_token(facts, paragraph, stored)
         form.sides.choices = {token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()}
         return form
 
@@ -473,7 +490,7 @@ def _describe_sides(facts: MinutesFacts, paragraph: ParagraphFacts, question: op
     first, second = (
         options.word_option(facts, paragraph, question, side).decided for side in (yes, question.opposite(yes))
     )
-    return f"Ja: {first}. Nej: {second}."
+    return f"{_mark_main(question)}Ja: {first}. Nej: {second}."
 
 
 def new_ballot(method: str, template: BallotFacts) -> BallotFacts:

@@ -12,7 +12,7 @@ from flask import request
 from wtforms import RadioField
 from wtforms.validators import Optional
 
-from app.association.register.domain.rulings import MatterRuling, RuledMatter, TermField, TermType, Verdict
+from app.association.register.domain.rulings import CONDITIONS, MatterRuling, RuledMatter, TermField, TermType, Verdict
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
@@ -128,6 +128,26 @@ class RulingFields:
             return ending.to_ruling(self.matter.version)
         terms = {name: value.isoformat() if isinstance(value, date) else value for name, value in values.items()}
         return self.matter.build_ruling(verdict, terms)
+
+    @property
+    def takes_conditions(self) -> bool:
+        return any(term.name == CONDITIONS for term in self.terms)
+
+    def build_conditions(self, text: str) -> MatterRuling:
+        """Return an addition's text as conditions and their att-satser, which a ruling can be given.
+
+        Raises:
+            DomainError: on ``text``, if the matter refuses such a condition.
+        """
+        defaults = {term.name: term.default for term in self.matter.fields}
+        plain, ruling = (self.matter.build_ruling(Verdict.ADOPT, defaults | {CONDITIONS: own}) for own in ("", text))
+        try:
+            self.matter.check_ruling(ruling)
+        except DomainError as error:
+            if error.field == CONDITIONS:
+                error.field = "text"
+                raise
+        return MatterRuling(Verdict.ADOPT, {CONDITIONS: ruling.terms[CONDITIONS]}, ruling.clauses[len(plain.clauses) :])
 
     def check(self, form: forms.Form, ruling: MatterRuling, actor: Actor | None = None) -> None:
         """Validate a ruling, and raise DomainError on the field that is wrong.

@@ -24,7 +24,8 @@ from app.meetings.minutes.domain.acts import (
     describe_tie_action,
     list_acts,
 )
-from app.meetings.minutes.domain.ballots import OPEN_VOTE_RULE, compute_result, list_voters
+from app.meetings.minutes.domain.ballots import OPEN_VOTE_RULE, compute_result
+from app.meetings.minutes.domain.counting import list_ballot_voters
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     WRITING_STATES,
@@ -343,7 +344,7 @@ def _redirect_after_ballot(context: Here, row_id: int) -> ViewResponse:
 def _render_ballot_page(
     context: Here, stored: BallotFacts | None, form: forms.BallotForm, current_ballot: BallotFacts
 ) -> ViewResponse:
-    voters = list_voters(context.facts, context.paragraph.place, current_ballot.question)
+    voters = list_ballot_voters(context.facts, context.paragraph.place, current_ballot)
     outcome = compute_result(context.facts, context.paragraph.place, current_ballot)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in outcome.tied}
     serving = [

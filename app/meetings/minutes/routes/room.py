@@ -265,10 +265,10 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
     view, actor = RoomView(meeting), require_actor()
     facts, paragraph = view.facts, view.paragraph
     notes = reader_queries.list_note_texts(db.session(), meeting.id, actor.person_id)
-    not_put_code = "freeze.motion_not_put"  # the page asks for that itself
+    not_put_codes = {"freeze.motion_not_put", "freeze.proposal_lost"}  # the page asks those itself
     problems = [
         *check_deliberation(facts, paragraph),
-        *(problem for problem in decision_problems(facts, paragraph) if problem.code != not_put_code),
+        *(problem for problem in decision_problems(facts, paragraph) if problem.code not in not_put_codes),
     ]
     return {
         "meeting": meeting,

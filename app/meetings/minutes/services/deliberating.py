@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.rulings import ruling_to_json
+from app.association.register.domain.rulings import CONDITIONS, ruling_to_json
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import editing
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain.agenda import move_in_order
 from app.meetings.minutes import models, queries
-from app.meetings.minutes.domain import acts, ballots, motions, options
+from app.meetings.minutes.domain import acts, ballots, counting, motions, options
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.facts import (
     ActFacts,
@@ -257,7 +257,7 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
     if cleaned.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
     if ballots.has_too_many_votes(facts, place, cleaned):
-        raise DomainError("ballot.too_many", number=ballots.count_voters(facts, place, cleaned))
+        raise DomainError("ballot.too_many", number=counting.count_voters(facts, place, cleaned))
     if ballots.chair_abstains_at_tie(facts, place, cleaned):
         raise DomainError("ballot.chair_abstains")  # rule K1
     return _clean_tie_breakers(facts, place, cleaned)
@@ -356,6 +356,7 @@ def save_motion(
 
     def write(row: models.Motion) -> None:
         row.kind, row.text, row.withdrawn = cleaned.kind, cleaned.text, cleaned.withdrawn
+        row.is_fallback = cleaned.is_fallback
         row.part_keys, row.target_id = list(cleaned.keys) or None, cleaned.target_id
         row.ruling = ruling_to_json(cleaned.ruling)
         row.ending = cleaned.ending.to_json() if cleaned.ending else None
@@ -383,7 +384,8 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
         raise DomainError("motion.target_gone", field="target")
     replaces_ruling = kind is MotionKind.AMENDMENT and motions.overlap(keys, [RULING_KEY])
     needs_ruling = RULING_KEY in parts and (replaces_ruling or (kind is MotionKind.REJECTION and RULING_KEY in keys))
-    ruling = motion.ruling if replaces_ruling else None
+    is_condition = kind is MotionKind.ADDITION and motion.ruling and motion.ruling.terms.keys() == {CONDITIONS}
+    ruling = motion.ruling if replaces_ruling or is_condition else None
     if needs_ruling and ruling is None and not motion.withdrawn:
         raise DomainError("motion.ruling_missing", field="ruling_verdict")
     return replace(
@@ -533,8 +535,10 @@ def set_not_taking_part(
     added_ids = marked_ids - set(deliberation.not_taking_part)
     serving = locked.facts.table.servers(locked.place, "")
     _require_eligible("deliberating.not_serving", "people", locked.facts, added_ids, serving)
-    voter_ids = {attendee_id for ballot in deliberation.ballots for attendee_id, _ in ballot.votes}
+    on_substance = (ballot for ballot in deliberation.ballots if not counting.is_about_postponing(ballot))
+    voter_ids = {attendee_id for ballot in on_substance for attendee_id, _ in ballot.votes}
     dissenter_ids = {dissent.attendee_id for dissent in deliberation.dissents}
+    dissenter_ids -= acts.list_beaten_postponers(locked.facts, locked.place)
     _refuse_if_any("deliberating.has_voted", locked.facts, marked_ids & voter_ids)
     _refuse_if_any("deliberating.has_dissented", locked.facts, marked_ids & dissenter_ids)
     session.execute(delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id))

@@ -147,6 +147,7 @@ def freeze_minutes(
     if not without_left_out and list_texts_missing_from_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
     _assign_numbers(session, locked_meeting)
+    _fix_wording(session, [paragraph for paragraph in facts.paragraphs if paragraph.immediate_version is None])
     facts = queries.load_minutes(session, locked_meeting.id)
     new_version = _add_full_version(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
@@ -205,6 +206,12 @@ def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | Non
         # Without bumping the version: getting a number is no edit conflict.
         session.execute(update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number))
         session.refresh(row, ["series", "number"])
+
+
+def _fix_wording(session: Session, paragraphs: Sequence[ParagraphFacts]) -> None:
+    """Note that §§ with motions are locked in today's wording, without bumping their versions."""
+    if ids := [paragraph.id for paragraph in paragraphs if paragraph.deliberation.motions]:
+        session.execute(update(Paragraph).where(Paragraph.id.in_(ids)).values(names_sides=True))
 
 
 def _add_version(
@@ -338,6 +345,7 @@ def freeze_immediate(
         context,
         label=paragraph_facts.label,
     )
+    _fix_wording(session, [paragraph_facts])
     new_version = _add_version(
         session,
         actor,

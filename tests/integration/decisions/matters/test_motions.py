@@ -2,7 +2,22 @@
 
 from __future__ import annotations
 
-from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, grant
+import io
+
+from docx import Document
+from sqlalchemy import update
+
+from app.documents.files import services as files
+from app.funding.agreements import services as agreements
+from app.funding.applications.domain import ApplicationOutcome
+from app.meetings.minutes.domain.acts import build_deliberation_context, reservation_sentences
+from app.meetings.minutes.domain.leading import build_chair_prompt
+from app.meetings.minutes.domain.motions import motion_sentences, to_genitive
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.queries import find_current_version
+from app.meetings.minutes.services import outcomes
+from tests.factories import cycle
+from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, grant
 
 
 def edit(sitting, motion, **fields):
@@ -52,3 +67,151 @@ def test_the_words_of_a_motion_that_lost_are_not_asked_about(application, sittin
     sitting.attest()
 
     assert application.granted_ore == 600_000 * KR
+
+
+CONDITION = "medlen för 2018 betalas ut först när styrelsen har godkänt en delrapport"
+
+
+def press(sitting, *sides):
+    """Press the chair's buttons, one question after the other."""
+    for side in sides:
+        token = build_chair_prompt(sitting.facts, sitting.place).question.token
+        where = {"actor": cycle.office(sitting.world), "meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
+        outcomes.save_finding(sitting.session, side=side, question_token=token, **where)
+    assert build_chair_prompt(sitting.facts, sitting.place) is None
+
+
+def read_questions(sitting):
+    context = build_deliberation_context(sitting.facts, sitting.paragraph)
+    return [*context["propositionsordning"], *(ballot["resultat"] for ballot in context["omrostningar"])]
+
+
+def test_the_proposal_does_not_return_when_the_amendment_that_beat_it_is_rejected(application, sitting):
+    amendment = sitting.amend(100_000)
+    sitting.vote(PROPOSAL, amendment, "jnnnn")
+    sitting.vote(amendment, REJECTION, "jjnnn")
+    sitting.assert_lock_refuses("ruling_missing", "ruling_verdict")
+
+    sitting.save(ruling_verdict="reject", ruling_reasons="Ramen är förbrukad.")
+    sitting.attest()
+
+    assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
+
+
+def test_the_proposal_returns_by_winning_a_new_question(application, sitting):
+    amendment = sitting.amend(100_000)
+    sitting.vote(PROPOSAL, amendment, "jnnnn")
+    sitting.vote(amendment, REJECTION, "jjnnn")
+    sitting.submit("proposition", finding=f"{PROPOSAL}-{REJECTION}")
+
+    sitting.attest()
+
+    assert application.granted_ore == 600_000 * KR
+
+
+def test_the_main_question_names_the_amendment_that_stands_and_older_minutes_keep_their_words(
+    db_session, world, application, sitting
+):
+    sitting.amend(100_000)
+    sitting.move("rejection")
+    press(sitting, "no", "yes")
+    sitting.attest()
+
+    assert application.granted_ore == 400_000 * KR
+    name = f"{to_genitive(world.chair.person.name)} ändringsyrkande"
+    assert read_questions(sitting)[-1].endswith(f"avslag på {name} och finner att styrelsen bifaller {name}.")
+    signed = Document(io.BytesIO(files.read_content(find_current_version(db_session, sitting.meeting.id).file_version)))
+    assert read_questions(sitting)[-1] in "".join(signed.element.itertext())
+
+    db_session.execute(update(Paragraph).values(names_sides=False))  # as the upgrade leaves it
+    assert read_questions(sitting)[-1].endswith("respektive avslag och finner att styrelsen bifaller förslaget.")
+
+
+def test_avslag_that_lost_the_choice_of_counter_proposal_needs_no_further_question(application, sitting):
+    amendment = sitting.amend(100_000)
+    sitting.move("rejection")
+    sitting.vote(amendment, REJECTION, "jjjnn")
+    sitting.vote(PROPOSAL, amendment, "jjjnn")
+
+    sitting.attest()
+
+    assert application.granted_ore == 600_000 * KR
+
+
+def assert_condition_is_in_effect(session, world, application, sitting):
+    assert application.granted_ore == 600_000 * KR
+    assert [text for text in sitting.paragraph.clauses if CONDITION in text] == [sitting.paragraph.ruling.clauses[-1]]
+    agreement = agreements.begin_agreement(session, actor=cycle.office(world), application_id=application.id)
+    assert agreements.read_terms(agreement).terms.lower().count(CONDITION) == 1
+
+
+def test_an_addition_that_is_a_condition_is_printed_once_and_reaches_the_agreement(
+    db_session, world, application, sitting
+):
+    sitting.move("addition", CONDITION, is_condition="y")
+    sitting.move("rejection")
+    press(sitting, "yes", "yes")
+    sitting.save()
+
+    sitting.attest()
+
+    assert_condition_is_in_effect(db_session, world, application, sitting)
+    assert sitting.paragraph.draft.ruling == sitting.paragraph.proposed_ruling
+
+
+def test_a_condition_that_was_typed_in_the_ruling_is_led_to_its_motion(db_session, world, application, sitting):
+    addition = sitting.move("addition", CONDITION)
+    sitting.move("rejection")
+    press(sitting, "yes", "yes")
+    assert "kryssa för ”Tillägget är ett villkor”" in sitting.office.get(sitting.opened).words
+    sitting.save(ruling_conditions=CONDITION)
+    sitting.save(do="confirm")
+    sitting.assert_lock_refuses("condition_not_moved")
+
+    edit(sitting, addition, is_condition="y")
+    sitting.attest()
+
+    assert_condition_is_in_effect(db_session, world, application, sitting)
+
+
+def test_a_condition_follows_the_amendment_that_wins_and_goes_if_it_loses(sitting):
+    amendment, addition = sitting.amend(100_000), sitting.move("addition", CONDITION, is_condition="y")
+    sitting.vote(amendment, PROPOSAL, "jjjnn")
+    sitting.submit("proposition", finding=f"{addition}-{REJECTION}")
+    terms = sitting.paragraph.ruling.terms
+    assert (terms["conditions"], terms["ore_2017_0"]) == (CONDITION, 100_000 * KR)
+
+    sitting.vote(addition, REJECTION, "jjnnn")
+
+    assert (sitting.paragraph.ruling.terms["conditions"], sitting.list_problems()) == ("", [])
+
+
+def test_a_condition_with_a_personnummer_is_refused_at_the_motion(sitting):
+    address = f"{sitting.editor}/yrkande"
+    fields = {"movers": sitting.chair_id, "kind": "addition", "is_condition": "y", "text": "19121212-1212 deltar"}
+
+    page = sitting.office.post(address, data=sitting.office.get(address).form() | fields)
+
+    assert (page.status_code, page.tree.find(".//a[@href='#text']") is not None) == (422, True)
+
+
+def test_who_loses_on_a_referral_may_stand_aside_and_dissent(world, application, sitting):
+    referral = sitting.move("referral_back", reason="till kansliet")
+    sitting.move("rejection", is_fallback="y")
+    sitting.vote(referral, TODAY, "jjnnn")
+    sitting.submit("deltar-inte", people=sitting.chair_id)
+    sitting.vote(PROPOSAL, REJECTION, "jjjn")
+    sitting.submit("reservation", person=sitting.chair_id, notified_at="13.30")
+
+    sitting.attest()
+
+    name, facts = world.chair.person.name, sitting.facts
+    assert application.granted_ore == 600_000 * KR
+    assert motion_sentences(facts, sitting.place) == [
+        f"{name} yrkar i första hand att ärendet återremitteras till kansliet.",
+        f"{name} yrkar i andra hand avslag.",
+    ]
+    assert reservation_sentences(facts, sitting.place) == [
+        f"{name} reserverar sig mot beslutet att avgöra ärendet i dag.",
+        f"{name} deltar inte i beslutet.",
+    ]

@@ -17,9 +17,9 @@ from app.meetings.minutes.domain.ballots import (
     list_ineligible_voters,
     list_missing_voters,
     list_vote_rows,
-    list_voters,
     not_taking_part_sentences,
 )
+from app.meetings.minutes.domain.counting import list_voters
 from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Deliberation, MinutesFacts
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority

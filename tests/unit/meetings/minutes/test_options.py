@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.facts import PropositionFacts
 from app.meetings.minutes.domain.options import (
     MAIN_QUESTION,
@@ -14,10 +17,10 @@ from app.meetings.minutes.domain.options import (
     Question,
     find_question,
     list_questions,
-    proposition_sentences,
     word_option,
     word_question,
 )
+from app.meetings.minutes.domain.questions import proposition_sentences
 from app.meetings.minutes.domain.terms import MotionKind
 from tests.unit.meetings.minutes.matters import finding, matter, motion, option
 from tests.unit.meetings.minutes.people import GORAN
@@ -88,13 +91,38 @@ def test_rule_k3_each_question_has_its_standard_words(sides, wording, findings):
     assert [word_option(facts, paragraph, question, s).finding for s in question.sides] == findings
 
 
-def test_motions_of_the_same_mover_are_distinguished_by_their_text():
+def test_motions_of_the_same_mover_are_numbered_except_in_minutes_that_were_locked_before():
     facts, paragraph = matter(LOWER, motion(4, MotionKind.AMENDMENT, "höja budgeten", keys=(2,)))
+    locked = replace(facts, state=MeetingState.FROZEN)
 
     assert [word_question(facts, paragraph, q) for q in list_questions(paragraph)[:2]] == [
+        "förslaget mot Karin Wallmarks första ändringsyrkande",
+        "förslaget mot Karin Wallmarks andra ändringsyrkande",
+    ]
+    assert [word_question(locked, paragraph, q) for q in list_questions(paragraph)[:2]] == [
         "förslaget mot Karin Wallmarks ändringsyrkande att sänka budgeten",
         "förslaget mot Karin Wallmarks ändringsyrkande att höja budgeten",
     ]
+
+
+def test_one_of_several_motions_to_refer_back_is_named_except_in_minutes_that_were_locked_before():
+    facts, paragraph = matter(REFERRAL, motion(7, MotionKind.REFERRAL_BACK, by=GORAN))
+    locked = replace(facts, state=MeetingState.FROZEN)
+
+    assert [word_question(facts, paragraph, q) for q in list_questions(paragraph)[:2]] == [
+        "återremiss enligt Karin Wallmarks yrkande mot avgörande i dag",
+        "återremiss enligt Göran Lidgrens yrkande mot avgörande i dag",
+    ]
+    assert word_question(locked, paragraph, list_questions(paragraph)[0]) == "återremiss mot avgörande i dag"
+
+
+def test_the_main_question_names_the_changes_that_stood_when_it_was_put():
+    approved, lowered = finding(PROPOSAL, REJECTION), finding(LOWER, PROPOSAL)
+
+    assert proposition_sentences(matter(LOWER, AGAINST, lowered, approved)[0], 1)[1].endswith(
+        "bifaller förslaget med ändring enligt Karin Wallmarks ändringsyrkande."
+    )
+    assert proposition_sentences(matter(LOWER, AGAINST, approved, lowered)[0], 1)[0].endswith("bifaller förslaget.")
 
 
 def test_rule_k3_of_several_questions_the_first_comes_first():

@@ -8,12 +8,8 @@ import pytest
 
 from app.meetings.minutes.domain.acts import list_possible_dissenters, reservation_sentences
 from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster
-from app.meetings.minutes.domain.ballots import (
-    describe_ballot_question,
-    list_ineligible_voters,
-    list_missing_voters,
-    list_voters,
-)
+from app.meetings.minutes.domain.ballots import describe_ballot_question, list_ineligible_voters, list_missing_voters
+from app.meetings.minutes.domain.counting import list_voters
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, strip_question_prefix
 from app.meetings.minutes.domain.freezing import format_signed_spans, list_signers
 from app.meetings.minutes.domain.immediate import list_paragraph_signers

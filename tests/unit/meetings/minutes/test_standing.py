@@ -64,6 +64,21 @@ def test_nothing_is_put_about_what_is_postponed_or_rejected():
     assert list_pending_sides(table_part, amend_part, finding(table_part, TODAY)) == list_pending_sides()
 
 
+def test_a_motion_in_the_second_place_is_put_only_if_the_first_loses():
+    acts = (LOWER, replace(AGAINST, is_fallback=True))
+
+    assert list_pending_sides(*acts, finding(LOWER, PROPOSAL)) == []
+    assert list_pending_sides(*acts, finding(PROPOSAL, LOWER)) == to_option_pairs((PROPOSAL, REJECTION))
+
+
+def test_a_part_of_the_proposal_that_has_lost_is_put_again_when_what_beat_it_falls():
+    part = replace(LOWER, keys=(2,))
+    acts = (part, finding(part, PROPOSAL), finding(REJECTION, part))
+
+    assert [question.is_renewed for question in list_pending(*matter(*acts))] == [True]
+    assert list_pending_sides(*acts, finding(PROPOSAL, REJECTION)) == []
+
+
 def test_amendment_is_put_against_the_current_winner():
     assert list_pending_sides(LOWER, HIGHER, finding(LOWER, PROPOSAL)) == to_option_pairs((LOWER, HIGHER))
     assert list_pending_sides(LOWER, HIGHER, finding(PROPOSAL, LOWER)) == to_option_pairs((PROPOSAL, HIGHER))
