@@ -92,6 +92,15 @@ class TermField:
     is_change: bool = False  # The terms hold it only if it differs from the default. It is folded away.
 
 
+@dataclass(frozen=True, slots=True)
+class FrameUse:
+    """The öre that a ruling would take from a year's frame, and what decisions have left of that."""
+
+    year: int
+    ore: int
+    left: int
+
+
 class MatterStage(Enum):
     """The life cycle that applications, budgets and the year's documents share."""
 
@@ -139,6 +148,9 @@ class RuledMatter(Protocol):
 
     def summarize(self, ruling: MatterRuling) -> str:
         """Return a line that helps to check the terms, such as their sum."""
+
+    def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
+        """List what an adoption takes from each year that has a frame, beyond the ruling in effect."""
 
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         """Say whether an adoption is of something else than the proposal's annex shows."""

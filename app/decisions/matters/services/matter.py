@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -92,6 +92,9 @@ class Matter(ABC):
 
     def summarize(self, ruling: MatterRuling) -> str:  # noqa: ARG002
         return ""
+
+    def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:  # noqa: ARG002
+        return []
 
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         return proposed is not None and ruling.version != proposed.version

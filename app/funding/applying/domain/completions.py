@@ -16,7 +16,7 @@ _MAX_POINT_LENGTH = 2_000  # characters of one point
 SENTENCES = {
     "completion.not_now": (
         "Ansökan kan inte kompletteras med den status den har. Det går från att den är inskickad "
-        "tills den finns på styrelsens dagordning."
+        "tills den finns på styrelsens dagordning. Står den på dagordningen behöver du först ta bort den därifrån."
     ),
     "completion.already_open": (
         "En begäran om komplettering väntar redan på svar. Återkalla den först, om du vill skriva en ny."
@@ -64,6 +64,12 @@ def suggest_due_date(today: date) -> date:
     return working_day_on_or_after(today + USUAL_TIME)
 
 
+def check_state(state: ApplicationState) -> None:
+    """Refuse a request for completion of an application that is not being prepared."""
+    if state not in PENDING:
+        raise DomainError("completion.not_now")
+
+
 def validate_request(
     *, form: TailoredForm, state: ApplicationState, points: Sequence[tuple[str, str]], due_on: date, today: date
 ) -> None:
@@ -74,8 +80,7 @@ def validate_request(
     Raises:
         DomainError: on ``points`` or ``due_on``, or ``completion.not_now``.
     """
-    if state not in PENDING:
-        raise DomainError("completion.not_now")
+    check_state(state)
     if due_on <= today:
         raise DomainError("completion.due_past", field="due_on", day=due_on)
     _validate_points(map_section_titles(form), points)

@@ -13,6 +13,7 @@ from app.funding.applications.models import Application, CompletionRequest, Subm
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applying import queries
 from app.funding.applying.domain.completions import (
+    check_state,
     format_lead_in,
     map_all_section_titles,
     map_section_titles,
@@ -21,6 +22,7 @@ from app.funding.applying.domain.completions import (
 from app.funding.applying.forms.completions import CompletionForm, CompletionReplyForm, FullApplicationRequestForm
 from app.funding.applying.services import completions, submissions
 from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.web import GET_POST, ViewResponse
@@ -37,6 +39,12 @@ def completion_new(application: Application, _: Access) -> ViewResponse:
     if open_request := application_queries.find_open_completion_request(session, application.id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
         return routes.redirect_to_page("applications.completion", application.id, number=open_request.number)
+    try:
+        check_state(application.state)
+    except DomainError as error:
+        if request.method != "POST":  # what is typed is shown again, with the refusal
+            template = "funding/applying/completion_not_now.html"
+            return render_template(template, application=application, reason=format_error(error))
     title_by_key = map_section_titles(application.form)
     form = CompletionForm.for_parts(
         title_by_key, due_on=suggest_due_date(clock.today()), suggested=_suggest_points(session, application)

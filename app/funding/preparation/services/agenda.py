@@ -68,7 +68,7 @@ def put_on_agenda(
     if proposal is None:
         raise DomainError("application.no_proposal")
     applied = ruling_domain.get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
-    if not application.topic and sum(line.ore for line in proposal.lines) > sum(applied.values()):
+    if not application.topic and any(line.ore > applied.get((line.year, line.position), 0) for line in proposal.lines):
         raise DomainError("board.proposal_outdated")
     matter = AgendaMatter(
         case_id=application_queries.get_case_id(application),

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
@@ -20,6 +20,7 @@ from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import agenda, rounds
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, terms
+from app.funding.rulings.queries.frame import list_frame_uses
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.funding.rulings.services import decisions, proposals, revisions
 from app.kernel.core.actor import Actor
@@ -124,6 +125,9 @@ class ApplicationMatter(Matter):
         return terms.summarize(
             self._to_application_ruling(ruling), queries.list_applied_lines(self.session, self.application.id)
         )
+
+    def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
+        return list_frame_uses(self.session, self.application, self._to_application_ruling(ruling))
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         place = notifications.get_screening_place(self.application)

@@ -9,6 +9,7 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
+from app.association.register.domain.rulings import FrameUse
 from app.funding.applications import domain, models
 from app.funding.applications.models import Application
 from app.funding.ledger.domain import Measure
@@ -87,6 +88,17 @@ def compute_frame_usage(session: Session, application: Application, ruling: Ruli
         returned = payment_queries.sum_already_returned_by_year(session, application.extends_id, lines)
         ore_by_year |= {year: ore_by_year.get(year, 0) + ore for year, ore in returned.items()}
     return ore_by_year
+
+
+def list_frame_uses(session: Session, application: Application, ruling: Ruling) -> list[FrameUse]:
+    """List what a ruling takes from each year's frame, beyond what the application is granted."""
+    frames = {frame.year: frame.ore for frame in list_frames(session) if frame.year in ruling.by_year}
+    if not frames or Feature.MONEY in get_hidden_features(session):
+        return []
+    ledger, takes = read_grants(session, frames), Counter(compute_frame_usage(session, application, ruling))
+    for entry in ledger.list_entries(Measure.GRANTED):
+        takes[entry.year] -= entry.ore if entry.application_id == application.id else 0
+    return [FrameUse(year, takes[year], ore - ledger.committed(year)) for year, ore in sorted(frames.items())]
 
 
 def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:

@@ -161,6 +161,10 @@ SENTENCES = {
         "Punkten har ett förslag till beslut om en ansökan, en budget eller ett av årets dokument, "
         "så det här går inte att ändra. Ta bort punkten om ärendet inte ska avgöras."
     ),
+    "agenda.proposal_outdated": (
+        "Ärendet har ändrats, och förslaget till beslut stämmer inte längre. Se över förslaget, och lägg "
+        "ärendet på dagordningen från dess egen sida."
+    ),
     "agenda.matter_elsewhere": (
         "Ärendet står på en annan dagordning, är avgjort eller bereds på nytt. Lägg det på "
         "dagordningen från ärendets egen sida."

@@ -5,6 +5,7 @@ The package's ``__init__`` must not import this module: the minutes' services im
 
 from sqlalchemy.orm import Session
 
+from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -25,7 +26,7 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
     Raises:
         NotFound: it was not removed from this meeting, or has been put back.
         DomainError: the agenda, or the minutes, can no longer be written;
-            ``agenda.matter_elsewhere``.
+            ``agenda.matter_elsewhere``, ``agenda.proposal_outdated``.
     """
     entries = item_queries.list_removal_entries(session, meeting.id)
     entry = db.or_404(next((row for row in entries if row.id == entry_id), None))
@@ -33,6 +34,7 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
     if entry.details.get("ruling") and not agenda.can_restore_ruling_item(session, case_id):
         raise DomainError("agenda.matter_elsewhere")
     if entry.action == item_queries.ITEM_REMOVED:
+        _require_current_proposal(session, case_id, MatterRuling.from_json(entry.details.get("ruling")))
         _restore_item(session, actor, meeting, entry)
     else:
         writing.restore_paragraph(session, actor, meeting, entry)
@@ -41,6 +43,15 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
     sentence = f"lade tillbaka ”{heading}”"
     audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=entry.id)
     return heading
+
+
+def _require_current_proposal(session: Session, case_id: int | None, ruling: MatterRuling | None) -> None:
+    """Refuse a proposal that its matter has outgrown since the item was removed, as by a completion."""
+    if ruling and not ruling.verdict.postpones and (matter := register.find_matter(session, case_id)):
+        try:
+            matter.check_ruling(ruling)
+        except DomainError as error:
+            raise DomainError("agenda.proposal_outdated") from error
 
 
 def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:

@@ -20,6 +20,7 @@ from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
 from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.routes import build_act_url
 from app.meetings.minutes.services import outcomes, rulings
+from app.meetings.minutes.services.frame_warnings import warn_of_frame
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -34,6 +35,7 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
     motion, proposed = decision.ruling_motion, paragraph.proposed_ruling
     query = rulings.find_unconfirmed_query(session, facts, paragraph, decision)
     problems = [*decision_problems(facts, paragraph), *rulings.list_ruling_problems(session, facts, paragraph)]
+    problems += warn_of_frame(session, facts, paragraph)
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
         "lead": facts.charter.decision_words,

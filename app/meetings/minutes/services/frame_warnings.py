@@ -1,0 +1,34 @@
+"""A warning when the rulings of a meeting grant more than a year's frame has left (rule FRAME)."""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from app.association.register.domain.rulings import FrameUse, Verdict
+from app.kernel.core.money import format_kronor
+from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.terms import Problem
+from app.meetings.minutes.services.rulings import find_matter
+
+
+def warn_of_frame(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    """Warn of each frame that a § exceeds, together with the unsigned §§ before it."""
+    uses = [use for use in _list_uses(session, facts, paragraph) if use.ore > 0]
+    earlier: Counter[int] = Counter()
+    for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
+        earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
+    for use in uses:
+        if (excess := earlier[use.year] + use.ore - use.left) > 0:
+            sentence = f"med beslutet överskrids ramen för {use.year} med {format_kronor(excess)}."
+            yield replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)
+
+
+def _list_uses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[FrameUse]:
+    ruling = paragraph.ruling
+    if ruling is None or ruling.verdict is not Verdict.ADOPT:
+        return []
+    matter = find_matter(session, facts.body_id, paragraph.case_id)
+    return matter.list_frame_uses(ruling) if matter else []
