@@ -100,8 +100,13 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         return Standing()
     results = {(answer.question, answer.winner) for answer in answers}
     valid = [answer for answer in _read_acts(facts, paragraph, acts) if (answer.question, answer.winner) in results]
-    losses = {key: loss for key in paragraph.draft.parts if (loss := _find_loss(paragraph, valid, key))}
-    fatal = {loss.question for loss in losses.values() if _rejects_matter(paragraph, loss)}
+    parts = paragraph.draft.parts
+    fatal = {
+        answer.question
+        for turn, answer in enumerate(valid, start=1)
+        if _rejects_matter(paragraph, answer)
+        and any(_find_loss(paragraph, valid[:turn], key) is answer for key in parts)
+    }
     adopted: list[MotionFacts] = []
     rejected = False
     for turn, answer in enumerate(answers):
@@ -109,14 +114,12 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         is_main = answer.question == MAIN_QUESTION or (
             answer.question in fatal and not any(is_main_amendment(motion) for motion in adopted if motion != lost)
         )
+        if won and ((rejected and lost) or _is_defeated(_list_bearing(answers, turn), answer.winner)):
+            won = None  # the question only chose the counter-proposal
         if is_main:
             rejected = answer.winner == REJECTION
         elif won and motions.replaces_parts(won):
             rejected = False
-        # A later main question is about what stood then, and so brings no defeated motion back.
-        counted = [other for at, other in enumerate(answers) if at < turn or other.question != MAIN_QUESTION]
-        if won and _is_defeated(counted, answer.winner):
-            won = None  # the question only chose the counter-proposal
         adopted = [
             motion
             for motion in adopted
@@ -127,8 +130,19 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         adopted += [won] if won else []
     taken = [motion.keys for motion in adopted if motion.kind is not MotionKind.ADDITION]
     taken += [postponement.keys for postponement in paragraph.draft.postponements]
-    has_lapsed = not rejected and any(not any(motions.overlap(keys, [key]) for keys in taken) for key in losses)
+    left = (key for key in parts if not any(motions.overlap(keys, [key]) for keys in taken))
+    has_lapsed = not rejected and any(_find_loss(paragraph, valid, key) for key in left)
     return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed)
+
+
+def _list_bearing(answers: Sequence[Answer], turn: int) -> list[Answer]:
+    """List the answers that can keep the winner of one of them from standing.
+
+    A later main question is about what stood then. A win over the proposal undoes an earlier avslag.
+    """
+    beats_proposal = answers[turn].loser == PROPOSAL
+    earlier = [answer for answer in answers[:turn] if not (beats_proposal and answer.winner == REJECTION)]
+    return [*earlier, *(answer for answer in answers[turn:] if answer.question != MAIN_QUESTION)]
 
 
 def is_main_amendment(motion: MotionFacts) -> bool:
@@ -143,12 +157,15 @@ def _find_loss(paragraph: ParagraphFacts, answers: Sequence[Answer], key: int) -
         motion = options.motion_of(paragraph, side)
         return motion is not None and motions.replaces_parts(motion) and motions.overlap(motion.keys, [key])
 
-    loss, heir = None, None
+    loss: Answer | None = None
+    heir: Option | None = None
     for answer in answers:
-        is_about_part = answer.question == MAIN_QUESTION or any(map(concerns, answer.question.sides))
-        if answer.winner == PROPOSAL and is_about_part:
-            loss, heir = None, None if answer.loser == heir else heir
-        elif answer.loser in {PROPOSAL, heir} and is_about_part:
+        if answer.question != MAIN_QUESTION and not any(map(concerns, answer.question.sides)):
+            continue
+        if answer.winner == PROPOSAL:
+            is_return = answer.loser in {REJECTION, heir}  # beating some other motion is none
+            loss, heir = None if is_return else loss, None if answer.loser == heir else heir
+        elif answer.loser in {PROPOSAL, heir}:
             loss, heir = answer, answer.winner if concerns(answer.winner) else None
     return loss
 

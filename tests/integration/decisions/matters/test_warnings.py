@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import time
+
 import pytest
 
 from app.funding.applications.queries import find_section_row
@@ -12,17 +14,23 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import restoring
 from app.meetings.minutes.services import access
+from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
 
 
-def test_a_ruling_above_the_frame_is_warned_of_and_can_be_locked(db_session, world, application, sitting, as_user):
+def test_a_ruling_above_the_frame_is_warned_of_and_can_be_locked(db_session, world, office, as_user):
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    cycle.read_every_decision(db_session, world, meeting)
+    sitting = Sitting(db_session, world, office, meeting, application.case_id)
     frame.write_frame(db_session, actor=None, year=2017, ore=100_000 * KR, source="Budget", version=0)
     access.set_current_paragraph(db_session, actor=None, meeting=sitting.meeting, paragraph_id=sitting.paragraph.id)
     chair, warning = as_user(world.chair), "beslutet överskrids ramen för 2017 med 50 000 kr."
 
-    pages = [sitting.office.get(sitting.opened), sitting.office.get(f"{sitting.home}/las")]
-    pages.append(chair.get(f"{sitting.home}/motet/led"))
+    pages = [office.get(sitting.opened), chair.get(f"{sitting.home}/motet/led")]
+    close_meeting(db_session, actor=cycle.office(world), meeting=meeting, closed_at=time(14))
+    pages.append(office.get(f"{sitting.home}/las"))
     assert [warning in " ".join(page.words.split()) for page in pages] == [True] * 3
 
     sitting.save(**grant(100_000))

@@ -1,6 +1,6 @@
 """rank motions, and keep the wording of locked minutes.
 
-Revision: 083, after 082
+Revision: 084, after 083
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = '083'
-down_revision = '082'
+revision = '084'
+down_revision = '083'
 branch_labels = None
 depends_on = None
 
