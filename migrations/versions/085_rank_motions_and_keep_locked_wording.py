@@ -1,6 +1,6 @@
 """rank motions, and keep the wording of locked minutes.
 
-Revision: 084, after 083
+Revision: 085, after 084
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = '084'
-down_revision = '083'
+revision = '085'
+down_revision = '084'
 branch_labels = None
 depends_on = None
 
