@@ -336,8 +336,7 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
     series = series_of(meeting.body_id, meeting.held_on.year)
     rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
-    decisions = _load_decision_texts(session, meeting.id)
-    proposals = _load_proposal_texts(session, meeting.id)
+    decisions, proposals = _load_clause_texts(session, meeting.id)
     annexes = _load_annexes(session, meeting.id)
     deliberations_by_id = load_deliberations(session, meeting.id)
     immediate_by_id = map_immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
@@ -426,30 +425,26 @@ def _map_agenda_labels(session: Session, meeting_id: int, positions: Iterable[in
 
 @db.prepared
 def _select_clauses(*, meeting_id: int) -> db.Statement:
-    return (
-        select(models.DecisionClause.paragraph_id, models.DecisionClause.text)
-        .join(models.Paragraph, models.Paragraph.id == models.DecisionClause.paragraph_id)
+    """Select the att-satser of the §§, and those proposed in the agenda's items."""
+    clause = models.DecisionClause
+    decided = (
+        select(literal(0).label("is_proposed"), clause.paragraph_id.label("owner_id"), clause.position, clause.text)
+        .join(models.Paragraph, models.Paragraph.id == clause.paragraph_id)
         .where(models.Paragraph.meeting_id == meeting_id)
-        .order_by(models.DecisionClause.paragraph_id, models.DecisionClause.position)
     )
-
-
-def _load_decision_texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _group_pairs(db.execute(session, _select_clauses(meeting_id=meeting_id)))
-
-
-@db.prepared
-def _select_proposals(*, meeting_id: int) -> db.Statement:
-    return (
-        select(ProposalClause.agenda_item_id, ProposalClause.text)
+    proposed = (
+        select(literal(1), ProposalClause.agenda_item_id, ProposalClause.position, ProposalClause.text)
         .join(AgendaItem, AgendaItem.id == ProposalClause.agenda_item_id)
         .where(AgendaItem.meeting_id == meeting_id)
-        .order_by(ProposalClause.agenda_item_id, ProposalClause.position)
     )
+    both = union_all(decided, proposed).subquery()
+    return select(both).order_by(both.c.position)
 
 
-def _load_proposal_texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _group_pairs(db.execute(session, _select_proposals(meeting_id=meeting_id)))
+def _load_clause_texts(session: Session, meeting_id: int) -> list[dict[int | None, list[str]]]:
+    """Return the decided att-satser by §, and the proposed ones by item."""
+    rows = db.execute(session, _select_clauses(meeting_id=meeting_id)).all()
+    return [_group_pairs((row.owner_id, row.text) for row in rows if row.is_proposed == kind) for kind in (0, 1)]
 
 
 @db.prepared
