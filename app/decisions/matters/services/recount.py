@@ -33,27 +33,38 @@ class _Contest:
     def __init__(self) -> None:
         self.losses: dict[Option, set[Option]] = {PROPOSAL: set()}
         self.has_won_last: dict[Option, bool] = {}
+        self.has_rejection_lost = False
+        self.beat_proposal: set[Option] = set()
 
-    def record(self, winner: Option, loser: Option) -> None:
+    def win(self, winner: Option) -> None:
         self.losses.setdefault(winner, set())
+        self.has_won_last[winner] = True
+
+    def lose(self, loser: Option, winner: Option) -> None:
         self.losses.setdefault(loser, set()).add(winner)
-        self.has_won_last |= {winner: True, loser: False}
-        if loser == PROPOSAL:
-            self.losses[winner].discard(REJECTION)
+        self.has_won_last[loser] = False
+        self.beat_proposal.discard(loser)
 
     def restore_proposal(self) -> None:
         self.losses[PROPOSAL].clear()
         self.has_won_last[PROPOSAL] = True
 
+    def _is_rejected(self, option: Option) -> bool:
+        return REJECTION in self.losses[option] and not (self.has_rejection_lost or option in self.beat_proposal)
+
+    def list_unbeaten(self) -> list[Option]:
+        return [option for option, losses in self.losses.items() if not losses]
+
     def list_standing(self) -> list[Option]:
         """List what has never lost, or has won since and lost only to what was beaten in turn."""
-        unbeaten = {option for option, losses in self.losses.items() if not losses} | {REJECTION}
+        unbeaten = self.list_unbeaten()
         standing = [
             option
             for option, losses in self.losses.items()
-            if option != REJECTION and (not losses or (self.has_won_last[option] and losses.isdisjoint(unbeaten)))
+            if not losses
+            or (self.has_won_last[option] and losses.isdisjoint(unbeaten) and not self._is_rejected(option))
         ]
-        is_replaced = PROPOSAL not in self.has_won_last and unbeaten - {PROPOSAL, REJECTION}
+        is_replaced = PROPOSAL not in self.has_won_last and set(unbeaten) - {PROPOSAL}
         return [option for option in standing if not (is_replaced and option == PROPOSAL)]
 
 
@@ -104,23 +115,41 @@ class Recount:
         """
         contest, is_rejected = _Contest(), False
         for winner, loser, _ in self.results:
-            if {winner, loser} == {PROPOSAL, REJECTION}:  # about whatever stands
-                is_rejected, standing = winner == REJECTION, contest.list_standing()
-                for option in standing if is_rejected else ():
-                    contest.record(REJECTION, option)
-                if not is_rejected and set(standing) <= {PROPOSAL}:
-                    contest.restore_proposal()
-            elif self._competes(winner, key):
-                contest.record(winner, loser if loser == PROPOSAL or self._competes(loser, key) else REJECTION)
-            elif self._competes(loser, key):
-                contest.record(winner if winner == REJECTION else PROPOSAL, loser)
-            elif is_rejected and winner.motion_id and not self._is_addition(winner):
+            if {winner, loser} == {PROPOSAL, REJECTION}:
+                is_rejected = winner == REJECTION
+                _put_main_question(contest, is_rejected=is_rejected)
+            elif self._competes(winner, key) or self._competes(loser, key):
+                had_replaced = loser in contest.list_standing() and bool(contest.losses[PROPOSAL])
+                is_rejected |= winner == REJECTION and had_replaced
+                self._put_motion(contest, winner, loser, key)
+            elif is_rejected and self._is_rival(winner):
                 contest.restore_proposal()  # another part was amended after the rejection
+            if self._is_rival(winner) and not self._competes(winner, key):
+                self._displace(contest, winner)
         return [*contest.list_standing(), *[REJECTION] * is_rejected]
 
-    def _is_addition(self, option: Option) -> bool:
-        motion = self.find_motion(option)
-        return motion is not None and motion.kind is MotionKind.ADDITION
+    def _put_motion(self, contest: _Contest, winner: Option, loser: Option, key: int) -> None:
+        if winner != REJECTION:  # a motion about other parts leaves this one as proposed
+            winner = winner if self._competes(winner, key) else PROPOSAL
+            contest.win(winner)
+        if loser == PROPOSAL or self._competes(loser, key):
+            contest.lose(loser, winner)
+        if loser == PROPOSAL:
+            contest.beat_proposal.add(winner)
+        contest.has_rejection_lost |= loser == REJECTION
+
+    def _displace(self, contest: _Contest, winner: Option) -> None:
+        """Let a motion about other parts put out the amendments that cover those parts too."""
+        won = self.find_motion(winner)
+        if won is None or any(result.loser == winner for result in self.results):
+            return
+        for option in contest.list_standing():
+            motion = self.find_motion(option)
+            if motion and any(_covers(motion.keys, key) for key in won.keys):
+                contest.lose(option, PROPOSAL)
+
+    def _is_rival(self, option: Option) -> bool:
+        return any(self._competes(option, key) for key in self.paragraph.draft.parts)
 
     @property
     def has_proposal_won(self) -> bool:
@@ -163,6 +192,17 @@ class Recount:
             is_kept = written[text] == 1 and text in paragraph.clauses and text not in moved
             if key != RULING_KEY and is_kept and PROPOSAL not in self.list_standing(key):
                 yield text
+
+
+def _put_main_question(contest: _Contest, *, is_rejected: bool) -> None:
+    """Put approval against rejection. It is about whatever stands, and else about the proposal."""
+    if is_rejected:
+        for option in contest.list_standing():
+            contest.lose(option, REJECTION)
+        return
+    contest.has_rejection_lost = True
+    if set(contest.list_unbeaten()) <= {PROPOSAL}:
+        contest.restore_proposal()
 
 
 def _covers(keys: Sequence[int], key: int) -> bool:
