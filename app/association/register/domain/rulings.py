@@ -161,6 +161,9 @@ class RuledMatter(Protocol):
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         """Record why something in the terms only looks like a personnummer."""
 
+    def list_worded_rulings(self) -> list[MatterRuling]:
+        """List the rulings that a § of releases 1 and 2 may have been given, the proposal last."""
+
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
         """Return the stated or proposed ruling whose exact att-satser a text begins with.
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from app.association.register.domain.amounts import describe_other_amounts
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.minutes.domain import motions, options, questions
@@ -45,14 +46,14 @@ def find_confirmation_query(
         subject = "yrkandets egna ord" if len(decision.worded_motions) == 1 else "yrkandenas egna ord"
         also = " och de fritt skrivna att-satserna" if decision.has_free_text else ""
         return ConfirmationQuery(
-            f"Säger {subject}, {words},{also} något annat än beslutet om belopp, villkor eller utgång "
-            f"för {matter}? {_advise_on_words(paragraph, decision)}",
+            f"{_point_out_amounts(decision)}Säger {subject}, {words},{also} något annat än beslutet "
+            f"om belopp, villkor eller utgång för {matter}? {_advise_on_words(paragraph, decision)}",
             f"{capfirst(subject)}{also} ändrar inte belopp, villkor eller utgång i beslutet",
         )
     if matter and decision.has_free_text and decision.ruling:
         return ConfirmationQuery(
-            f"Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller utgång för "
-            f"{matter}? {_advise_on_words(paragraph, decision)}",
+            f"{_point_out_amounts(decision)}Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller "
+            f"utgång för {matter}? {_advise_on_words(paragraph, decision)}",
             "De fritt skrivna att-satserna ändrar inte belopp, villkor eller utgång",
         )
     if matter and decision.has_own_words:
@@ -71,6 +72,14 @@ def find_confirmation_query(
             "Att-satserna följer propositionen och omröstningen",
         )
     return None
+
+
+def _point_out_amounts(decision: Decision) -> str:
+    """Return a leading sentence with both figures, if the words name another amount than the ruling."""
+    texts = [clause.text for clause in decision.clauses if clause.source in {ClauseSource.FREE, ClauseSource.MOTION}]
+    texts += [motion.text for motion in decision.worded_motions]
+    sentence = describe_other_amounts(texts, decision.ruling) if decision.ruling else ""
+    return sentence and f"{sentence} "
 
 
 def _advise_on_words(paragraph: ParagraphFacts, decision: Decision) -> str:

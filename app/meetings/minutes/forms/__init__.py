@@ -67,6 +67,8 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
         no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
+        # What such a § says is only text, so the sum applied for would be a guess.
+        asks_amounts=not (paragraph.proposed_ruling or is_decided) and bool(paragraph.proposal or decision.typed),
     )
 
 

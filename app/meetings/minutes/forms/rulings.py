@@ -52,7 +52,7 @@ class RulingFields:
 
     ``initial`` is the ruling that fills them. Missing terms come from the ``base`` ruling that
     it replaces, or from the ``proposed`` one. ``no_ruling`` is the label of the choice to rule on
-    nothing, if that is offered.
+    nothing, if that is offered. With ``asks_amounts``, an amount that no ruling gives starts empty.
     """
 
     matter: RuledMatter
@@ -62,6 +62,12 @@ class RulingFields:
     base: MatterRuling | None = None
     verdicts: Collection[Verdict] = tuple(Verdict)
     no_ruling: str = ""
+    asks_amounts: bool = False
+
+    @cached_property
+    def _hinted(self) -> MatterRuling | None:
+        worded = self.matter.list_worded_rulings() if self.asks_amounts else []
+        return worded[-1] if worded else self.proposed
 
     @cached_property
     def terms(self) -> list[TermField]:
@@ -87,7 +93,7 @@ class RulingFields:
             return forms.LongTextField(term.label, plain="clause", limit=_TEXT_LIMIT, description=term.help)
         if term.type is TermType.DATE:
             return forms.DateField(term.label, description=term.help)
-        proposed = self.proposed.terms.get(term.name) if self.proposed else None
+        proposed = self._hinted.terms.get(term.name) if self._hinted else None
         proposed = term.default if term.is_change else proposed
         note = f"\nFöreslaget {format_kronor(proposed)}" if isinstance(proposed, int) else ""
         return forms.MoneyField(term.label, validators=[_unless_unchosen], description=(term.help + note).strip())
@@ -101,7 +107,9 @@ class RulingFields:
         data: dict[str, Any] = {VERDICT_FIELD: str(self.initial.verdict) if self.initial else unchosen}
         shown = next(filter(None, (self.initial, self.base)), None)
         for term in self.terms:
-            value = (shown.terms if shown and term.is_change else stored).get(term.name, term.default)
+            is_asked = self.asks_amounts and term.type is TermType.MONEY and not term.is_change
+            default = None if is_asked else term.default
+            value = (shown.terms if shown and term.is_change else stored).get(term.name, default)
             is_date = term.type is TermType.DATE and value
             data[f"{FIELD_PREFIX}{term.name}"] = date.fromisoformat(str(value)) if is_date else value
         return data

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
+from app.association.register.domain.wording import word_as_release_2
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.swedish import format_day
@@ -19,7 +20,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain import decision_checks
 from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, ConfirmationQuery
-from app.meetings.minutes.domain.drafts import Confirmation
+from app.meetings.minutes.domain.drafts import Confirmation, Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import filter_blocking
@@ -74,11 +75,24 @@ def set_ruling(
             raise DomainError("decision.no_matter")
         check_ruling(matter, ruling, meeting.held_on)
     draft = with_ruling(paragraph.draft, compute_decision(facts, paragraph), ruling)
-    decision = store_decision(session, row, draft)
+    decision = store_decision(session, row, drop_worded_clauses(session, facts, paragraph, draft))
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in paragraph.clauses if text not in decision.texts]
     record_audit(session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced)
     return decision
+
+
+def drop_worded_clauses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, draft: Draft) -> Draft:
+    """Remove the att-satser that releases 1 and 2 generated, once the § has a ruling in their place."""
+    ruling = draft.ruling
+    if ruling is None or paragraph.proposed_ruling or not draft.clauses:
+        return draft
+    matter = find_matter(session, facts.body_id, paragraph.case_id)
+    worded = matter.find_worded_ruling([clause.text for clause in draft.clauses]) if matter else None
+    worded = worded or (matter.find_worded_ruling(paragraph.clauses) if matter and not paragraph.ruling else None)
+    replaced = {*word_as_release_2(ruling.clauses, str(ruling.terms.get("reasons") or ""))}
+    replaced.update(worded.clauses if worded else ())
+    return replace(draft, clauses=tuple(clause for clause in draft.clauses if clause.text not in replaced))
 
 
 def find_unconfirmed_query(

@@ -38,6 +38,7 @@ from app.meetings.minutes.services.decisions import (
     store_decision,
     write_clauses,
 )
+from app.meetings.minutes.services.rulings import drop_worded_clauses
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -93,7 +94,7 @@ def save_paragraph(
     draft = stored.draft.with_typed(typed_clauses, shown_keys=shown_keys, additional=decision.replaces_all)
     texts = editing.pair_clauses((text for _, text in typed_clauses), (c.text for c in decision.typed))
     if ruling or remove_ruling:
-        draft = with_ruling(draft, decision, ruling)
+        draft = drop_worded_clauses(session, facts, stored, with_ruling(draft, decision, ruling))
         texts.append(("", "Beslut", _format_ruling(ruling), _format_ruling(decision.ruling)))
     if draft != stored.draft:
         values["draft"] = draft.to_json()

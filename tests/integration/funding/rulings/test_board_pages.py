@@ -215,7 +215,8 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(office, db
     assert office.get(lock).tree.find(f".//a[@href='{field}']") is not None
 
     editor = field.partition("#")[0]
-    stated = {"ruling_verdict": "adopt", "clauses-0": ""}
+    amounts = {f"ruling_ore_{year}_0": "150 000" for year in range(2017, 2021)}
+    stated = {"ruling_verdict": "adopt", "clauses-0": "", **amounts}
     office.post(editor.replace("?oppen=", "/"), data=office.get(editor).form() | stated)
 
     assert editor not in office.get(lock).text

@@ -1,0 +1,117 @@
+"""The audit's own count says which rulings a §'s questions allow."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from app.association.register.domain.amounts import list_named_amounts
+from app.association.register.domain.rulings import MatterRuling, Verdict
+from app.decisions.matters.services.recount import PROPOSAL, REJECTION, recount
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.minutes.domain.drafts import Draft, DraftClause
+from app.meetings.minutes.domain.facts import (
+    BallotFacts,
+    Deliberation,
+    MotionFacts,
+    Option,
+    ParagraphFacts,
+    PropositionFacts,
+)
+from app.meetings.minutes.domain.terms import Choice, MotionKind, OptionKind
+
+# P is the proposal and R avslag. A and B amend everything, F only the free att-sats, and T tables.
+RULINGS = {
+    **{name: MatterRuling(Verdict.ADOPT, {"ore": ore}, (name,)) for name, ore in (("P", 9), ("A", 4), ("B", 2))},
+    "R": MatterRuling(Verdict.REJECT),
+    "T": MatterRuling(Verdict.TABLE),
+}
+MOTIONS = {
+    "A": MotionFacts(1, MotionKind.AMENDMENT, (), ruling=RULINGS["A"]),
+    "B": MotionFacts(2, MotionKind.AMENDMENT, (), ruling=RULINGS["B"]),
+    "F": MotionFacts(3, MotionKind.AMENDMENT, (), "skriva till kommunen", keys=(1,)),
+    "T": MotionFacts(4, MotionKind.TABLING, ()),
+}
+OPTIONS = {"P": PROPOSAL, "R": REJECTION, "D": Option(OptionKind.TODAY)} | {
+    name: Option(OptionKind.MOTION, motion.id) for name, motion in MOTIONS.items()
+}
+FREE = "underrätta sökanden"
+
+
+def count(findings="", ballots=(), motions=None):
+    """Count the chair's findings, each its winner and loser, as in "AP RA"."""
+    propositions = tuple(
+        PropositionFacts(number, winner=OPTIONS[winner], loser=OPTIONS[loser])
+        for number, (winner, loser) in enumerate(findings.split())
+    )
+    paragraph = ParagraphFacts(
+        1,
+        1,
+        ItemKind.DECISION,
+        "Ansökan",
+        clauses=(FREE,),
+        stored_draft=Draft((DraftClause(1, FREE),), RULINGS["P"]),
+        proposed_ruling=RULINGS["P"],
+        deliberation=Deliberation(motions or tuple(MOTIONS.values()), propositions, ballots),
+    )
+    return recount(None, paragraph)
+
+
+def list_allowed(counted):
+    return "".join(name for name, ruling in RULINGS.items() if not counted.describe_conflict(ruling))
+
+
+@pytest.mark.parametrize(
+    ("findings", "allowed"),
+    [
+        ("", "PABRT"),
+        ("FP", "PABRT"),
+        ("PR", "P"),
+        ("RP", "RT"),
+        ("AP", "A"),
+        ("AP PR", "A"),
+        ("AP RP", "RT"),
+        ("AP RA", "RT"),
+        ("PR AP RA", "RT"),
+        ("AP RA PR", "P"),
+        ("AP BA", "B"),
+        ("AP BA RB", "RT"),
+        ("AB PA", "P"),
+        ("PA AB", "P"),
+        ("AR PA", "P"),
+        ("RA AP", "A"),
+        ("PB AP BA", "B"),
+        ("AP FP", "RT"),
+        ("AP FA", "PABRT"),
+        ("TD", "T"),
+        ("DT PR", "P"),
+    ],
+)
+def test_the_questions_allow_only_what_has_not_fallen(findings, allowed):
+    assert list_allowed(count(findings)) == allowed
+
+
+@pytest.mark.parametrize(
+    ("votes", "allowed"),
+    [
+        ({"yes_count": 2, "no_count": 3}, "A"),
+        ({"yes_count": 2, "no_count": 1, "abstain_count": 2}, "P"),
+        ({"yes_count": 2, "no_count": 2, "casting": Choice.NO}, "A"),
+    ],
+)
+def test_a_ballot_overrides_the_chair(votes, allowed):
+    counted = count("PA", (BallotFacts(1, secret=True, yes=PROPOSAL, no=OPTIONS["A"], put_before=0, **votes),))
+
+    assert (list_allowed(counted), counted.has_defied_ballot) == (allowed, allowed == "A")
+
+
+def test_a_free_clause_that_fell_and_a_withdrawn_option_are_noticed():
+    assert [list(count(findings).list_fallen_clauses()) for findings in ("PF", "FP RF")] == [[], [FREE]]
+    assert count("AP", motions=(replace(MOTIONS["A"], withdrawn=True),)).has_unknown_option
+
+
+def test_amounts_are_read_from_text_only_with_their_unit():
+    texts = ["högst 400\u00a0000 kr år 2027", "1,5 mkr, 250 tkr och 12,50 kronor", "§ 5 kräver 3 kronologier"]
+
+    assert list_named_amounts(texts) == [400_000_00, 1_500_000_00, 250_000_00, 12_50]
