@@ -200,9 +200,12 @@ def _put_main_question(contest: _Contest, *, is_rejected: bool) -> None:
         for option in contest.list_standing():
             contest.lose(option, REJECTION)
         return
+    is_open, standing = set(contest.list_unbeaten()) <= {PROPOSAL}, contest.list_standing()
     contest.has_rejection_lost = True
-    if set(contest.list_unbeaten()) <= {PROPOSAL}:
+    if is_open:
         contest.restore_proposal()
+        for option in standing:
+            contest.losses[option].clear()
 
 
 def _covers(keys: Sequence[int], key: int) -> bool:

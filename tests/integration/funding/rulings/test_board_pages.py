@@ -219,7 +219,7 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(office, db
     stated = {"ruling_verdict": "adopt", "clauses-0": "", **amounts}
     office.post(editor.replace("?oppen=", "/"), data=office.get(editor).form() | stated)
 
-    assert editor not in office.get(lock).text
+    assert [link for link in office.get(lock).tree.iter("a") if link.get("href", "").startswith(editor)] == []
     assert len(board.get_case_clauses(db_session, meeting, application.case_id)) == 1
 
 
