@@ -15,17 +15,27 @@ import sys
 import tomllib
 from collections.abc import Callable, Iterator
 from contextlib import closing
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from pathlib import Path
 
 import pytest
+from sqlalchemy import select
 
 from app import create_app
+from app.association.accounts.models import User
+from app.association.organisation.queries import get_board
 from app.decisions.matters.services import audit
+from app.funding.applications.domain import DecisionKind
+from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.services import agenda
 from tests.architecture.shape import ROOT
 from tests.conftest import build_settings, prepare_app
+from tests.factories import board, cycle
+from tests.factories.meetings import create_meeting
+from tests.factories.people import World
 from tests.releases.test_decisions import FINDINGS, SIGNED, Installation, list_links, submit
 from tests.support import releases
 from tests.support.installations import run
@@ -249,3 +259,35 @@ def test_two_people_put_the_budgets_right(site):
 
     assert site.query(frames) == [(2016, 8_000_000), (2017, 9_000_000), (2018, 9_000_000)]
     assert [name for name in site.map_findings() if name.startswith("Budget")] == []
+
+
+def test_decisions_without_effect_are_registered_again_with_their_rulings(site):
+    path, names = "/delegationsbeslut/nytt", ("Delegerad", "Brådskande")
+    assert "registrerar du på nytt" in site.office.get(site.map_tasks()["Delegerad"]).words
+    columns = ("heading", "decided_on", "decided_by_id", "case_id", "ground", "urgency")
+    amounts = {f"ruling_{name}": value for name, value in (grant(0) | {"ore_2017_0": "90 000"}).items()}
+
+    for kind, *row in site.query(f"SELECT kind, {', '.join(columns)} FROM delegated_decision"):
+        typed = dict(zip(columns, row, strict=True)) | {"kind": kind}
+        submit(site.office, path, ruled_case_id=typed["case_id"], ruling_verdict="adopt", **typed, **amounts)
+
+    assert [dict(site.query(GRANTED))[name] for name in names] == [90_000, 90_000]
+    assert site.map_findings().keys() == WRONG.keys() - set(names)
+
+
+def test_the_board_settles_anew_what_it_had_rejected_per_capsulam(site):
+    assert "Styrelsen kan ta upp ärendet igen" in site.office.get(site.map_tasks()["Kapsel"]).words
+
+    with site.app.app_context(), db.new_transaction() as session:
+        director, administrator, auditor, *members = session.scalars(select(User).order_by(User.id))
+        world = World(None, [], get_board(session), None, None, director, administrator, auditor, members)
+        application = session.scalars(select(Application).filter_by(name="Kapsel")).one()
+        meeting = create_meeting(session, world, held_on=date(2017, 3, 3))
+        item = {"heading": "Omprövning", "kind": ItemKind.DECISION, "case_id": application.case_id}
+        agenda.add_item(session, actor=cycle.office(world), meeting=meeting, clauses=["underrätta sökanden"], **item)
+        board.summon_and_open(session, world, meeting)
+        board.enter_ruling(session, world, application, DecisionKind.REJECT, reasons="Avslogs per capsulam.")
+        board.close_and_attest(session, world, meeting)
+
+    assert dict(site.query(GRANTED))["Kapsel"] == 0
+    assert site.map_findings().keys() == WRONG.keys() - {"Kapsel"}

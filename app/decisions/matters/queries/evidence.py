@@ -13,6 +13,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import EarlierDecision
 from app.decisions.matters.queries import list_applied
+from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.documents.files.models import FileVersion
 from app.meetings.agenda.models import Annex, Meeting
@@ -111,6 +112,22 @@ def list_annex_data(session: Session, paragraph_id: int | None) -> list[dict[str
     return [data for data in session.scalars(statement) if data]
 
 
+def list_delegated_wordings(session: Session, case_id: int) -> list[tuple[str, ...]]:
+    """List the att-satser of each delegated or urgent decision in a case."""
+    return [tuple(row) for row in session.scalars(select(DelegatedDecision.clauses).filter_by(case_id=case_id))]
+
+
+def list_carried_per_capsulam(session: Session, case_id: int) -> list[MatterRuling]:
+    """List the rulings that everybody has answered in that form, and that no majority opposed."""
+    rulings = []
+    for question in session.scalars(select(PerCapsulamDecision).filter_by(case_id=case_id)):
+        votes = [answer.matter for answer in question.counted if answer.form is FormAnswer.YES]
+        is_carried = len(votes) == len(question.holders) and 2 * votes.count(MatterAnswer.YES) >= len(votes) > 0
+        if is_carried and (ruling := MatterRuling.from_json(question.ruling)):
+            rulings.append(ruling)
+    return rulings
+
+
 class TextDecision(NamedTuple):
     """A decision between meetings that is only text."""
 
@@ -124,12 +141,12 @@ class TextDecision(NamedTuple):
 def list_text_decisions(session: Session) -> list[TextDecision]:
     """List the delegated and urgent decisions, and those per capsulam, that were never asked for a ruling."""
     delegated = session.scalars(select(DelegatedDecision).where(DelegatedDecision.file_version_id.in_(_EARLIER_FILES)))
-    asked = session.scalars(select(PerCapsulamDecision))
+    asked = session.scalars(select(PerCapsulamDecision).filter_by(leaves_matter=False))
     return [
         *(TextDecision(row.case_id, row.label, row.decided_on, row.clauses) for row in delegated),
         *(
             TextDecision(row.case_id, row.label, row.decided_on, row.clauses, bool(row.carried))
             for row in asked
-            if row.case_id and row.decided_on
+            if row.case_id and row.decided_on and row.ruling is None
         ),
     ]

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
-from app.association.register.domain.authority import Origin
+from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
@@ -60,6 +60,7 @@ def check_matter(matter: Matter) -> Iterator[Violation]:
     yield from _check_treatments(matter)
     yield from _check_corrected(matter, signed)
     yield from _check_outside(matter, signed)
+    yield from _check_between_meetings(matter)
 
 
 def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violation]:
@@ -95,6 +96,23 @@ def _check_corrected(matter: Matter, signed: list[DecisionRecorded]) -> Iterator
         facts = minutes.load_minutes(matter.session, meeting_id)
         if conflict := recount(facts, facts.by_id(change.paragraph_id)).describe_conflict(change.after):
             yield Violation("I1", f"En rättelse har ändrat beslutet. {conflict}", *where)
+
+
+def _check_between_meetings(matter: Matter) -> Iterator[Violation]:
+    """Check that a ruling in effect from between meetings is what was written or voted on (I1)."""
+    session, case_id = matter.session, matter.case_id
+    for row in queries.list_applied(session, case_id):
+        in_effect = matter.find_ruling_in_effect(row.record_id) if row.origin in BETWEEN_MEETINGS else None
+        if in_effect is None:
+            continue
+        if row.origin is Origin.PER_CAPSULAM:
+            decided = evidence.list_carried_per_capsulam(session, case_id)
+        else:
+            stored, wordings = MatterRuling.from_json(row.content), evidence.list_delegated_wordings(session, case_id)
+            decided = [stored] if stored and stored.clauses in wordings else []
+        if not any(in_effect.has_same_effect(ruling) for ruling in decided):
+            sentence = "Det beslut som gäller är ett annat än det som fattades mellan sammanträdena."
+            yield Violation("I1", sentence, case_id)
 
 
 def _check_outside(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:

@@ -11,7 +11,7 @@ from functools import cache, partial
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import amounts
-from app.association.register.domain.authority import Origin
+from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.association.register.domain.wording import format_as_subclause
 from app.decisions.matters import queries
@@ -25,8 +25,6 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind
-
-_ON_A_PARAGRAPH = frozenset({Origin.MINUTES, Origin.CORRECTION, Origin.STATED})
 
 
 def list_unsettled(session: Session) -> list[Doubt]:
@@ -147,7 +145,7 @@ def _check_text_decision(matter: Matter, decision: evidence.TextDecision) -> Ite
     ]
     later = [day for day in settled_on if day >= decision.decided_on]
     was_decided = len(later) < len(settled_on)
-    is_decided_anew = len(later) > 1 or any(row.origin not in _ON_A_PARAGRAPH for row in rows)
+    is_decided_anew = len(later) > 1 or any(row.origin in BETWEEN_MEETINGS for row in rows)
     is_registered = any(day == decision.decided_on for day, _ in matter.list_outside_adoptions())
     if was_decided or is_decided_anew or is_registered or (matter.stage is MatterStage.ENDED and not effects):
         return

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import func, select, text
 
 from app.association.organisation.models import Setting
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.services.invariants import list_violations
+from app.decisions.matters.services.audit import list_findings
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
@@ -88,8 +88,11 @@ def test_a_delegated_grant_reaches_the_letter_and_the_ledger(db_session, world, 
     letter = letters.send_letter(db_session, actor=cycle.office(world), application_id=application.id).file_version.data
     assert letter["beslut_inledning"] == f"Förbundschef {world.director.person.name} beslutar"
     assert letter["beslut"] == db_session.scalars(select(DelegatedDecision)).one().clauses
-    assert list_violations(db_session) == []
+    assert list_findings(db_session) == []
     assert "Delegationsbeslut 1/2017" in office.get(f"/ansokningar/{application.id}").words
+    db_session.execute(text("UPDATE application_decision SET conditions = 'Tillagt i efterhand'"))
+    db_session.expire_all()
+    assert [finding.invariant for finding in list_findings(db_session)] == ["I1"]
 
 
 def test_a_decision_that_does_not_settle_the_matter_says_so(db_session, world, placed, office):
@@ -102,6 +105,7 @@ def test_a_decision_that_does_not_settle_the_matter_says_so(db_session, world, p
 
     assert (application.state, application.granted_ore) == (ApplicationState.ON_AGENDA, None)
     assert is_on_agenda(db_session, application, meeting)
+    assert list_findings(db_session) == []
 
 
 def test_a_ruling_that_was_entered_for_another_case_is_asked_for_again(world, placed, office):
@@ -170,7 +174,7 @@ def test_a_rejection_per_capsulam_settles_the_application(db_session, world, pla
     assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
     assert application.paragraph_label == "Per capsulam 1/2017"
     assert not is_on_agenda(db_session, application, meeting)
-    assert list_violations(db_session) == []
+    assert list_findings(db_session) == []
 
 
 def test_a_proposal_that_falls_leaves_the_application_on_the_agenda(db_session, world, placed, office, as_user):
@@ -181,6 +185,7 @@ def test_a_proposal_that_falls_leaves_the_application_on_the_agenda(db_session, 
     answer(db_session, as_user, address, world.board_users[:5], matter="no")
 
     assert (question.state, question.carried, application.granted_ore) == (PcState.DECIDED, False, None)
+    assert list_findings(db_session) == []
     assert is_on_agenda(db_session, application, meeting)
 
 
