@@ -162,7 +162,9 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         winner = questions.find_winner(facts, paragraph, act)
         if question is None:
             act_name = "en omröstning" if is_ballot else "en proposition"
-            sentence = f"{act_name} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
+            sentence = (
+                f"{act_name} gäller inget av det som föreslås eller yrkas. Välj vad den gäller, eller ta bort den."
+            )
             yield _problem_at_act(paragraph, act, "question_unknown", sentence)
         elif is_ballot and winner:
             winners_by_question[question] = winner

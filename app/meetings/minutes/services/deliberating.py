@@ -37,7 +37,7 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.questions import question_of
+from app.meetings.minutes.domain.questions import list_pending, question_of
 from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
 from app.meetings.minutes.services.access import (
     get_editable_paragraph,
@@ -182,11 +182,17 @@ class LockedParagraph:
         """Keep ballots ahead of a new proposition, except one on that same question."""
         paragraph, count = self.facts.at(self.place), len(self.happened.propositions)
         is_put = any(question_of(paragraph, proposition) == question for proposition in self.happened.propositions)
+        is_put = is_put or self._is_renewed(question)
         comes_after = False
         for ballot in self.happened.ballots:
             if ballot.put_before is None:
                 comes_after = comes_after or (question_of(paragraph, ballot) == question and not is_put)
                 session.get_one(models.Ballot, ballot.id).put_before = count + comes_after
+
+    def _is_renewed(self, question: options.Question | None) -> bool:
+        """Return whether a question must be put anew, so that its earlier answers keep their places."""
+        pending = list_pending(self.facts, self.facts.at(self.place))
+        return any(each == question and each.is_renewed for each in pending)
 
     def turn_of(self, ballot: BallotFacts) -> int | None:
         """Return how many propositions come before a new ballot; None is all of them.
@@ -196,6 +202,8 @@ class LockedParagraph:
         """
         paragraph, propositions = self.facts.at(self.place), self.happened.propositions
         question = question_of(paragraph, ballot)
+        if self._is_renewed(question):
+            return None
         matching_numbers = [
             number
             for number, proposition in enumerate(propositions, start=1)

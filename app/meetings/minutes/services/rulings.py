@@ -216,7 +216,7 @@ def _ruling_problems(
     elif matter is None:
         sentence = (
             "ärendet kan inte avgöras nu, eftersom det är återtaget, avslutat eller bereds på "
-            "nytt. Ange ett annat utfall, till exempel att det utgår."
+            "nytt. Ange att det utgår, och ta bort frågorna. Det som hände kan stå i en anteckning."
         )
         yield paragraph.problem("matter_gone", sentence)
     elif fault := _find_fault(session, facts, paragraph, ruling, matter):

@@ -28,7 +28,16 @@ from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import attestation
-from tests.integration.decisions.matters.model import POSTPONED, REJECTED, Grant, Settlement, find_in_effect
+from tests.integration.decisions.matters.model import (
+    POSTPONED,
+    PROPOSAL,
+    REJECTED,
+    REJECTION,
+    Grant,
+    Settlement,
+    find_in_effect,
+)
+from tests.integration.decisions.matters.orders import list_possible_winners
 from tests.support import measures
 from tests.support.page_lint import text_of
 
@@ -42,7 +51,8 @@ def read_verdict(case, stored):
     if stored["verdict"] in {"table", "refer_back"}:
         return POSTPONED
     if case.is_budget and stored["verdict"] == "adopt":
-        return case.versions[stored["version"]]
+        amended = [Grant(ore, ore) for ore in stored["terms"].values()]
+        return amended[0] if amended else case.versions[stored["version"]]
     cells = {name: ore for name, ore in stored["terms"].items() if name.startswith("ore_")}
     first_year = sum(ore for name, ore in cells.items() if name.startswith(f"ore_{YEAR}"))
     return Grant(first_year, sum(cells.values()))
@@ -173,6 +183,8 @@ def _check_locked(office, paragraph):
         yield "I5", "a question names a motion that is not printed"
     elif (verdict := read_verdict(paragraph.case, row.ruling)) != paragraph.verdict and paragraph.meeting.decides:
         yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
+    elif isinstance(paragraph.verdict, Grant):
+        yield from _check_motions(paragraph, row)
     commissions = assignments.list_for_paragraph(office.session, paragraph.id)
     registered = {
         commission.id: (commission.what, commission.person_id, commission.due_on) for commission in commissions
@@ -185,6 +197,23 @@ def _check_locked(office, paragraph):
     states_match = all(commission.stands == paragraph.is_signed for commission in commissions)
     if registered != paragraph.assignments or not is_printed or not states_match:
         yield "I7", f"given {paragraph.assignments}, registered {registered}, printed {printed}"
+
+
+def _check_motions(paragraph, row):
+    winner, results = paragraph.find_winner() or PROPOSAL, paragraph.list_results()
+    if winner not in list_possible_winners(results):
+        yield "I14", f"{winner} is locked after {results}"
+    if winner in paragraph.motions and paragraph.verdict == (paragraph.proposed or paragraph.entered):
+        yield "I16", "an amendment won, and changes nothing"
+    standing = [motion for motion in paragraph.motions.values() if not motion.withdrawn]
+    if winner == PROPOSAL and any(m.kind == "approval" for m in standing) and not row.draft["confirmation"]:
+        yield "I16", "nobody was asked about the words of a motion that won"
+    if paragraph.verdict != REJECTED and all(side != REJECTION for side, _ in results):
+        for motion in (motion for motion in standing if motion.kind == "condition"):
+            has_won = [a.winner for a in paragraph.answers if motion.id in {a.winner, a.loser}][-1:] == [motion.id]
+            counts = {text.count(motion.words) for text in (" ".join(row.texts), row.ruling["terms"]["conditions"])}
+            if counts != {int(has_won)}:
+                yield "I17", f"won: {has_won}, but the condition is printed or ruled {counts} times"
 
 
 def normalize_spaces(text):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import date
 from typing import NamedTuple
@@ -62,6 +63,7 @@ class Motion:
     kind: str
     verdict: Verdict = None  # what it makes of the ruling if it wins
     withdrawn: bool = False
+    words: str = ""
 
 
 @dataclass
@@ -102,6 +104,7 @@ class Paragraph:
     at_once: str = ""  # "locked" or "signed", by itself
     motions: dict[Side, Motion] = field(default_factory=dict)
     answers: list[Answer] = field(default_factory=list)
+    read_holder: Callable[[], Side | None] | None = None  # after questions in an unusual order
     assignments: dict[int, tuple[str, int, date]] = field(default_factory=dict)
 
     @property
@@ -132,7 +135,13 @@ class Paragraph:
                 has_lost = against_holder is not None and against_holder.winner == holder
                 if not has_lost or holder == REJECTION:
                     holder = answer.winner
-        return postponing or holder
+        return postponing or (self.read_holder() if self.read_holder else holder)
+
+    def list_results(self) -> list[tuple[Side, Side]]:
+        """List the last (winner, loser) of each question between the proposal, avslag and amendments."""
+        rivals = {PROPOSAL, REJECTION, *(m.id for m in self.motions.values() if m.kind == "amendment")}
+        results = [(a.winner, a.loser) for a in self.answers if {a.winner, a.loser} <= rivals and not self.is_void(a)]
+        return [result for turn, result in enumerate(results) if set(result) not in map(set, results[turn + 1 :])]
 
     def may_be_corrected_to(self, grant: Grant) -> bool:
         was_put = any(TODAY not in {answer.winner, answer.loser} for answer in self.answers)

@@ -46,7 +46,6 @@ from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning, waiting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain import freezing as lock_rules
 from app.meetings.minutes.domain import questions
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.endings import Ending
@@ -689,37 +688,6 @@ class Office:
         freezing.freeze_minutes(self.session, without_unsaved=True, **self._meeting_arguments(meeting))
         meeting.is_blocked = False
 
-    @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
-    def mend_and_lock(self, meeting, yes):
-        """Do what the lock asks for, one problem at a time."""
-        for _ in range(8):
-            facts = minutes.load_minutes(self.session, meeting.id)
-            problems = lock_rules.filter_blocking(freezing.list_freezing_problems(self.session, facts))
-            by_place = {p.place: p for p in self.paragraphs if p.meeting is meeting and p.is_open}
-            problem = next((each for each in problems if each.position in by_place), None)
-            if problem is None:
-                break
-            self.refusals["problem", problem.code] += 1
-            self._mend(by_place[problem.position], problem.code.removeprefix("freeze."), yes)
-            self.session.commit()
-        self.lock(meeting)
-
-    def _mend(self, paragraph, code, yes):
-        has_fallen = paragraph.find_winner() == model.REJECTION
-        if code == "unconfirmed":
-            self.confirm(paragraph)
-        elif code == "motion_not_put":
-            self.find(paragraph, second_wins=yes)
-        elif code == "ruling_missing":
-            is_rejection = (paragraph.proposed or paragraph.entered) == model.REJECTED
-            self.enter_ruling(paragraph, 0 if has_fallen and not is_rejection else 80)
-        elif code == "ruling_outdated" and paragraph.find_winner() not in paragraph.motions:
-            self.enter_ruling(paragraph, 80)
-        elif paragraph.answers or paragraph.is_tabled:
-            self.undo(paragraph)
-        else:
-            self.drop(paragraph)
-
     @action(4, meetings_in("frozen"))
     def unlock(self, meeting):
         freezing.unlock_minutes(self.session, reason="Ett skrivfel", **self._meeting_arguments(meeting))
@@ -740,8 +708,9 @@ class Office:
     def lock_at_once(self, paragraph):
         freezing.declare_immediate(self.session, **self._paragraph_arguments(paragraph))
         self.confirm(paragraph)
+        paragraph.meeting.is_blocked = True
         freezing.freeze_immediate(self.session, **self._paragraph_arguments(paragraph))
-        paragraph.at_once = "locked"
+        paragraph.at_once, paragraph.meeting.is_blocked = "locked", False
 
     @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
     def unlock_at_once(self, paragraph):

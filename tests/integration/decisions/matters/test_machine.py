@@ -25,7 +25,7 @@ from app.funding.rulings.services import decisions
 from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
-from tests.integration.decisions.matters import authorities  # noqa: F401 -- registers its actions
+from tests.integration.decisions.matters import authorities, questioning  # noqa: F401 -- they register their actions
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
 from tests.support import snapshots
@@ -58,7 +58,10 @@ class DecisionMachine(RuleBasedStateMachine):
         names = [name for name, count in targets.items() if count]
         (name,) = random.choices(names, [self.weights[name] for name in names])
         arguments = {key: random.choice(values) for key, values in ACTIONS[name].choices.items()}
-        self.office.do(name, random.randrange(targets[name]), **arguments)
+        refusal = self.office.do(name, random.randrange(targets[name]), **arguments)
+        if refusal in {"freeze.incomplete", "immediate.incomplete"} and name != "mend_and_lock":
+            for target in reversed(range(len(ACTIONS["mend_and_lock"].list_targets(self.office)))):
+                self.office.do("mend_and_lock", target, yes=random.random() < 0.5)
 
     @invariant()
     def invariants_hold(self):
