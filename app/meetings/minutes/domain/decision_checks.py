@@ -279,6 +279,13 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
         proposed, decision
     ):
         return
+    if draft.ruling.version != proposed.version:
+        sentence = (
+            "förslaget vann, men ärendet har ändrats sedan det lades fram. Ta tillbaka ändringen och återgå till "
+            "förslaget. Beslutade styrelsen den, anteckna den som ett ändringsyrkande som vann."
+        )
+        yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
+        return
     in_words = next((motion for motion in standing.additions if not motion.ruling), None)
     as_proposed = replace(draft.ruling, terms={**draft.ruling.terms, CONDITIONS: proposed.terms.get(CONDITIONS)})
     if in_words and as_proposed.has_same_effect(proposed):
@@ -311,9 +318,12 @@ def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: 
         if questions.is_plain_approval(paragraph, question):
             continue
         if question.is_renewed:
+            answers = decision.standing.answers
+            was_voted = any(a.question == question and isinstance(a.act, BallotFacts) for a in answers)
             sentence = (
-                "förslaget har förlorat, och det som vann över det gäller inte längre. Anteckna den fråga "
-                "som avgjorde ärendet: bifall respektive avslag på förslaget."
+                "förslaget har förlorat, och inget har beslutats i dess ställe. Anteckna den "
+                f"{'nya omröstning' if was_voted else 'fråga'} som avgjorde ärendet: bifall respektive avslag på "
+                "förslaget. Står frågorna i fel ordning, flytta dem."
             )
             yield paragraph.problem("proposal_lost", sentence)
             continue

@@ -162,7 +162,9 @@ def _fill_in(office, paragraph, problem, _yes):
         grant, ruling = _build_ruling(office, paragraph.case, percent)
         if grant == proposed:
             raise DomainError("it is the proposal")
-        office._change_motion(paragraph, paragraph.motions[problem.act[1]], ruling=ruling)
+        row = office._read(paragraph)[1]
+        keys = row.deliberation.find(*problem.act).keys or tuple(row.draft.parts)  # as the form has them
+        office._change_motion(paragraph, paragraph.motions[problem.act[1]], ruling=ruling, keys=keys)
         paragraph.motions[problem.act[1]].verdict = grant
 
     percents = (80, 60, 40, 20, 100, 0)
@@ -172,7 +174,10 @@ def _fill_in(office, paragraph, problem, _yes):
 
 
 def _restore_proposal(office, paragraph, _problem, _yes):
-    office._enter(paragraph, paragraph.proposed, office._read(paragraph)[1].proposed_ruling)
+    address = office._build_editor_url(paragraph)
+    form = office.get_writer(0).get(address, follow_redirects=True).form(address)
+    office._post(0, address, form | {"do": "restore"})
+    paragraph.enter(paragraph.proposed)
 
 
 def _move_the_change(office, paragraph, _problem, _yes):
@@ -185,8 +190,8 @@ def _put_next(office, paragraph, _problem, yes):
     office.find(paragraph, second_wins=yes)
 
 
-def _put_main_question(office, paragraph, _problem, yes):
-    _record(office, paragraph, *(PROPOSAL, REJECTION)[:: -1 if yes else 1])
+def _put_main_question(office, paragraph, problem, yes):
+    _record(office, paragraph, *(PROPOSAL, REJECTION)[:: -1 if yes else 1], is_ballot="omröstning" in problem.sentence)
     _leave_usual_order(office, paragraph)
 
 
@@ -217,7 +222,7 @@ def _let_it_lapse(office, paragraph, _problem, _yes):
 ADVICE = {
     "en fråga om beslutet är obesvarad": lambda office, paragraph, *_: office.confirm(paragraph),
     "Lägg till propositionen": _put_next,
-    "Anteckna den fråga som avgjorde ärendet": _put_main_question,
+    "som avgjorde ärendet": _put_main_question,
     "Ange vad som beslutades i stället": _fill_in,
     "är inte angivet": _fill_in,
     "Läs det och spara det igen": _fill_in,
