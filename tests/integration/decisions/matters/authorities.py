@@ -58,7 +58,7 @@ def decide_by_delegate(office, case, percent, kind):
     settle(office, case, grant, decision, person.name)
 
 
-@action(1, cases(is_pending), percent=PERCENTS)
+@action(3, cases(is_pending), percent=PERCENTS)
 def ask_per_capsulam(office, case, percent):
     session, (grant, ruling) = office.session, office._build_ruling(case, percent)
     if session.scalar(select(Setting).filter_by(name="per_capsulam")) is None:
@@ -71,7 +71,7 @@ def ask_per_capsulam(office, case, percent):
     office.questions.append((question.id, case, grant))
 
 
-@action(8, lambda office: office.questions, ayes=(3, 5, 2))
+@action(20, lambda office: office.questions, ayes=(3, 5, 2))
 def answer_per_capsulam(office, asked, ayes):
     """All five answer, whatever has happened to the matter since they were asked."""
     session, (question_id, case, grant) = office.session, asked
@@ -96,7 +96,7 @@ def _get_budget_arguments(office, budget):
     return {"actor": office.actor, "budget": budget, "version": version}
 
 
-@action(3, lambda office: office._list_budget(BudgetState.DRAFT), days_ago=(0, 1))
+@action(10, lambda office: office._list_budget(BudgetState.DRAFT), days_ago=(0, 1))
 def register_outside(office, budget, days_ago):
     (case,) = (case for case in office.cases if case.is_budget)
     day = clock.today() - timedelta(days=days_ago)

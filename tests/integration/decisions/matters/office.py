@@ -281,7 +281,7 @@ class Office:
 
     def _needs_proposal(self, case):
         state = self.get_application(case).state
-        return case.proposal is None or state is ApplicationState.REGISTERED
+        return is_pending(self, case) and (case.proposal is None or state is ApplicationState.REGISTERED)
 
     @action(60, cases(_needs_proposal), percent=(100, 100, 80, *PERCENTS))
     def propose(self, case, percent):
