@@ -91,6 +91,7 @@ def test_cached_papers_and_their_draft_survive_and_the_workers_are_updated(page,
       async (registration) => (await registration.update()).active.scriptURL))""")
     assert {url.rpartition("/")[2] for url in updated} == {f"arbetare.js?till={papers.HELD}", "utan-nat.js"}
 
+    papers.wait_until_true(page, f"async () => (await (await caches.match('{papers.PAGE}')).text()).includes('{NOTE}')")
     page.context.set_offline(True)
     visit(page, papers.PAGE)
     expect(papers.open_note_field(page, 5)).to_have_value(NOTE)
