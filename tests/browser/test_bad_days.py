@@ -263,7 +263,7 @@ def test_a_file_of_50_mb_is_refused_with_advice_and_costs_no_text(open_house, cl
     if scripts:
         expect(helena.field("Bakgrund")).to_have_text("Revisorn har lämnat sin berättelse.")
     else:
-        helena.page.go_back()
+        helena.press("Skicka formuläret utan filer", "Dagordning")
         expect(helena.field("Bakgrund")).to_have_value("Revisorn har lämnat sin berättelse.")
     expect(helena.page.locator("a.file")).to_have_count(annexes)
 

@@ -27,6 +27,7 @@ from app.kernel.database import outages
 from app.kernel.database.storage import get_storage
 from app.kernel.http import autosave, logs, ui
 from app.kernel.http.authz import RequestOrigin, ViewT, current_actor, request_origin
+from app.kernel.http.oversized import drain_body
 from app.kernel.http.rich_text_field import TREE_SUFFIX
 from app.kernel.text.table_writer import XLSX_MIMETYPE
 
@@ -56,12 +57,13 @@ _SECURE_HEADERS = {"Strict-Transport-Security": f"max-age={_YEAR_SECONDS}"}
 _CODES_WITH_TEMPLATE = {400, 403, 404, 409, 413, 429, 500, 503}
 # These must render without context processors, since the current user may be impossible to load.
 _STANDALONE_CODES = {500, 503}
-# A user can lose access to a page while typing on it, so these pages echo the submitted text.
-_ACCESS_DENIED_CODES = {403, 404}
+# These echo the submitted text. Without JavaScript, Back gives a form with a version as it is stored.
+_ECHOING_CODES = {403, 404, 409, 500, 503}
 _VERSION_FIELD = frozenset({"version"})
-_NEVER_ECHOED = frozenset({"version", "seen", "do", "copy", "delete_wording", "overrules", "code", "assertion"})
+_NEVER_ECHOED = frozenset(
+    {"csrf_token", "version", "seen", "do", "copy", "delete_wording", "overrules", "code", "assertion"}
+)
 _CHOICE_VALUE = re.compile(r"[a-z0-9_:.-]*")  # a choice value rather than typed text
-_MAX_DRAIN = 200 * 1024 * 1024  # bytes
 
 
 class BoundedIntConverter(IntegerConverter):
@@ -222,14 +224,14 @@ def _add_security_headers(response: Response) -> Response:
 
 
 def _render_error(code: int, *, status: int | None = None, **values: Any) -> ViewResponse:
-    """Render an error as a page or JSON; 403 and 404 echo a signed-in user's typed text."""
+    """Render an error as a page or JSON; most pages echo the typed text."""
     status = status or code
     if wants_json():
         details = {"sentences": [values["explanation"]]} if values.get("explanation") else {}
         return jsonify(error=status, **details), status
     values["reader"] = _viewer_role()
-    if code in _ACCESS_DENIED_CODES:
-        values["written"] = _typed_text() if values["reader"] else ""
+    if code in _ECHOING_CODES:
+        values["written"] = _typed_text() if values["reader"] or code in _STANDALONE_CODES else ""
     if code in _STANDALONE_CODES:
         values["request_id"] = logs.get_request_id()
         return current_app.jinja_env.get_template(f"errors/{code}.html").render(values), status
@@ -297,10 +299,13 @@ def _posted_values(skip: frozenset[str] = frozenset()) -> list[tuple[str, str]]:
 def _typed_text() -> str:
     """Return the free text of the POST, so that the user can copy it from an error page."""
     try:
-        posted = _posted_values(_NEVER_ECHOED)
-    except RequestEntityTooLarge:
+        return _join_typed(_posted_values())
+    except (HTTPException, OSError):  # reading the form may be what failed
         return ""
-    posted = [(name, value) for name, value in posted if not name.endswith(TREE_SUFFIX)]
+
+
+def _join_typed(posted: list[tuple[str, str]]) -> str:
+    posted = [(name, value) for name, value in posted if name not in _NEVER_ECHOED and not name.endswith(TREE_SUFFIX)]
     texts = [(name, value.strip()) for name, value in posted if "password" not in name]
     return "\n\n".join(text for _, text in texts if not _CHOICE_VALUE.fullmatch(text))
 
@@ -335,14 +340,14 @@ def too_large_message(message: str) -> Callable[[ViewT], ViewT]:
 
 
 def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
-    """Drain the request body, then render the 413 page with the view's own message."""
-    # Drain the request body, or the browser shows a broken connection instead of our page.
-    stream = request.environ["wsgi.input"]
-    remaining = min(request.content_length or 0, _MAX_DRAIN)
-    while remaining > 0 and (chunk := stream.read(min(remaining, 1 << 20))):
-        remaining -= len(chunk)
+    """Render the 413 page with the view's own message, and offer to send a typed text without the files.
+
+    The form keeps its own CSRF token and version.
+    """
+    fields = drain_body()
     view = current_app.view_functions.get(request.endpoint or "")
-    return _render_error(413, explanation=getattr(view, "too_large", ""))
+    resubmitted = {"hidden": fields if _join_typed(fields) else [], "action": request.full_path.rstrip("?")}
+    return _render_error(413, explanation=getattr(view, "too_large", ""), **resubmitted)
 
 
 def _handle_conflict(error: EditConflict) -> ViewResponse:

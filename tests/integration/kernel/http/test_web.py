@@ -241,6 +241,27 @@ def test_a_file_over_the_limit_gets_the_page_also_without_a_login(browser, app_w
     assert (answer.status_code, answer.heading) == (413, "Filen är för stor")
 
 
+@pytest.mark.parametrize(("end", "is_offered"), [(b"\r\n--y--\r\n", True), (b"", False)], ids=["whole", "cut off"])
+def test_the_text_beside_a_file_over_the_limit_can_be_sent_again(browser, app_with_failing_views, end, is_offered):
+    app_with_failing_views.config["MAX_CONTENT_LENGTH"] = 10_000
+    part = '--y\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n{}'
+    fields = [("csrf_token", "den postade"), ("version", "7"), ("text", 'Två "rader" <b>')]
+    parts = [("file", '; filename="a.pdf"', "x" * 3_000_000), *((name, "", value) for name, value in fields)]
+    body = "\r\n".join(part.format(*values) for values in parts).encode() + end
+
+    answer = browser.post("/bara-post", data=body, content_type="multipart/form-data; boundary=y")
+
+    offered = [(field.name, field.value) for field in answer.tree.xpath("//main//form//input")]
+    assert offered == (fields if is_offered else [])
+
+
+@pytest.mark.parametrize("name", ["crash", "database"])
+def test_a_failed_save_hands_back_the_text(browser, name):
+    answer = browser.post(f"/fel/{name}", data={"text": "Min <b>text</b>", "password": "Hemligt ord", "version": "1 A"})
+
+    assert [box.text.strip() for box in answer.tree.iter("textarea")] == ["Min <b>text</b>"]
+
+
 def test_a_download_keeps_its_swedish_name(app_with_failing_views):
     with app_with_failing_views.test_request_context("/"):
         answer = web.download(b"x", filename='Kallelse "åäö".docx', media_type="application/x")
