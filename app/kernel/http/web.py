@@ -346,8 +346,8 @@ def _handle_too_large(_error: RequestEntityTooLarge) -> ViewResponse:
     """
     fields = drain_body()
     view = current_app.view_functions.get(request.endpoint or "")
-    resubmitted = {"hidden": fields if _join_typed(fields) else [], "action": request.full_path.rstrip("?")}
-    return _render_error(413, explanation=getattr(view, "too_large", ""), **resubmitted)
+    hidden, action = fields if _join_typed(fields) else [], request.full_path.rstrip("?")
+    return _render_error(413, explanation=getattr(view, "too_large", ""), hidden=hidden, action=action)
 
 
 def _handle_conflict(error: EditConflict) -> ViewResponse:
