@@ -108,6 +108,7 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         and any(_find_loss(paragraph, valid[:turn], key) is answer for key in parts)
     }
     adopted: list[MotionFacts] = []
+    displaced: list[MotionFacts] = []  # put out by a rival that it never met, since the last main question
     rejected = False
     for turn, answer in enumerate(answers):
         won, lost = (options.motion_of(paragraph, side) for side in (answer.winner, answer.loser))
@@ -117,9 +118,10 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         if won and ((rejected and lost) or _is_defeated(_list_bearing(answers, turn), answer.winner)):
             won = None  # the question only chose the counter-proposal
         if is_main:
-            rejected = answer.winner == REJECTION
+            rejected, displaced = answer.winner == REJECTION, []
         elif won and motions.replaces_parts(won):
             rejected = False
+            displaced += [motion for motion in adopted if motion not in (won, lost) and _are_competing(motion, won)]
         adopted = [
             motion
             for motion in adopted
@@ -131,7 +133,10 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
     taken = [motion.keys for motion in adopted if motion.kind is not MotionKind.ADDITION]
     taken += [postponement.keys for postponement in paragraph.draft.postponements]
     left = (key for key in parts if not any(motions.overlap(keys, [key]) for keys in taken))
-    has_lapsed = not rejected and any(_find_loss(paragraph, valid, key) for key in left)
+    has_lapsed = not rejected and any(
+        _find_loss(paragraph, valid, key) or any(motions.overlap(motion.keys, [key]) for motion in displaced)
+        for key in left
+    )
     return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed)
 
 

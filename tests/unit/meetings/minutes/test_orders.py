@@ -75,3 +75,18 @@ def test_the_lock_is_reached_from_every_order_and_accepts_only_a_side_that_has_w
         check_every_end((LOWER, LOWEST, *others), results, seen)
 
     assert len(seen) > 500
+
+
+def test_the_proposed_amount_does_not_return_unasked_when_another_clause_is_amended():
+    proposal = ("följa upp insatsen",)
+    draft = replace(draft_from_proposal((*PROPOSED.clauses, *proposal), PROPOSED), ruling_if_rejected=REFUSAL)
+    other = replace(LOWEST, ruling=None, text="följa upp insatsen varje år", keys=(draft.clauses[0].key,))
+    results = [(option(LOWER), PROPOSAL), (PROPOSAL, REJECTION), (option(other), PROPOSAL)]
+
+    def list_codes(*results):
+        findings = [finding(*result) for result in results]
+        facts, paragraph = matter(LOWER, other, *findings, proposal=proposal, ruling=PROPOSED, draft=draft)
+        return [problem.code for problem in decision_problems(facts, paragraph)]
+
+    assert list_codes(*results) == ["freeze.proposal_lost"]
+    assert list_codes(*results, (PROPOSAL, REJECTION)) == []
