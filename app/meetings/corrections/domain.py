@@ -40,6 +40,10 @@ SENTENCES = {
         "Texten hör till beslutet om {matter}. Lämna textfälten tomma och rätta beslutets fält i "
         "stället, så att belopp, brev och överenskommelse följer rättelsen."
     ),
+    "correction.in_result": (
+        "Texten står i utgången av en proposition eller omröstning. Där kan bara namn rättas. Gäller rättelsen en "
+        "annan del av paragrafen, skriv av fler ord. Annars får styrelsen ta upp felet på nästa sammanträde."
+    ),
     "correction.beside_ruling": (
         "Texten står bland att-satserna om {matter}. Rätta beslutets fält, eller kryssa för att "
         "rättelsen inte ändrar belopp, villkor eller utgång."
@@ -101,19 +105,31 @@ def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, An
         raise DomainError("correction.no_reason", field="reason")
 
 
+def require_results_unaffected(correction: CorrectionRequest, row: Mapping[str, Any], names: Iterable[str]) -> None:
+    """Refuse a text correction of what the chair found or how the votes fell, apart from the names."""
+    results = list_paragraph_texts({key: row.get(key) for key in ("propositionsordning", "omrostningar")})
+    if _is_among(correction.was, results, names):
+        raise DomainError("correction.in_result", field="was")
+
+
+def _is_among(text: str, passages: Iterable[str], names: Iterable[str]) -> bool:
+    """Tell whether a text stands in a passage, other than as part of a name."""
+    parts = [_normalize_space(passage) for passage in passages]
+    for name in map(_normalize_space, names):
+        if text in name:
+            parts = [part for passage in parts for part in passage.split(name)]
+    return any(text in part for part in parts)
+
+
 def require_ruling_unaffected(
-    correction: CorrectionRequest, row: Mapping[str, Any], ruling: MatterRuling, matter: RuledMatter
+    correction: CorrectionRequest, row: Mapping[str, Any], rulings: Iterable[MatterRuling], matter: RuledMatter
 ) -> None:
-    """Refuse a text correction that would make the § contradict the ruling in effect.
+    """Refuse a text correction of the §'s ruling, as it was signed or as it is in effect.
 
     Raises:
         DomainError: ``correction.in_ruling``, ``correction.beside_ruling``.
     """
-    passages = [_normalize_space(clause) for clause in ruling.clauses]
-    for name in map(_normalize_space, matter.names):
-        if correction.was in name:
-            passages = [part for passage in passages for part in passage.split(name)]
-    if any(correction.was in passage for passage in passages):
+    if _is_among(correction.was, (clause for ruling in rulings for clause in ruling.clauses), matter.names):
         raise DomainError("correction.in_ruling", field="was", matter=matter.title)
     if not correction.leaves_ruling and any(correction.was in _normalize_space(text) for text in row["beslut"]):
         raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter.title)
@@ -129,11 +145,13 @@ def build_ruling_correction(
     """
     if correction.was or correction.should_be:
         raise DomainError("correction.text_and_ruling", field="was")
-    if before.clauses == after.clauses:
+    was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
+    if was == should_be:  # the reasons of a grant are not among its att-satser
+        was, should_be = (f"Skäl: {_normalize_space(str(r.terms.get('reasons') or '–'))}" for r in (before, after))
+    if was == should_be:
         raise DomainError("correction.same", field="ruling_verdict")
     if not correction.reason:
         raise DomainError("correction.no_reason", field="reason")
-    was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
     return replace(correction, was=was, should_be=should_be)
 
 

@@ -311,6 +311,7 @@ def _render_review_page(
         sha256=prepared.sha256,
         follows=prepared.request.ruling is not None,
         awaited=describe_awaited(prepared.needs),
+        replaces=bool(prepared.needs and queries.find_open_proposal(session, prepared.paragraph.id)),
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
         factors=accounts.load_second_factors(session, require_actor().user_id),
     )

@@ -43,6 +43,7 @@ from app.meetings.corrections.domain import (
     describe_correction,
     format_correction_title,
     hash_wording,
+    require_results_unaffected,
     require_ruling_unaffected,
     validate_text_correction,
 )
@@ -119,7 +120,11 @@ def _validate_correction(
         return worded, list_missing_correctors(in_effect, correction.ruling)
     validate_text_correction(correction, row)
     if matter and in_effect:
-        require_ruling_unaffected(correction, row, in_effect, matter)
+        as_signed = MatterRuling.from_json(paragraph.ruling) or in_effect
+        require_ruling_unaffected(correction, row, (as_signed, in_effect), matter)
+    attendees = minutes.load_minutes(session, paragraph.meeting_id).attendees
+    names = [name for attendee in attendees for name in (attendee.name, attendee.organisation) if name]
+    require_results_unaffected(correction, row, [*names, *(matter.names if matter else ())])
     return correction, []
 
 

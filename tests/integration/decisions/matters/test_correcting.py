@@ -82,6 +82,45 @@ def test_a_rattelse_does_not_raise_the_amount_that_won(db_session, sitting, appl
     assert list_amounts(db_session, application) == [400_000, 400_000]
 
 
+def test_a_rattelse_of_text_corrects_a_name_in_a_vote_but_not_its_result(world, sitting, office):
+    sitting.move("rejection")
+    sitting.vote(PROPOSAL, REJECTION, "jjnnn")
+    sitting.save(**REJECT)
+    sitting.attest()
+
+    answers = [
+        review(sitting, office, was=was, should_be="något annat", leaves_ruling="y")
+        for was in ("2 ja, 3 nej", "avslå förslaget", world.chair.person.name)
+    ]
+
+    assert [answer.status_code for answer in answers] == [422, 422, 200]
+    assert all(format_error(DomainError("correction.in_result")) in answer.words for answer in answers[:2])
+
+
+def test_the_signed_amount_is_not_corrected_as_text_after_a_rattelse(world, sitting, office, as_user):
+    sitting.attest()
+    chair, _, attester = cycle.signers(world)
+    sha256 = write_and_sign(sitting, office, world.director, **grant(100_000))
+    assert "En annan rättelse av beslutet väntar" in review(sitting, office, **grant(110_000)).words
+    for user in (chair, attester):
+        countersign(sitting, as_user(user), user, sha256)
+
+    refused = review(sitting, office, was="600 000", should_be="700 000", leaves_ruling="y")
+
+    assert "Texten hör till beslutet om" in refused.words
+
+
+def test_one_person_corrects_the_reasons_of_a_partial_grant(db_session, world, sitting, application, office):
+    sitting.save(**grant(100_000) | {"ruling_reasons": "Ramen reker inte."})
+    sitting.attest()
+
+    write_and_sign(sitting, office, world.director, ruling_reasons="Ramen räcker inte till mer.")
+
+    assert db_session.scalars(select(Correction.should_be)).one() == "Skäl: Ramen räcker inte till mer."
+    assert find_matter(db_session, application.case_id).find_latest_ruling().terms["reasons"].startswith("Ramen räcker")
+    assert list_amounts(db_session, application) == [400_000, 400_000]
+
+
 def test_one_person_corrects_the_reasons_of_a_voted_rejection(db_session, world, sitting, application, office):
     sitting.move("rejection")
     sitting.vote(PROPOSAL, REJECTION, "jjnnn")

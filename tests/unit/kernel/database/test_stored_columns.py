@@ -15,6 +15,7 @@ OTHERS = {
     "audit_seal.sha256",
     "book.sha256",
     "correction.sha256",
+    "correction_proposal.sha256",
     "erased_row.sha256_after",
     "erased_row.sha256_before",
     "file_look.sha256",
