@@ -209,6 +209,8 @@ def _check_questions(counted: Recount) -> Iterator[tuple[str, str]]:
         yield "I4", conflict
     elif fallen := next(counted.list_fallen_clauses(), ""):
         yield "I4", f"Förslaget att {fallen} föll, men står i beslutet."
+    elif counted.has_vanished_winner():
+        yield "I4", "Två yrkanden vann utan att ställas mot varandra, och bara det senare står i beslutet."
 
 
 def _is_requeued_once(session: Session, facts: MinutesFacts, counted: Recount) -> bool:

@@ -183,6 +183,29 @@ class Recount:
         follows = not self.has_proposal_won or _follows(ruling, proposed)
         return "" if follows else "Förslaget vann, men beslutet är ett annat än förslaget."
 
+    def has_vanished_winner(self) -> bool:
+        """Tell whether a motion was approved and never lost, and gave way to a later one all the same."""
+        beaten = {result.loser for result in self.results}
+        approved = {winner for winner, loser, _ in self.results if loser in {PROPOSAL, REJECTION}} - beaten
+        last_wins = {result.winner: turn for turn, result in enumerate(self.results) if result.winner not in beaten}
+        keys = [key for key in self.paragraph.draft.parts if not self.is_postponed(key)]
+        for option in approved:
+            later = self.results[last_wins[option] + 1 :]
+            if any((winner, loser) == (REJECTION, PROPOSAL) for winner, loser, _ in later):
+                continue
+            rivals = [result.winner for result in later if result.winner not in beaten]
+            is_replaced = any(self._competes(option, key) and self._competes(r, key) for r in rivals for key in keys)
+            if is_replaced and not self._is_in_ruling(option):
+                return True
+        return False
+
+    def _is_in_ruling(self, option: Option) -> bool:
+        motion, ruling = self.find_motion(option), self.paragraph.ruling
+        if motion is None or motion.ruling is None or ruling is None or ruling.verdict is not motion.ruling.verdict:
+            return False
+        terms = motion.ruling.terms
+        return all(ruling.terms.get(name) == terms[name] for name in terms.keys() - _WORDS)
+
     def list_fallen_clauses(self) -> Iterator[str]:
         """Yield the proposed att-satser that fell, and that the decision has all the same."""
         paragraph = self.paragraph

@@ -22,6 +22,10 @@ SENTENCES = {
     "motion.ruling_missing": (
         "Yrkandet gäller beslutet om ärendet. Välj Ändring och fyll i vad som ska beslutas i stället."
     ),
+    "motion.matter_changed": (
+        "Yrkandet vann, men ärendet har ändrats sedan yrkandet lades fram. Ta tillbaka ändringen. "
+        "Beslutade styrelsen den, anteckna ett nytt ändringsyrkande som vann mot det här."
+    ),
     "motion.in_question": (
         "Yrkandet ingår i en proposition, en omröstning eller ett annat yrkande. Ta bort det först."
     ),

@@ -17,7 +17,7 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     cached_by_paragraph,
 )
-from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, TODAY
+from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, TODAY, Question
 from app.meetings.minutes.domain.questions import Answer
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome, Problem
 
@@ -314,7 +314,11 @@ def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: 
     """Report motions never put to the meeting; an error if a ruling depends on it (rule K3)."""
     if decision.replaces_all and not decision.standing.rejected:
         return
+    unmet = questions.map_unmet(facts, paragraph, decision.standing)
     for question in questions.list_pending(facts, paragraph):
+        if question in unmet:
+            yield paragraph.problem("motion_not_put", _describe_unmet(facts, paragraph, question, unmet[question]))
+            continue
         if questions.is_plain_approval(paragraph, question):
             continue
         if question.is_renewed:
@@ -335,3 +339,24 @@ def _pending_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: 
         )
         report = paragraph.problem if paragraph.draft.ruling else paragraph.warning
         yield report("motion_not_put", sentence)
+
+
+def _describe_unmet(facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, motion: MotionFacts) -> str:
+    """Say that a winner is not in the decision, and how to record what the meeting meant."""
+    sentence = (
+        f"{motions.name_motion(facts, paragraph, motion)} vann, men står inte i beslutet, eftersom ett annat "
+        "yrkande om samma att-sats vann senare. Lägg till propositionen på "
+        f"{options.word_question(facts, paragraph, question)}."
+    )
+    rival = options.motion_of(paragraph, question.opposite(options.option_of(motion)))
+    if rival and _can_be_joined(motion.ruling, rival.ruling):
+        return f"{sentence} Beslutades båda, anteckna i stället ett ändringsyrkande som vann, med båda ändringarna."
+    return sentence
+
+
+def _can_be_joined(ruling: MatterRuling | None, other: MatterRuling | None) -> bool:
+    """Return whether two rulings change different terms of one version, such as cells of a budget."""
+    if not (ruling and other and ruling.terms and other.terms):
+        return False
+    is_same_basis = (ruling.verdict, ruling.version) == (other.verdict, other.version)
+    return is_same_basis and ruling.terms.keys().isdisjoint(other.terms)

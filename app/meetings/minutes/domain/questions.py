@@ -41,6 +41,7 @@ class Standing:
     adopted: tuple[MotionFacts, ...] = ()
     rejected: bool = False  # the proposal, as a whole
     has_lapsed: bool = False  # the proposal has lost on some part, and nothing stands in its place
+    put_out: tuple[MotionFacts, ...] = ()  # adopted, and then replaced without losing a question
 
     @property
     def postponing(self) -> list[MotionFacts]:
@@ -109,19 +110,23 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
     }
     adopted: list[MotionFacts] = []
     displaced: list[MotionFacts] = []  # put out by a rival that it never met, since the last main question
+    put_out: list[MotionFacts] = []  # the same, until it is in a question again or the matter is rejected
     rejected = False
     for turn, answer in enumerate(answers):
         won, lost = (options.motion_of(paragraph, side) for side in (answer.winner, answer.loser))
         is_main = answer.question == MAIN_QUESTION or (
             answer.question in fatal and not any(is_main_amendment(motion) for motion in adopted if motion != lost)
         )
-        if won and ((rejected and lost) or _is_defeated(_list_bearing(answers, turn), answer.winner)):
+        is_defeated = won not in put_out and _is_defeated(_list_bearing(answers, turn), answer.winner)
+        if won and ((rejected and lost) or is_defeated):
             won = None  # the question only chose the counter-proposal
         if is_main:
             rejected, displaced = answer.winner == REJECTION, []
         elif won and motions.replaces_parts(won):
             rejected = False
-            displaced += [motion for motion in adopted if motion not in (won, lost) and _are_competing(motion, won)]
+            unmet = [motion for motion in adopted if motion not in (won, lost) and _are_competing(motion, won)]
+            displaced, put_out = [*displaced, *unmet], [*put_out, *unmet]
+        put_out = [motion for motion in put_out if motion not in (won, lost) and not rejected]
         adopted = [
             motion
             for motion in adopted
@@ -137,7 +142,7 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
         _find_loss(paragraph, valid, key) or any(motions.overlap(motion.keys, [key]) for motion in displaced)
         for key in left
     )
-    return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed)
+    return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed, tuple(put_out))
 
 
 def _list_bearing(answers: Sequence[Answer], turn: int) -> list[Answer]:
@@ -267,12 +272,42 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
     amended = any(motions.replaces_parts(motion) and not motion.keys for motion in moved)
     pending = list(_pending_postponements(moved, tried))
     if not standing.rejected:
-        pending += _pending_amendments(paragraph, standing, untried)
-        pending += main if contested else []
+        unmet = [
+            question
+            for question, motion in map_unmet(facts, paragraph, standing).items()
+            if not (motion.keys and set(motion.keys) <= postponed)
+        ]
+        pending += [*unmet, *_pending_amendments(paragraph, standing, untried)]
+        pending += main if contested and not unmet else []
         additions = [motion for motion in untried if motion.kind is MotionKind.ADDITION]
         pending += [Question(options.option_of(motion), REJECTION) for motion in additions]
     is_decided = standing.rejected or options.is_rejection_moved(paragraph)
     return pending if contested or amended or is_decided else [*pending, *main]
+
+
+def map_unmet(facts: MinutesFacts, paragraph: ParagraphFacts, standing: Standing) -> dict[Question, MotionFacts]:
+    """Return the question that each winner needs which was put out, and is no part of what stands.
+
+    A § that is locked keeps its decision, and has no such question.
+    """
+    if not standing.put_out or not facts.writable or paragraph.immediate_version is not None:
+        return {}
+    answered, unmet = {answer.question for answer in standing.answers}, {}
+    for motion in standing.put_out:
+        holder = next((other for other in standing.amendments if _are_competing(other, motion)), None)
+        against = options.option_of(holder) if holder else REJECTION
+        question = options.find_question(paragraph, options.option_of(motion), against)
+        if question and question not in answered and not (holder and _includes(holder, motion)):
+            unmet[question] = motion
+    return unmet
+
+
+def _includes(motion: MotionFacts, other: MotionFacts) -> bool:
+    """Return whether an amendment has every term of another, as one that joins two changes of a budget has."""
+    whole, part = motion.ruling, other.ruling
+    if whole is None or part is None or not part.terms or set(other.keys) != set(motion.keys):
+        return False
+    return (whole.verdict, whole.version) == (part.verdict, part.version) and part.terms.items() <= whole.terms.items()
 
 
 def _has_rejection_lost(paragraph: ParagraphFacts, standing: Standing) -> bool:

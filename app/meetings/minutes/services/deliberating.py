@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.rulings import CONDITIONS, ruling_to_json
+from app.association.register.domain.rulings import CONDITIONS, Verdict, ruling_to_json
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import editing
@@ -37,7 +37,7 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.questions import list_pending, question_of
+from app.meetings.minutes.domain.questions import find_standing, list_pending, question_of
 from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
 from app.meetings.minutes.services.access import (
     get_editable_paragraph,
@@ -353,6 +353,7 @@ def save_motion(
     locked = lock_paragraph(session, meeting, paragraph_id)
     cleaned = _tidy_motion(locked.facts.at(locked.place), motion)
     _check_motion(locked.facts, locked.place, cleaned)
+    _require_version_that_won(locked, cleaned)
     if cleaned.ending:
         requested_ending = cleaned.ending
         if requested_ending.until is not None and requested_ending.until <= meeting.held_on:
@@ -416,6 +417,16 @@ def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
     if not motion.withdrawn:
         possible_movers = motions.list_possible_movers(facts.table, place)
         _require_eligible("motion.mover_not_serving", "movers", facts, motion.movers, possible_movers)
+
+
+def _require_version_that_won(locked: LockedParagraph, motion: MotionFacts) -> None:
+    """Refuse to let an amendment that has won adopt another version of the matter than was voted on."""
+    if motion.withdrawn or motion.ruling is None or motion.ruling.verdict is not Verdict.ADOPT:
+        return
+    standing = find_standing(locked.facts, locked.facts.at(locked.place))
+    won = next((each.ruling for each in (*standing.amendments, *standing.put_out) if each.id == motion.id), None)
+    if won and motion.kind is MotionKind.AMENDMENT and won.version != motion.ruling.version:
+        raise DomainError("motion.matter_changed", field="ruling_verdict")
 
 
 def _require_eligible(

@@ -17,7 +17,7 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import decision_checks
+from app.meetings.minutes.domain import decision_checks, motions
 from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, ConfirmationQuery
 from app.meetings.minutes.domain.drafts import Confirmation, Draft
@@ -176,9 +176,15 @@ def _find_fault(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, ruling: MatterRuling, matter: RuledMatter
 ) -> tuple[str, str, str] | None:
     """Return the code, message and field of what stops a ruling from taking effect, or None."""
-    if ruling.version != matter.version and decision_checks.has_proposal_won(
-        paragraph, compute_decision(facts, paragraph)
-    ):
+    decision = compute_decision(facts, paragraph)
+    if ruling.version != matter.version and decision.ruling_motion and ruling.verdict is Verdict.ADOPT:
+        sentence = (
+            f"{motions.name_motion(facts, paragraph, decision.ruling_motion)} vann, men {matter.title} har ändrats "
+            "sedan yrkandet lades fram. Ta tillbaka ändringen. Beslutade styrelsen den, anteckna ett nytt "
+            "ändringsyrkande som vann mot det förra."
+        )
+        return "ruling_outdated", sentence, VERDICT_FIELD
+    if ruling.version != matter.version and decision_checks.has_proposal_won(paragraph, decision):
         sentence = (
             f"förslaget vann, men {matter.title} har ändrats sedan det lades fram. Ta tillbaka "
             "ändringen. Beslutade styrelsen den, anteckna den som ett ändringsyrkande som vann."

@@ -186,6 +186,12 @@ def _move_the_change(office, paragraph, _problem, _yes):
     _record(office, paragraph, motion.id, PROPOSAL)
 
 
+def _outvote_the_winner(office, paragraph, problem, _yes):
+    grant, ruling = office._build_ruling(paragraph.case, 100)
+    motion = _move(office, paragraph, MotionKind.AMENDMENT, grant, keys=(RULING_KEY,), ruling=ruling)
+    _record(office, paragraph, motion.id, problem.act[1])
+
+
 def _put_next(office, paragraph, _problem, yes):
     office.find(paragraph, second_wins=yes)
 
@@ -231,6 +237,7 @@ ADVICE = {
     "Fyll i dem i yrkandet": _fill_in,
     "Återgå till förslaget": _restore_proposal,
     "anteckna den som ett ändringsyrkande som vann": _move_the_change,
+    "nytt ändringsyrkande som vann mot det förra": _outvote_the_winner,
     "Välj Uppdatera bilagan": lambda office, paragraph, *_: rulings.update_annex(
         office.session, **office._paragraph_arguments(paragraph)
     ),
@@ -253,6 +260,7 @@ def mend_and_lock(office, meeting, yes):
     while True:
         facts = minutes.load_minutes(office.session, meeting.id)
         problems = filter_blocking(freezing.list_freezing_problems(office.session, facts))
+        problems = sorted(problems, key=lambda each: "mot det förra" not in each.sentence)  # it bars editing the motion
         problem = next((each for each in problems if each.position in by_place), None)
         if problem is None:
             break

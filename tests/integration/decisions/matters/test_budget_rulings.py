@@ -11,6 +11,7 @@ from docx import Document
 from sqlalchemy import select
 
 from app.decisions.matters.services import find_matter
+from app.decisions.matters.services.invariants import list_violations
 from app.documents.files import services as files
 from app.finance.budget import documents
 from app.finance.budget import queries as budgets
@@ -20,7 +21,9 @@ from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.services import adopting, effects
 from app.funding.rulings.queries import frame as frames
 from app.meetings.agenda.models import Annex
-from tests.factories import cycle
+from app.meetings.minutes.domain import questions
+from app.meetings.minutes.queries import find_current_version
+from tests.factories import cycle, immediately
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, Sitting, hold
 from tests.support.snapshots import snapshot
@@ -150,6 +153,68 @@ def test_an_amendment_in_words_stops_the_lock_until_its_amounts_are_in_its_field
     )
     assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])
     assert sitting.read_annexes() == [3_000_000, 2_500_000]
+
+
+def approve(sitting, amounts, against=PROPOSAL):
+    amendment = sitting.move("amendment", **sitting.fill(amounts))
+    sitting.submit("proposition", finding=f"{amendment}-{against}")
+    return amendment
+
+
+@pytest.mark.parametrize(
+    ("way_out", "rows"),
+    [("first", [600_000, 3_000_000]), ("second", [1_000_000, 2_500_000]), ("both", [600_000, 2_500_000])],
+)
+def test_two_amendments_that_each_beat_the_proposal_must_meet_or_be_joined(sitting, way_out, rows):
+    first, second = approve(sitting, {OPEN: "600 000"}), approve(sitting, {TEAMS: "2 500 000"})
+    sitting.assert_lock_refuses("motion_not_put")
+    assert "med båda ändringarna" in sitting._lock().words
+
+    if way_out == "both":
+        approve(sitting, {OPEN: "600 000", TEAMS: "2 500 000"})
+    else:
+        sitting.submit("proposition", finding=f"{first}-{second}" if way_out == "first" else f"{second}-{first}")
+    sitting.save(do="annex")
+    sitting.attest()
+
+    assert sitting.read_effect() == (rows[0], rows)
+
+
+def test_minutes_that_were_locked_with_a_winner_left_out_keep_their_decision_and_are_reported(
+    db_session, world, sitting
+):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(questions, "map_unmet", lambda *_: {})
+        approve(sitting, {OPEN: "600 000"})
+        approve(sitting, {TEAMS: "2 500 000"})
+        sitting.save(do="annex")
+        sitting.lock()
+    for user in cycle.signers(world):
+        immediately.sign(db_session, find_current_version(db_session, sitting.meeting.id), user)
+
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 2_500_000])
+    assert questions.list_pending(sitting.facts, sitting.paragraph) == []
+    assert ["utan att ställas mot varandra" in each.sentence for each in list_violations(db_session)] == [True]
+
+
+@pytest.mark.parametrize(("is_decided", "teams"), [(False, 3_000_000), (True, 2_900_000)])
+def test_a_change_after_an_amendment_has_won_is_taken_back_or_wins_a_question(sitting, is_decided, teams):
+    amendment = approve(sitting, {OPEN: "600 000"})
+    sitting.change_budget("1 000 000", "2 900 000")
+    address = f"{sitting.editor}/yrkande/{amendment.removeprefix('motion')}"
+    page = sitting.office.post(address, data=sitting.office.get(address).form())
+    assert (page.status_code, "Ta tillbaka ändringen" in page.words) == (422, True)
+    sitting.assert_lock_refuses("ruling_outdated")
+    assert "Ta tillbaka ändringen" in sitting._lock().words
+
+    if is_decided:
+        approve(sitting, {OPEN: "600 000"}, against=amendment)
+    else:
+        sitting.change_budget("1 000 000", "3 000 000")
+    sitting.save(do="annex")
+    sitting.attest()
+
+    assert sitting.read_effect() == (600_000, [600_000, teams])
 
 
 def test_the_annex_follows_the_ruling_and_goes_when_the_proposal_is_restored(sitting):

@@ -115,3 +115,11 @@ def test_amounts_are_read_from_text_only_with_their_unit():
     texts = ["högst 400\u00a0000 kr år 2027", "1,5 mkr, 250 tkr och 12,50 kronor", "§ 5 kräver 3 kronologier"]
 
     assert list_named_amounts(texts) == [400_000_00, 1_500_000_00, 250_000_00, 12_50]
+
+
+@pytest.mark.parametrize(
+    ("findings", "has_vanished"),
+    [("AP BP", True), ("AP BP PR", True), ("AP FP", True), ("AP BP AB", False), ("AP BA", False), ("AP BP RP", False)],
+)
+def test_a_winner_that_gave_way_without_losing_is_noticed(findings, has_vanished):
+    assert count(findings).has_vanished_winner() is has_vanished

@@ -11,6 +11,7 @@ from itertools import combinations, permutations, product
 
 import pytest
 
+from app.decisions.matters.services.recount import recount
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
@@ -63,6 +64,7 @@ def check_every_end(motions, results, seen):
     last = [result for turn, result in enumerate(results) if set(result) not in map(set, results[turn + 1 :])]
     (winner,) = (side for side, ruling in RULINGS.items() if ruling == paragraph.ruling)
     assert winner in list_possible_winners(last), results
+    assert not recount(facts, paragraph).has_vanished_winner(), results
     if results and set(results[-1]) == MAIN and winner != "rejection":
         assert proposition_sentences(facts, 1)[-1].endswith(f"bifaller {NAMES[winner]}."), results
 
@@ -88,5 +90,8 @@ def test_the_proposed_amount_does_not_return_unasked_when_another_clause_is_amen
         facts, paragraph = matter(LOWER, other, *findings, proposal=proposal, ruling=PROPOSED, draft=draft)
         return [problem.code for problem in decision_problems(facts, paragraph)]
 
+    assert list_codes(*results) == list_codes(*results, (PROPOSAL, REJECTION)) == ["freeze.motion_not_put"]
+    assert list_codes(*results, (option(LOWER), option(other))) == []
+    results.append((option(other), option(LOWER)))
     assert list_codes(*results) == ["freeze.proposal_lost"]
     assert list_codes(*results, (PROPOSAL, REJECTION)) == []
