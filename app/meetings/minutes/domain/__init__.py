@@ -22,6 +22,7 @@ SENTENCES = {
     "motion.ruling_missing": (
         "Yrkandet gäller beslutet om ärendet. Välj Ändring och fyll i vad som ska beslutas i stället."
     ),
+    "motion.verdict_missing": "Välj vilket beslut om ärendet som yrkas.",
     "motion.matter_changed": (
         "Yrkandet vann, men ärendet har ändrats sedan yrkandet lades fram. Ta tillbaka ändringen. "
         "Beslutade styrelsen den, anteckna ett nytt ändringsyrkande som vann mot det här."

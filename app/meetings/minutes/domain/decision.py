@@ -7,7 +7,7 @@ import hashlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from app.association.register.domain.rulings import CONDITIONS, MatterRuling
+from app.association.register.domain.rulings import CONDITIONS, MatterRuling, Verdict
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.minutes.domain import ballots, endings, motions, questions
@@ -117,7 +117,9 @@ class _Parts:
             self.ruling = ruling
 
     def add_conditions(self, added: MatterRuling | None) -> bool:
-        """Add conditions to the ruling and its att-satser; False if it is of a kind that has none."""
+        """Add conditions to a grant and its att-satser, or let them fall with it; False if neither is done."""
+        if added and self.ruling and self.ruling.verdict is Verdict.REJECT:
+            return True
         if added is None or self.ruling is None or CONDITIONS not in self.ruling.terms:
             return False
         before, self.ruling = _ruling_clauses(self.ruling), self.ruling.with_conditions(added)

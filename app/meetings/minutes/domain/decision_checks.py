@@ -191,9 +191,19 @@ def _motion_problems(facts: MinutesFacts, paragraph: ParagraphFacts, decision: D
         elif motion in decision.standing.amendments and _changes_nothing(paragraph, motion):
             sentence = (
                 f"{name} vann, men dess fält säger detsamma som förslaget. För in ändringen i fälten. "
-                "Gäller den något annat än fälten, anteckna yrkandet som ett tillägg eller ett bifall."
+                f"Gäller den något som saknar fält, {_advise_on_change_without_field(motion)}"
             )
             yield _problem_at_act(paragraph, motion, "motion_changes_nothing", sentence)
+
+
+def _advise_on_change_without_field(motion: MotionFacts) -> str:
+    """Say how the change reaches the decision, and the proposition or the votes are kept."""
+    if motion.ruling and CONDITIONS in motion.ruling.terms:
+        return "skriv den under Villkor i yrkandet."
+    return (
+        "gör om yrkandet till ett tillägg. Öppna sedan propositionen eller omröstningen och välj att den gäller "
+        "tillägget. Rösterna står kvar."
+    )
 
 
 def _changes_nothing(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:

@@ -396,7 +396,8 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
     is_condition = kind is MotionKind.ADDITION and motion.ruling and motion.ruling.terms.keys() == {CONDITIONS}
     ruling = motion.ruling if replaces_ruling or is_condition else None
     if needs_ruling and ruling is None and not motion.withdrawn:
-        raise DomainError("motion.ruling_missing", field="ruling_verdict")
+        code = "motion.verdict_missing" if kind is MotionKind.AMENDMENT else "motion.ruling_missing"
+        raise DomainError(code, field="ruling_verdict")
     return replace(
         motion,
         text=_strip_att_and_period(motion.text),

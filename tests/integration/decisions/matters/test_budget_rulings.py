@@ -217,6 +217,22 @@ def test_a_change_after_an_amendment_has_won_is_taken_back_or_wins_a_question(si
     assert sitting.read_effect() == (600_000, [600_000, teams])
 
 
+def test_a_change_that_has_no_field_becomes_an_addition_and_keeps_its_vote(sitting):
+    motion = sitting.move("amendment", "budgeten följs upp i juni", ruling_verdict="adopt")
+    sitting.vote(PROPOSAL, motion, "jjnnn")
+    (ballot,) = sitting.paragraph.deliberation.ballots
+    assert "gör om yrkandet till ett tillägg" in sitting._lock().words
+
+    sitting.submit(f"yrkande/{motion.removeprefix('motion')}", kind="addition")
+    sitting.submit(f"omrostning/{ballot.id}", sides=f"{REJECTION}-{motion}")
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert sitting.paragraph.clauses[-1] == "budgeten följs upp i juni"
+    assert sitting.paragraph.deliberation.ballots[0].votes == ballot.votes
+    assert sitting.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+
+
 def test_the_annex_follows_the_ruling_and_goes_when_the_proposal_is_restored(sitting):
     sitting.save(do="annex", **sitting.fill(MOVED))
     sitting.save(**sitting.fill({TEAMS: "2 000 000"}))

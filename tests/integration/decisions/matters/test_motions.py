@@ -11,6 +11,7 @@ from app.documents.files import services as files
 from app.funding.agreements import services as agreements
 from app.funding.applications.domain import ApplicationOutcome
 from app.meetings.minutes.domain.acts import build_deliberation_context, reservation_sentences
+from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.leading import build_chair_prompt
 from app.meetings.minutes.domain.motions import motion_sentences, to_genitive
 from app.meetings.minutes.models import Paragraph
@@ -184,6 +185,40 @@ def test_a_condition_follows_the_amendment_that_wins_and_goes_if_it_loses(sittin
     sitting.vote(addition, REJECTION, "jjnnn")
 
     assert (sitting.paragraph.ruling.terms["conditions"], sitting.list_problems()) == ("", [])
+
+
+def test_a_condition_falls_with_the_grant(application, sitting):
+    addition = sitting.move("addition", CONDITION, is_condition="y")
+    refusal = sitting.move("amendment", ruling_verdict="reject", ruling_reasons="Pengar saknas.")
+    sitting.submit("proposition", finding=f"{addition}-{REJECTION}")
+    sitting.vote(PROPOSAL, refusal, "jjnnn")
+
+    sitting.attest()
+
+    assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
+    assert [text.split()[0] for text in sitting.paragraph.clauses] == ["avslå"]
+
+
+def test_a_change_that_has_no_field_becomes_a_condition_and_keeps_its_vote(db_session, world, application, sitting):
+    amendment = sitting.move("amendment", CONDITION, ruling_verdict="adopt")
+    sitting.vote(PROPOSAL, amendment, "jjnnn")
+    assert "skriv den under Villkor i yrkandet" in sitting._lock().words
+
+    edit(sitting, amendment, ruling_conditions=CONDITION)
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert_condition_is_in_effect(db_session, world, application, sitting)
+    assert "2 ja, 3 nej" in " ".join(read_questions(sitting)[-1].split())
+
+
+def test_an_amendment_without_a_verdict_is_asked_for_that(sitting):
+    address = f"{sitting.editor}/yrkande"
+    fields = {"movers": sitting.chair_id, "kind": "amendment", "parts": RULING_KEY, "text": "beloppet sänks"}
+
+    page = sitting.office.post(address, data=sitting.office.get(address).form() | fields)
+
+    assert (page.status_code, "Välj vilket beslut om ärendet som yrkas." in page.words) == (422, True)
 
 
 def test_a_condition_with_a_personnummer_is_refused_at_the_motion(sitting):
