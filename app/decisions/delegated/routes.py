@@ -61,10 +61,11 @@ def new() -> ViewResponse:
     session = db.session()
     form = between.build_form(DecisionForm, {})
     form.offer(accounts.list_people(session), services.build_case_choices(session))
-    if form.edit_rows_or_validate() and (new_decision := form.run_for_result(_register_from_form, form)):
+    is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
+    if is_ready and (new_decision := form.run_for_result(_register_from_form, form)):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
-    return form.render("decisions/delegated/new.html", kind_help=domain.KIND_HELP)
+    return form.render("decisions/delegated/new.html", kind_help=domain.KIND_HELP, review=between.review_form(form))
 
 
 def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:

@@ -15,6 +15,7 @@ from app.association.register.domain import CasePanel
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
 from app.decisions.matters.routes import between
+from app.decisions.matters.services.between import find_undecided_matter, review_ruling
 from app.decisions.per_capsulam import forms, policies, queries, services
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, SENTENCES, STATE_WORDS, PcState, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -199,7 +200,7 @@ def new() -> ViewResponse:
     form.prevent_double_submit = True
     if _is_submitted_and_valid(form) and (question := form.run_for_result(_create_from_form, form)):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
-    return form.render("decisions/per_capsulam/question.html", decision=None)
+    return form.render("decisions/per_capsulam/question.html", decision=None, review=between.review_form(form))
 
 
 def _create_from_form(session: Session, form: forms.QuestionForm) -> PerCapsulamDecision:
@@ -212,9 +213,9 @@ def _edit_from_form(session: Session, form: forms.QuestionForm, decision_id: int
 
 
 def _is_submitted_and_valid(form: forms.QuestionForm) -> bool:
-    """Fill the case choices; return True for a valid submit, False for a row edit."""
+    """Fill the case choices; return True for a valid submit, False for a row edit or a next step."""
     form.case_id.choices = build_case_choices(db.session())
-    return form.edit_rows_or_validate()
+    return form.edit_rows_or_validate() and between.is_complete(form)
 
 
 def _get_draft_or_redirect(decision_id: int) -> PerCapsulamDecision:
@@ -236,7 +237,7 @@ def edit(decision_id: int) -> ViewResponse:
     )
     if _is_submitted_and_valid(form) and form.run_service(_edit_from_form, form, decision_id):
         return flash_and_redirect("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
-    return form.render("decisions/per_capsulam/question.html", decision=question)
+    return form.render("decisions/per_capsulam/question.html", decision=question, review=between.review_form(form))
 
 
 @pages.route(f"{QUESTION_PATH}/handlingar", methods=GET_POST)
@@ -289,7 +290,12 @@ def send(decision_id: int) -> ViewResponse:
         return flash_and_redirect(message, "per_capsulam.decision", decision_id=decision_id)
     vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
     vacancy_text = describe_vacant_seats(vacant) if vacant > 0 else ""
-    return form.render("decisions/per_capsulam/send.html", decision=question, voters=voters, empty=vacancy_text)
+    review = review_ruling(
+        find_undecided_matter(db.session(), question.case_id), MatterRuling.from_json(question.ruling)
+    )
+    return form.render(
+        "decisions/per_capsulam/send.html", decision=question, voters=voters, empty=vacancy_text, review=review
+    )
 
 
 @pages.route(f"{QUESTION_PATH}/aterta", methods=GET_POST)

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import format_genitive
 from app.association.register.domain import RecordDirection
 from app.association.register.domain.wording import format_as_subclause
 from app.documents import kinds
@@ -112,9 +113,13 @@ def _list_conditions(session: Session, application: Application) -> list[str]:
 
 
 def _format_conditions(session: Session, application: Application) -> str:
-    """Format the conditions of the board's ruling as a bulleted list."""
+    """Format the conditions of the ruling as a bulleted list, under the name of who decided."""
     lines = [f"- {condition}" for condition in _list_conditions(session, application)]
-    return "\n".join(["Styrelsens villkor:", *lines]) if lines else ""
+    if not lines:
+        return ""
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
+    decider = format_genitive(effect[1].body_name) if effect else "Beslutets"
+    return "\n".join([f"{decider} villkor:", *lines])
 
 
 def _build_granted_budget(

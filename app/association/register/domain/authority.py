@@ -33,6 +33,11 @@ SENTENCES = {
     "authority.not_ready": (
         "Ärendet är inte färdigberett. Registrera ansökan, och avsluta den beredning eller komplettering som pågår."
     ),
+    "authority.board_is_asked": (
+        "Styrelsen har en fråga per capsulam om ärendet som väntar på svar. Vänta tills den är avgjord, "
+        "eller återkalla frågan under Per capsulam innan du registrerar beslutet."
+    ),
+    "authority.before_submission": "Ansökan kom in den {day}. Beslutsdatumet kan inte vara tidigare än så.",
     "authority.only_settles": "Mellan sammanträdena kan ett ärende bara beviljas eller avslås.",
     "authority.not_a_delegate": (
         "Bara en ledamot, en ersättare eller en tjänsteman hos förbundet kan besluta på förbundets vägnar. "
@@ -134,6 +139,14 @@ class Situation(Protocol):
     @property
     def is_before_meeting(self) -> bool:
         """Whether a meeting that has begun has the matter, and its § has not taken effect."""
+
+    @property
+    def is_being_asked(self) -> bool:
+        """Whether a question per capsulam that may settle the matter awaits answers."""
+
+    @property
+    def submitted_on(self) -> date | None:
+        """The day when the matter came in, if somebody sent it."""
 
 
 class Authority:
@@ -242,8 +255,20 @@ class _BetweenMeetings(Authority):
             raise DomainError("authority.only_settles", field="ruling_verdict")
 
 
+class _ByOnePerson(_BetweenMeetings):
+    """Is dated by the office, and gives way to the board while the board is being asked."""
+
+    def check_open(self, situation: Situation) -> None:
+        super().check_open(situation)
+        if situation.is_being_asked:
+            raise DomainError("authority.board_is_asked")
+        submitted_on = situation.submitted_on
+        if submitted_on and situation.day < submitted_on:
+            raise DomainError("authority.before_submission", field="decided_on", day=format_day(submitted_on))
+
+
 @dataclass(frozen=True)
-class Delegation(_BetweenMeetings):
+class Delegation(_ByOnePerson):
     """A member, a substitute or an officer decides for the board (rule F17/K16)."""
 
     roles: frozenset[Role]  # the decider's in the board and the office, on the day
@@ -255,7 +280,7 @@ class Delegation(_BetweenMeetings):
 
 
 @dataclass(frozen=True)
-class UrgentDecision(_BetweenMeetings):
+class UrgentDecision(_ByOnePerson):
     """Somebody on the board decides what cannot wait. It has the limits of a delegation."""
 
     roles: frozenset[Role]

@@ -152,6 +152,9 @@ class RuledMatter(Protocol):
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
         """List what an adoption takes from each year that has a frame, beyond the ruling in effect."""
 
+    def describe_between_meetings(self) -> list[str]:
+        """Say what has been asked or decided between meetings without settling it, while it is pending."""
+
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         """Say whether an adoption is of something else than the proposal's annex shows."""
 

@@ -8,11 +8,14 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
+from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
+from app.decisions.matters.queries.between import Note, list_notes
 from app.decisions.matters.queries.findings import find_frozen_row, find_pending
 from app.decisions.matters.services import audit, lifecycle, stating
+from app.decisions.matters.services.between import find_undecided_matter
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
@@ -61,6 +64,12 @@ def _build_signed_url(session: Session, signed: DecisionRecorded) -> str | None:
     if meeting.state in ATTESTED:
         return url_for("minutes.read", day=meeting.day, _anchor=label_to_anchor(signed.paragraph_label))
     return url_for("minutes.immediate", day=meeting.day, number=paragraph.number)
+
+
+def list_between_notes(session: Session, case_id: int | None) -> list[Note]:
+    """List what a pending matter's page says of questions and decisions between meetings."""
+    notes = list_notes(session, case_id) if case_id and require_actor().may(READ_DELEGATED) else []
+    return notes if notes and find_undecided_matter(session, case_id) else []
 
 
 def redirect_to_paragraph(case_id: int | None, fallback_url: str) -> ViewResponse:

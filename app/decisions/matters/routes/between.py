@@ -6,8 +6,8 @@ from typing import Any, TypeVar
 from flask import request
 from werkzeug.datastructures import MultiDict
 
-from app.association.register.domain.rulings import MatterRuling
-from app.decisions.matters.services.between import find_undecided_matter
+from app.association.register.domain.rulings import MatterRuling, TermType, Verdict
+from app.decisions.matters.services.between import Review, find_undecided_matter, review_ruling
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -44,12 +44,42 @@ def build_form(
         # What was entered about another case must not become the ruling on this one.
         pairs = request.form.items(multi=True)
         options["formdata"] = MultiDict(pair for pair in pairs if not pair[0].startswith(FIELD_PREFIX))
-    attributes = fields.fields | {"ruled_case_id": case_id}
+    attributes = fields.fields | {"ruled_case_id": case_id, "is_ruling_new": is_post and not was_shown}
     form = form_class.with_fields(attributes, data=data | values if is_stored else data, **options)
     if not (was_shown or is_stored):  # The proposal is only offered: as data, it would count as stored.
         for name, value in values.items():
             form[name].data = value
     return form
+
+
+def is_complete(form: Form) -> bool:
+    """Tell whether the form has shown all its fields. If not, those of the ruling are its next step."""
+    return not getattr(form, "is_ruling_new", False)
+
+
+def review_form(form: Form) -> Review:
+    """Review the form's ruling, or a grant of the offered amounts while no verdict is chosen."""
+    fields: RulingFields | None = getattr(form, "ruling", None)
+    if fields is None or form.errors.keys() & {f"{FIELD_PREFIX}{name}" for name in ("verdict", *_name_amounts(fields))}:
+        return Review()
+    if form.ruling_verdict.data not in {None, "", Verdict.ADOPT}:
+        return Review()
+    terms = {term.name: term.default for term in fields.matter.fields}
+    terms |= {name: form[f"{FIELD_PREFIX}{name}"].data for name in _name_amounts(fields)}
+    return review_ruling(fields.matter, fields.matter.build_ruling(Verdict.ADOPT, terms))
+
+
+def _name_amounts(fields: RulingFields) -> list[str]:
+    return [term.name for term in fields.terms if term.type is TermType.MONEY]
+
+
+def hold_for_frame(form: Form) -> bool:
+    """Hold back a grant that exceeds a frame, unless the page that was sent showed that warning."""
+    is_grant = "ruling_verdict" in form and form.ruling_verdict.data == Verdict.ADOPT
+    review = review_form(form) if is_grant else Review()
+    is_held = bool(review.warnings) and request.form.get("reviewed") != review.digest
+    form.is_held_for_frame = is_held
+    return is_held
 
 
 def read_ruling(form: Form) -> dict[str, Any]:

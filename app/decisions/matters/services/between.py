@@ -1,12 +1,32 @@
 """What a decision between meetings says about the pending matter of its case."""
 
+import hashlib
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
+from app.meetings.minutes.services.frame_warnings import describe_excesses
+
+
+class Review(NamedTuple):
+    """What is shown of a grant before it binds: its total, and the frames that it exceeds."""
+
+    total: str = ""
+    warnings: Sequence[str] = ()
+
+    @property
+    def digest(self) -> str:
+        return hashlib.sha256(" ".join((self.total, *self.warnings)).encode()).hexdigest()
+
+
+def review_ruling(matter: RuledMatter | None, ruling: MatterRuling | None) -> Review:
+    if matter is None or ruling is None or ruling.verdict is not Verdict.ADOPT:
+        return Review()
+    return Review(matter.summarize(ruling), describe_excesses(matter.list_frame_uses(ruling)))
 
 
 def find_undecided_matter(session: Session, case_id: int | None) -> Matter | None:

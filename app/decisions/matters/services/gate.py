@@ -9,6 +9,7 @@ from app.association.register.domain.authority import BETWEEN_MEETINGS, Authorit
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling
+from app.decisions.matters.queries import between
 from app.decisions.matters.services import lifecycle, mending
 from app.decisions.matters.services.matter import Matter
 from app.kernel.core import clock
@@ -181,6 +182,14 @@ class _Situation:
     def is_before_meeting(self) -> bool:
         has_begun = any(each.meeting.state not in AGENDA_OPEN for each in lifecycle.list_deciding(self.matter))
         return has_begun or self.matter.find_awaiting() is not None
+
+    @property
+    def is_being_asked(self) -> bool:
+        return between.is_being_asked(self.matter.session, self.matter.case_id)
+
+    @property
+    def submitted_on(self) -> date | None:
+        return self.matter.submitted_on
 
     def _list_applied(self) -> list[SignedRuling]:
         rows = queries.list_applied(self.matter.session, self.matter.case_id)

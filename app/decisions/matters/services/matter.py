@@ -12,6 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
+from app.decisions.matters.queries.between import list_notes
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -68,6 +69,13 @@ class Matter(ABC):
     @property
     def is_prepared(self) -> bool:
         return self.is_undecided
+
+    @property
+    def submitted_on(self) -> date | None:
+        return None
+
+    def describe_between_meetings(self) -> list[str]:
+        return [note.sentence for note in list_notes(self.session, self.case_id)] if self.is_undecided else []
 
     def find_proposed_ruling(self) -> MatterRuling | None:
         return None

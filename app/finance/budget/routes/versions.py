@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import CasePanel
-from app.decisions.matters.routes import redirect_to_paragraph
+from app.decisions.matters.routes import list_between_notes, redirect_to_paragraph
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes, services
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, pasting
@@ -106,6 +106,7 @@ def _render_version_page(year: int, budget: Budget | None = None) -> ViewRespons
             session, require_actor(), {version.cited for version in versions if version.adopted_by_id}
         ),
         put_off=postponement,
+        between=list_between_notes(session, budget_year.case_id) if budget.state is rules.BudgetState.PROPOSED else (),
         events=events,
         **year_context,
         **(_build_warnings_context(session, plan) if budget is versions[0] else {"cautions": (), "equity": None}),

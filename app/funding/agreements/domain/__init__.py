@@ -83,7 +83,7 @@ SENTENCES = {
     "agreement.budget_year_unknown": "Inget är beviljat för {year}. Ta bort beloppet.",
     "agreement.budget_negative": "Ett belopp i budgeten är mindre än noll.",
     "agreement.line": "{text} {year} ska vara {decided}, så som styrelsen har beslutat.",
-    "agreement.condition_missing": ("Styrelsens villkor ska stå ordagrant bland villkoren: ”{condition}”."),
+    "agreement.condition_missing": ("Beslutets villkor ska stå ordagrant bland villkoren: ”{condition}”."),
     "agreement.no_reports": "Ange minst ett rapportdatum.",
     "agreement.no_final_report": "Markera vilken rapport som är slutrapporten.",
     "agreement.report_twice": "Två rapporter har samma datum.",

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, compute_registration_deadline
 from app.association.register.services import map_decision_urls
+from app.decisions.matters.routes import list_between_notes
 from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
@@ -241,6 +242,7 @@ def render_board_panel(session: Session, application: Application, access: Acces
     on_agenda = application.state is ApplicationState.ON_AGENDA
     return ui.render_partial(
         "funding/casework/_board_panel.html",
+        between=() if application.outcome else list_between_notes(session, application.case_id),
         application=application,
         place=_find_decision_url(session, application, actor),
         may_manage=actor.may(policies.HANDLE_APPLICATION, access),

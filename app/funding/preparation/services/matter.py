@@ -23,6 +23,7 @@ from app.funding.rulings.domain import OUTCOMES, Ruling, terms
 from app.funding.rulings.queries.frame import list_frame_uses
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.funding.rulings.services import decisions, proposals, revisions
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -74,6 +75,10 @@ class ApplicationMatter(Matter):
         if application_queries.find_open_completion_request(self.session, self.application.id):
             return False
         return super().is_undecided or self.application.state is ApplicationState.REGISTERED
+
+    @property
+    def submitted_on(self) -> date | None:
+        return clock.local_date(self.application.submitted_at) if self.application.submitted_at else None
 
     def find_proposed_ruling(self) -> MatterRuling | None:
         proposal = queries.find_proposal(self.session, self.application.id)

@@ -1,7 +1,7 @@
 """A warning when the rulings of a meeting grant more than a year's frame has left (rule FRAME)."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from sqlalchemy.orm import Session
@@ -20,10 +20,17 @@ def warn_of_frame(session: Session, facts: MinutesFacts, paragraph: ParagraphFac
     earlier: Counter[int] = Counter()
     for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
         earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
-    for use in uses:
-        if (excess := earlier[use.year] + use.ore - use.left) > 0:
-            sentence = f"med beslutet överskrids ramen för {use.year} med {format_kronor(excess)}."
-            yield replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)
+    for sentence in describe_excesses(replace(use, left=use.left - earlier[use.year]) for use in uses):
+        yield replace(paragraph.warning("frame_exceeded", sentence), field=VERDICT_FIELD)
+
+
+def describe_excesses(uses: Iterable[FrameUse]) -> list[str]:
+    """Return a sentence for each year in which a ruling takes more than the frame has left."""
+    return [
+        f"med beslutet överskrids ramen för {use.year} med {format_kronor(use.ore - use.left)}."
+        for use in uses
+        if use.ore > max(use.left, 0)
+    ]
 
 
 def _list_uses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[FrameUse]:

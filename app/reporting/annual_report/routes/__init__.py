@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
+from app.decisions.matters.routes import list_between_notes
 from app.documents.files.domain import DOCX
 from app.finance.statements.queries import list_part_year_end_dates
 from app.funding.figures.domain.exhibits import iter_tables
@@ -149,6 +150,9 @@ def document(year: int, name: str) -> ViewResponse:
         document=year_document,
         tag=state_tag(year_document),
         step=step,
+        between=list_between_notes(session, year_document.case_id)
+        if year_document.state is DocumentState.PROPOSED
+        else (),
         withdrawn=queries.describe_correction(session, year_document),
         publication_version=queries.publication_version(session, year_document),
         steps=_build_stepper(year_document, step.stage),

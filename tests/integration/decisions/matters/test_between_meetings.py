@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import time, timedelta
+
 import pytest
 from sqlalchemy import func, select, text
 
@@ -10,24 +12,29 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
+from app.finance.budget.queries import find_budget_year
+from app.funding.agreements.services import build_default_terms
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
-from app.funding.rulings.services import letters
+from app.funding.rulings.services import frame, letters
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.minutes.services.session import close_meeting
 from tests.conftest import NOON
 from tests.factories import board, cycle
 from tests.factories.people import PASSWORD
 from tests.integration.decisions.matters.office import Office, create_association
-from tests.integration.decisions.matters.sitting import KR, grant
+from tests.integration.decisions.matters.sitting import KR, Sitting, grant
+from tests.integration.decisions.matters.test_faults_of_other_matters import hold_on_budget, hold_on_report
 from tests.support import snapshots
 from tests.support.second_factor import build_signing_credentials
 from tests.support.snapshots import snapshot
 
 DELEGATION, QUESTION = "/delegationsbeslut/nytt", "/per-capsulam/ny"
+ERRORS = "//*[contains(@class, 'error-summary') or contains(@class, 'field-error')]"
 REJECT = {"ruling_verdict": "reject", "ruling_reasons": "Ramen är förbrukad."}
 
 
@@ -56,8 +63,8 @@ def choose_case(office, address, case_id, person_id=0):
 
 
 def read_offered_form(page):
-    (error,) = page.tree.xpath("//*[contains(@class, 'error-summary')]//li")
-    assert error.text_content().strip().startswith("Ärendet väntar på beslut.")
+    assert (page.status_code, page.tree.xpath(ERRORS)) == (200, [])
+    assert "Nästa steg: ange beslutet" in page.words
     return page.form() | {"do": "save"}
 
 
@@ -67,6 +74,25 @@ def count_rows(session, model):
 
 def is_on_agenda(session, application, meeting):
     return agenda_queries.find_item_about_case(session, meeting_id=meeting.id, case_id=application.case_id) is not None
+
+
+def read(client, address):
+    return " ".join(client.get(address).words.split())
+
+
+def open_meeting(session, world, meeting):
+    meeting = board.summon_and_open(session, world, meeting)
+    cycle.read_every_decision(session, world, meeting)
+    return meeting
+
+
+def list_warned(session, world, office, placed, warning):
+    """Hold the meeting, and tell whether the application's page, the § and the lock have a warning."""
+    application, meeting = placed
+    sitting = Sitting(session, world, office, open_meeting(session, world, meeting), application.case_id)
+    pages = [read(office, f"/ansokningar/{application.id}"), read(office, sitting.opened)]
+    close_meeting(session, actor=cycle.office(world), meeting=sitting.meeting, closed_at=time(14))
+    return [warning in page for page in (*pages, read(office, f"{sitting.home}/las"))]
 
 
 def says(page, code):
@@ -101,11 +127,14 @@ def test_a_decision_that_does_not_settle_the_matter_says_so(db_session, world, p
     form["clauses-0"] = "inhämta ett yttrande"
     assert office.post(DELEGATION, data=form).status_code == 422
 
-    assert office.post(DELEGATION, data=form | {"ruling_verdict": "none"}).status_code == 303
+    registered = office.post(DELEGATION, data=form | {"ruling_verdict": "none"})
 
     assert (application.state, application.granted_ore) == (ApplicationState.ON_AGENDA, None)
     assert is_on_agenda(db_session, application, meeting)
     assert list_findings(db_session) == []
+    page = f"/ansokningar/{application.id}"
+    assert "Delegationsbeslut 1/2017, ”Vägen vidare”, fattades den" in read(office, page)
+    assert office.get(page).tree.xpath("//a[. = 'Läs beslutet']/@href") == [registered.location]
 
 
 def test_a_ruling_that_was_entered_for_another_case_is_asked_for_again(world, placed, office):
@@ -114,7 +143,7 @@ def test_a_ruling_that_was_entered_for_another_case_is_asked_for_again(world, pl
 
     page = office.post(DELEGATION, data=form | grant(1) | {"ruled_case_id": application.case_id + 1})
 
-    assert (page.status_code, application.granted_ore) == (422, None)
+    assert (page.status_code, application.granted_ore) == (200, None)
     assert "ruling_verdict" not in page.form()
 
 
@@ -187,18 +216,21 @@ def test_a_proposal_that_falls_leaves_the_application_on_the_agenda(db_session, 
     assert (question.state, question.carried, application.granted_ore) == (PcState.DECIDED, False, None)
     assert list_findings(db_session) == []
     assert is_on_agenda(db_session, application, meeting)
+    warning = "Styrelsen röstade ned förslaget i Per capsulam 1/2017, ”Vägen vidare”"
+    assert list_warned(db_session, world, office, placed, warning) == [True] * 3
 
 
-def test_a_question_ends_without_a_decision_when_the_matter_is_decided(db_session, world, placed, office, as_user):
-    application, _ = placed
+def test_a_question_ends_without_a_decision_when_a_meeting_has_begun(db_session, world, placed, office, as_user):
+    application, meeting = placed
     question, address = ask(db_session, office, application, **REJECT)
     send(office, address)
-    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
-    office.post(DELEGATION, data=form | grant(22_500))
+    answer(db_session, as_user, address, world.board_users[:4])
+    open_meeting(db_session, world, meeting)
 
-    answer(db_session, as_user, address, world.board_users[:5])
+    answer(db_session, as_user, address, world.board_users[4:5])
 
-    assert (question.state, question.number, application.granted_ore) == (PcState.STOPPED, None, 90_000 * KR)
+    assert (question.state, question.number, application.outcome) == (PcState.STOPPED, None, None)
+    assert "”Vägen vidare” avslutades utan beslut." in read(office, f"/ansokningar/{application.id}")
 
 
 def test_a_draft_in_words_alone_is_not_sent_on_a_pending_matter(db_session, placed, office):
@@ -219,3 +251,98 @@ def test_a_draft_gets_its_ruling_when_it_is_moved_to_a_pending_matter(db_session
 
     assert saved.status_code == 303, saved.words
     assert question.ruling["terms"]["ore_2017_0"] == 22_500 * KR
+
+
+def test_an_open_question_is_shown_wherever_the_matter_is_handled(db_session, world, placed, office, as_user):
+    _, address = ask(db_session, office, placed[0], **REJECT)
+    page, warning = f"/ansokningar/{placed[0].id}", "”Vägen vidare” väntar på styrelsens svar"
+    assert "per capsulam" not in read(office, page)
+    send(office, address)
+
+    assert warning not in read(as_user(world.group_users[0]), page)
+    assert list_warned(db_session, world, office, placed, warning) == [True] * 3
+
+
+@pytest.mark.parametrize("kind", ["delegated", "urgent"])
+def test_nobody_decides_for_the_board_while_it_is_being_asked(db_session, world, placed, office, kind):
+    application, _ = placed
+    question, address = ask(db_session, office, application, **REJECT)
+    send(office, address)
+    form = choose_case(office, DELEGATION, application.case_id, world.chair.person_id)
+    form |= grant(22_500) | {"kind": kind, "urgency": "Kursen börjar."}
+
+    assert says(office.post(DELEGATION, data=form), "authority.board_is_asked")
+    assert (question.state, count_rows(db_session, DelegatedDecision)) == (PcState.ASKED, 0)
+
+    office.post(f"{address}/aterta", data=office.get(f"{address}/aterta").form() | {"reason": "Kan inte vänta."})
+    assert office.post(DELEGATION, data=form).status_code == 303
+    assert application.granted_ore == 90_000 * KR
+
+
+@pytest.mark.parametrize("kind", ["delegated", "urgent"])
+def test_a_decision_is_not_older_than_its_application(world, placed, office, kind):
+    application, _ = placed
+    came_in = clock.local_date(application.submitted_at)
+    form = choose_case(office, DELEGATION, application.case_id, world.chair.person_id)
+    form |= grant(22_500) | {"kind": kind, "urgency": "Kursen börjar."}
+
+    page = office.post(DELEGATION, data=form | {"decided_on": str(came_in - timedelta(days=1))})
+    assert ("Ansökan kom in den" in page.words, application.granted_ore) == (True, None)
+
+    assert office.post(DELEGATION, data=form | {"decided_on": str(came_in)}).status_code == 303
+
+
+def test_a_grant_above_the_frame_is_shown_with_its_total_before_it_is_registered(db_session, world, placed, office):
+    application, _ = placed
+    frame.write_frame(db_session, actor=None, year=2017, ore=100_000 * KR, source="Budget", version=0)
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
+
+    page = office.post(DELEGATION, data=form | grant(120_000))
+
+    assert (page.status_code, page.tree.xpath(ERRORS), application.granted_ore) == (200, [], None)
+    warning = "Sammanlagt 480 000 kr, 120 000 kr mindre än sökt. Med beslutet överskrids ramen för 2017 med 20 000 kr."
+    assert warning in " ".join(page.words.split())
+    assert office.post(DELEGATION, data=page.form() | {"do": "save"}).status_code == 303
+    assert application.granted_ore == 480_000 * KR
+
+
+def test_a_warning_that_the_second_step_showed_takes_no_further_press(db_session, world, placed, office):
+    application, _ = placed
+    frame.write_frame(db_session, actor=None, year=2017, ore=100_000 * KR, source="Budget", version=0)
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
+    page = office.post(DELEGATION, data=form | {"ruled_case_id": ""})
+    assert "ramen för 2017 med 50 000 kr." in " ".join(page.words.split())
+
+    assert office.post(DELEGATION, data=page.form() | {"do": "save", "ruling_verdict": "adopt"}).status_code == 303
+    assert application.granted_ore == 600_000 * KR
+
+
+def test_a_question_above_the_frame_is_warned_of_before_it_is_sent(db_session, placed, office):
+    frame.write_frame(db_session, actor=None, year=2017, ore=100_000 * KR, source="Budget", version=0)
+    _, address = ask(db_session, office, placed[0], **grant(120_000))
+
+    assert "mindre än sökt. Med beslutet överskrids ramen för 2017 med 20 000 kr." in read(office, f"{address}/skicka")
+
+
+def test_the_conditions_of_a_delegate_are_headed_with_the_name(db_session, world, placed, office):
+    application, _ = placed
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
+    office.post(DELEGATION, data=form | grant(22_500) | {"ruling_conditions": "Rapport lämnas i maj"})
+
+    heading, condition, *_ = build_default_terms(db_session, application).terms.splitlines()
+
+    assert heading.startswith(f"Förbundschef {world.director.person.name}")
+    assert condition == "- Rapport lämnas i maj"
+
+
+@pytest.mark.parametrize("is_budget", [True, False])
+def test_a_decision_in_words_is_shown_on_a_pending_budget_or_report(db_session, world, as_user, is_budget):
+    row, _ = (hold_on_budget if is_budget else hold_on_report)(db_session, world)
+    case_id = find_budget_year(db_session, 2018).case_id if is_budget else row.case_id
+    page = "/budget/2018/1" if is_budget else row.path
+    office = as_user(world.director)
+    form = choose_case(office, DELEGATION, case_id, world.director.person_id)
+
+    office.post(DELEGATION, data=form | {"ruling_verdict": "none", "clauses-0": "inhämta ett yttrande"})
+
+    assert "Beslutet finns bara som text" in read(office, page)

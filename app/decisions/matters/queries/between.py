@@ -1,0 +1,64 @@
+"""What has been asked or decided about a case between meetings, without settling its matter."""
+
+from typing import NamedTuple
+
+from sqlalchemy import exists, select
+from sqlalchemy.orm import Session
+
+from app.association.register.models import RecordFile
+from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.models import SignedRuling
+from app.decisions.per_capsulam.domain import PcState
+from app.decisions.per_capsulam.models import PerCapsulamDecision
+from app.kernel.text.swedish import format_day
+
+_UNLISTED = (PcState.DRAFT, PcState.WITHDRAWN)
+_ONLY_TEXT = "Beslutet finns bara som text och har inte avgjort ärendet i Klubba."
+
+
+class Note(NamedTuple):
+    """A question per capsulam or a delegate's decision, and a sentence on what came of it."""
+
+    is_question: bool
+    id: int
+    sentence: str
+
+
+def is_being_asked(session: Session, case_id: int) -> bool:
+    """Tell whether a question that may settle the case's matter awaits answers."""
+    asked = select(PerCapsulamDecision.id).filter_by(case_id=case_id, state=PcState.ASKED, leaves_matter=False)
+    return session.scalar(select(asked.exists())) is True
+
+
+def list_notes(session: Session, case_id: int) -> list[Note]:
+    """List the sent questions and the delegates' decisions in a case that put no ruling into effect."""
+    questions = select(PerCapsulamDecision).filter_by(case_id=case_id).order_by(PerCapsulamDecision.id)
+    has_ruling = exists().where(
+        RecordFile.file_version_id == DelegatedDecision.file_version_id, SignedRuling.record_id == RecordFile.record_id
+    )
+    texts = select(DelegatedDecision).filter_by(case_id=case_id).where(~has_ruling).order_by(DelegatedDecision.id)
+    return [
+        *(
+            Note(True, row.id, _describe_question(row))
+            for row in session.scalars(questions.where(PerCapsulamDecision.state.not_in(_UNLISTED)))
+            if not (row.carried and row.ruling)
+        ),
+        *(
+            Note(
+                False, row.id, f"{row.label}, ”{row.heading}”, fattades den {format_day(row.decided_on)}. {_ONLY_TEXT}"
+            )
+            for row in session.scalars(texts)
+        ),
+    ]
+
+
+def _describe_question(question: PerCapsulamDecision) -> str:
+    name = f"Frågan per capsulam ”{question.heading}”"
+    if question.state is PcState.ASKED:
+        return f"{name} väntar på styrelsens svar till och med den {format_day(question.deadline)}."
+    if question.decided_on is None:
+        return f"{name} avslutades utan beslut."
+    day = format_day(question.decided_on)
+    if not question.carried:
+        return f"Styrelsen röstade ned förslaget i {question.label}, ”{question.heading}”, den {day}."
+    return f"{question.label}, ”{question.heading}”, beslutades den {day}. {_ONLY_TEXT}"
