@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from sqlalchemy import ColumnElement, and_, false, or_, select
+from sqlalchemy import ColumnElement, and_, false, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.funding.applications import domain, models
@@ -32,11 +32,11 @@ def find_application_for_case(session: Session, case_id: int) -> Application | N
 
 def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
-    open_completion, by_application = (
-        find_open_completion_request(session, application.id),
-        {"application_id": application.id},
-    )
-    parts = session.execute(select(Collaborator.person_id, Collaborator.part).filter_by(**by_application)).all()
+    open_completion = find_open_completion_request(session, application.id)
+    people = select(Collaborator.person_id, Collaborator.part).where(Collaborator.application_id == application.id)
+    groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
+    rows = session.execute(union_all(people, groups)).all()
+    parts = [(person_id, part) for person_id, part in rows if part is not None]
     return Access(
         application_id=application.id,
         state=application.state,
@@ -44,7 +44,7 @@ def load_access(session: Session, application: Application) -> Access:
         completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
         former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
-        body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**by_application))),
+        body_ids=frozenset(body_id for body_id, part in rows if part is None),
         pages_to_complete=frozenset(point.key for point in open_completion.points) if open_completion else frozenset(),
     )
 
