@@ -49,7 +49,7 @@ def get_latest_round(session: Session, application: Application) -> Preparation:
 def snapshot_opinion(session: Session, application: Application, index: int) -> SimpleNamespace:
     """Return a detached copy of one member organisation's current opinion."""
     opinion = get_latest_round(session, application).opinions[index]
-    return SimpleNamespace(**vars(opinion), organisation=opinion.organisation)
+    return SimpleNamespace(**vars(opinion), text=opinion.text, organisation=opinion.organisation)
 
 
 def send_opinion_for_member(

@@ -202,7 +202,7 @@ def test_two_secretaries_see_both_texts(office: HtmlClient, new_client: Any, sig
     page = office.post(PAGE, data=conflicting_edit)
     assert page.status_code == 409
     for text in ("Ordförandens rader", "Kansliets rader"):
-        assert text in page.text
+        assert text in page.words
     assert f'data-forget="paragraf-{opened.paragraph(62)}"' in page.text
     assert find_current_number(opened) == 62
     settled = page.form() | {"notes": "Bådas rader"}

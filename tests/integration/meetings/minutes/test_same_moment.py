@@ -39,7 +39,7 @@ def test_simultaneous_saves_give_one_success_and_one_conflict(client, new_client
         assert sorted(response.status_code for response in responses) == [303, 409]
         conflict_page = next(response for response in responses if response.status_code == 409)
         for words in browsers:
-            assert f"{words} {number}" in conflict_page.text
+            assert f"{words} {number}" in conflict_page.words
         db_session.expire_all()
         assert opened.facts.at(6).background in {f"{words} {number}" for words in browsers}
         db_session.commit()

@@ -31,6 +31,7 @@ from app.reporting.goals.services import equivalents
 from app.reporting.indicators import services as indicators
 from app.reporting.indicators.domain.entries import FigureEntry, Source, fingerprint
 from tests.factories.indicators import closed_survey
+from tests.factories.people import create_body
 from tests.factories.reports import create_initiative
 
 YEAR = "/mal/2016"
@@ -224,6 +225,7 @@ def import_books(session, office):
 
 
 def adopt_budget(session, office):
+    create_body(session)
     row = services.create_draft(session, actor=office, year=2016)
     which = {"actor": office, "budget": row}
     year = services.lock_budget_year(session, 2016)
