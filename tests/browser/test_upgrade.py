@@ -22,6 +22,8 @@ OLD_FOLDER = "/static/js-0123456789/"
 OLD_ATTRIBUTES = {"data-swap-page": "data-rows-page", "data-fallback-worker": "data-way-in"}
 AGENDA = f"{papers.DAY}/dagordning"
 NOTE = "Fråga hur det går"
+ARE_ACTIVATED = """async () => (await navigator.serviceWorker.getRegistrations()).every(
+  (one) => !one.installing && !one.waiting && one.active.state === "activated")"""
 
 
 class Server:
@@ -87,11 +89,14 @@ def test_cached_papers_and_their_draft_survive_and_the_workers_are_updated(page,
     expect(page.locator("[data-save-state]")).to_have_text(papers.SAVED)
     assert papers.list_stored_notes(app) == [NOTE]
     expect(page.locator("[data-worker]")).to_have_text(papers.READY)
+    # Chromium may put off a worker's replacement for minutes if the old one is still caching the page.
+    papers.wait_until_true(page, f"async () => (await (await caches.match('{papers.PAGE}')).text()).includes('{NOTE}')")
+    page.wait_for_load_state("networkidle")
     updated = page.evaluate("""async () => Promise.all((await navigator.serviceWorker.getRegistrations()).map(
       async (registration) => (await registration.update()).active.scriptURL))""")
     assert {url.rpartition("/")[2] for url in updated} == {f"arbetare.js?till={papers.HELD}", "utan-nat.js"}
 
-    papers.wait_until_true(page, f"async () => (await (await caches.match('{papers.PAGE}')).text()).includes('{NOTE}')")
+    papers.wait_until_true(page, ARE_ACTIVATED)
     page.context.set_offline(True)
     visit(page, papers.PAGE)
     expect(papers.open_note_field(page, 5)).to_have_value(NOTE)
