@@ -157,7 +157,7 @@ def test_a_conflict_shows_both_texts_and_sends_mine_on_theirs(browser):
     assert "fre 24 feb 2017 kl. 09.02" in answer.words
     form = answer.form("/fel/conflict")
     form.pop("csrf_token")
-    assert form == {"text": "min\ntext", "title": "lika", "version": "8", "other": "övrigt"}
+    assert form == {"text": "min\ntext", "title": "lika", "version": "8", "other": "övrigt", "overrules": "1"}
 
 
 def test_a_conflict_tells_autosave_the_stored_version(browser):
