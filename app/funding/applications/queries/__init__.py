@@ -35,7 +35,7 @@ def load_access(session: Session, application: Application) -> Access:
     open_completion = find_open_completion_request(session, application.id)
     people = select(Collaborator.person_id, Collaborator.part).where(Collaborator.application_id == application.id)
     groups = select(models.Preparation.body_id, null()).where(models.Preparation.application_id == application.id)
-    rows = session.execute(union_all(people, groups)).all()
+    rows: Sequence[Any] = session.execute(union_all(people, groups)).all()
     parts = [(person_id, part) for person_id, part in rows if part is not None]
     return Access(
         application_id=application.id,

@@ -85,8 +85,8 @@ def test_concurrent_motion_edits_show_both_texts(
     assert chair.post(path, data=chair_form | {"text": "beloppet sänks"}).status_code == 303
     page = office.post(path, data=office_form | {"text": "beloppet tredubblas"})
     assert page.status_code == 409
-    assert "beloppet sänks" in page.text
-    assert "beloppet tredubblas" in page.text
+    assert "beloppet sänks" in page.words
+    assert "beloppet tredubblas" in page.words
     settled = page.form()
     assert office.post(path, data=settled).status_code == 303
     assert get_deliberation(opened).motions[0].text == "beloppet tredubblas"
