@@ -65,7 +65,7 @@ def new() -> ViewResponse:
     if is_ready and (new_decision := form.run_for_result(_register_from_form, form)):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
-    return form.render("decisions/delegated/new.html", kind_help=domain.KIND_HELP, review=between.review_form(form))
+    return between.render_form(form, "decisions/delegated/new.html", kind_help=domain.KIND_HELP)
 
 
 def _register_from_form(session: Session, form: DecisionForm) -> DelegatedDecision:

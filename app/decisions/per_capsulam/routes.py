@@ -200,7 +200,7 @@ def new() -> ViewResponse:
     form.prevent_double_submit = True
     if _is_submitted_and_valid(form) and (question := form.run_for_result(_create_from_form, form)):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
-    return form.render("decisions/per_capsulam/question.html", decision=None, review=between.review_form(form))
+    return between.render_form(form, "decisions/per_capsulam/question.html", decision=None)
 
 
 def _create_from_form(session: Session, form: forms.QuestionForm) -> PerCapsulamDecision:
@@ -237,7 +237,7 @@ def edit(decision_id: int) -> ViewResponse:
     )
     if _is_submitted_and_valid(form) and form.run_service(_edit_from_form, form, decision_id):
         return flash_and_redirect("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
-    return form.render("decisions/per_capsulam/question.html", decision=question, review=between.review_form(form))
+    return between.render_form(form, "decisions/per_capsulam/question.html", decision=question)
 
 
 @pages.route(f"{QUESTION_PATH}/handlingar", methods=GET_POST)

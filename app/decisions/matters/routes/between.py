@@ -1,9 +1,10 @@
 """The fields of a ruling in the form of a decision between meetings. They follow the chosen case."""
 
 from dataclasses import replace
+from http import HTTPStatus
 from typing import Any, TypeVar
 
-from flask import request
+from flask import render_template, request
 from werkzeug.datastructures import MultiDict
 
 from app.association.register.domain.rulings import MatterRuling, TermType, Verdict
@@ -12,6 +13,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form
+from app.kernel.http.web import ViewResponse
 from app.meetings.minutes.forms.rulings import NO_RULING, SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
@@ -55,6 +57,14 @@ def build_form(
 def is_complete(form: Form) -> bool:
     """Tell whether the form has shown all its fields. If not, those of the ruling are its next step."""
     return not getattr(form, "is_ruling_new", False)
+
+
+def render_form(form: Form, template: str, **context: Any) -> ViewResponse:
+    """Render the form with its review. One that is held back for its next step is not answered as done."""
+    context["review"] = review_form(form)
+    if is_complete(form) and not getattr(form, "is_held_for_frame", False):
+        return form.render(template, **context)
+    return render_template(template, form=form, **context), HTTPStatus.UNPROCESSABLE_ENTITY
 
 
 def review_form(form: Form) -> Review:

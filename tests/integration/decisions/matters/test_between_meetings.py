@@ -63,7 +63,7 @@ def choose_case(office, address, case_id, person_id=0):
 
 
 def read_offered_form(page):
-    assert (page.status_code, page.tree.xpath(ERRORS)) == (200, [])
+    assert (page.status_code, page.tree.xpath(ERRORS)) == (422, [])
     assert "Nästa steg: ange beslutet" in page.words
     return page.form() | {"do": "save"}
 
@@ -143,7 +143,7 @@ def test_a_ruling_that_was_entered_for_another_case_is_asked_for_again(world, pl
 
     page = office.post(DELEGATION, data=form | grant(1) | {"ruled_case_id": application.case_id + 1})
 
-    assert (page.status_code, application.granted_ore) == (200, None)
+    assert (page.status_code, application.granted_ore) == (422, None)
     assert "ruling_verdict" not in page.form()
 
 
@@ -299,7 +299,7 @@ def test_a_grant_above_the_frame_is_shown_with_its_total_before_it_is_registered
 
     page = office.post(DELEGATION, data=form | grant(120_000))
 
-    assert (page.status_code, page.tree.xpath(ERRORS), application.granted_ore) == (200, [], None)
+    assert (page.status_code, page.tree.xpath(ERRORS), application.granted_ore) == (422, [], None)
     warning = "Sammanlagt 480 000 kr, 120 000 kr mindre än sökt. Med beslutet överskrids ramen för 2017 med 20 000 kr."
     assert warning in " ".join(page.words.split())
     assert office.post(DELEGATION, data=page.form() | {"do": "save"}).status_code == 303
