@@ -49,6 +49,11 @@ class Mention(NamedTuple):
     is_fixed: bool = False
 
 
+def may_mention(*texts: str) -> bool:
+    """Tell cheaply whether the texts can name an annex. Most do not."""
+    return "bil" in " ".join(texts).lower()
+
+
 def find_mentions(wording: Wording) -> list[Mention]:
     """Return the mentions in the order of the background, the att-satser and the fixed texts."""
     texts = (_get_words(wording.background), *wording.clauses)
@@ -78,7 +83,7 @@ def write_numbers(wording: Wording, numbers: Sequence[int]) -> Wording:
 
 def _get_words(background: str) -> str:
     """Return the words to search. Most backgrounds name no annex, and need not be parsed."""
-    return RichText.from_text(background).words if "bil" in background.lower() else ""
+    return RichText.from_text(background).words if may_mention(background) else ""
 
 
 def _replace_numbers(text: str, numbers: Sequence[int]) -> str:

@@ -25,7 +25,7 @@ from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import describe_election
-from app.meetings.agenda.domain.mentions import Wording
+from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
 from app.meetings.agenda.models import Meeting
@@ -109,7 +109,8 @@ class ItemRow(NamedTuple):
     @property
     def remarks(self) -> list[Remark]:
         """What to tell the writer about the annex numbers in the text."""
-        return self.citing_text.list_remarks(self.numbering)
+        is_citing = may_mention(self.background, self.heading, *self.clauses)
+        return self.citing_text.list_remarks(self.numbering) if is_citing else []
 
     @property
     def blocks(self) -> list[Any]:
