@@ -30,6 +30,7 @@ class SeedInitiative:
     summary: str
     need: str
     target: str
+    in_short: str = ""  # the summary, when that is one sentence
     kind: str = "new"
     direction: str = "individual"
     form: str = "municipality"
@@ -67,6 +68,7 @@ def build_answers(seed: SeedInitiative) -> Answers:
         "municipalities": [seed.municipality],
         "starts_on": seed.starts_on.isoformat(),
         "ends_on": seed.ends_on.isoformat(),
+        "in_short": seed.in_short or seed.summary,
         "summary": seed.summary,
     }
     answers["need"] = {"background": seed.need, "need": seed.need, "analysis": seed.need}

@@ -43,6 +43,7 @@ _ORE: exchange.Json = {"type": "integer", "minimum": 0}
 _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
 _BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
+_FILE_VERSION_BY_FORM = {3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
@@ -147,6 +148,12 @@ def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FileP
     return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **options)
 
 
+def _compute_version_of_content(document: exchange.Json) -> int:
+    """Return the lowest version of the file that can hold the answers."""
+    form_version = document["application"]["form_version"]
+    return max(_BLOCKS_VERSION if any(_find_blocks(document)) else 1, _FILE_VERSION_BY_FORM.get(form_version, 1))
+
+
 APPLICATION = exchange.Format(
     name="klubba-application",
     noun="ansökan",
@@ -239,6 +246,7 @@ APPLICATION = exchange.Format(
         "application_decision.clauses": 3,
         "application_decision.former_record_id": 3,
         "application_decision.signed_for": 3,
+        "application_section.in_short": _FILE_VERSION_BY_FORM[3],
         "agreement.terms_blocks": _BLOCKS_VERSION,
         "application_call.text_blocks": _BLOCKS_VERSION,
         "application_call.criteria_blocks": _BLOCKS_VERSION,
@@ -249,7 +257,7 @@ APPLICATION = exchange.Format(
         "preparation.notes_blocks": _BLOCKS_VERSION,
         "preparation.position_text_blocks": _BLOCKS_VERSION,
     },
-    version_of_content=lambda document: _BLOCKS_VERSION if any(_find_blocks(document)) else 1,
+    version_of_content=_compute_version_of_content,
 )
 
 
@@ -340,7 +348,7 @@ def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
     """Report an unknown form version, and custom forms that cannot be read."""
     version = document["application"]["form_version"]
     if version not in FORMS:
-        known_versions = " eller ".join(map(str, FORMS))
+        known_versions = f"{min(FORMS)}–{LATEST_FORM}"
         yield JsonProblem("$.application.form_version", f"väntade {known_versions}, fann {version}.")
     call = document["application"]["call"] or {}
     submissions = document["submissions"]

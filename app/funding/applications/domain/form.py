@@ -485,13 +485,26 @@ _VERSION_2 = tuple(
     for page in SECTIONS
 )
 
+IN_SHORT = Field(
+    "in_short",
+    "Insatsen i en mening",
+    FieldType.LINE,
+    help="Vad ni ska göra och för vilka. Meningen är det första som gruppen och styrelsen läser. Högst 200 tecken.",
+    limit=200,
+)
+
+_VERSION_3 = tuple(
+    replace(page, fields=(page.fields[0], IN_SHORT, *page.fields[1:])) if page.key == _INITIATIVE.key else page
+    for page in _VERSION_2
+)
+
 Answers = Mapping[str, Any]
 """The answers of one section, by field name."""
 
 Content = Mapping[str, Answers]
 """The answers of a whole application, by section key."""
 
-FORMS: Mapping[int, tuple[Section, ...]] = {1: SECTIONS, 2: _VERSION_2}
+FORMS: Mapping[int, tuple[Section, ...]] = {1: SECTIONS, 2: _VERSION_2, 3: _VERSION_3}
 LATEST_FORM = max(FORMS)
 BUDGET = "budget"
 """The key of the page that is a table of its own kind."""

@@ -200,7 +200,7 @@ _PRESET_QUESTIONS: Mapping[FormPreset, Mapping[str, str]] = {
     FormPreset.SHORT: {
         "organisation": "name organisation_number telephone email bankgiro plusgiro",
         "contacts": "people",
-        "initiative": "name kind direction municipalities starts_on ends_on summary",
+        "initiative": "name in_short kind direction municipalities starts_on ends_on summary",
         "need": "need",
         "target_group": "description",
         "purpose": "purposes",
@@ -211,7 +211,7 @@ _PRESET_QUESTIONS: Mapping[FormPreset, Mapping[str, str]] = {
     FormPreset.IDEA: {
         "organisation": "name email",
         "contacts": "people?",
-        "initiative": "name kind direction? municipalities? starts_on? ends_on? summary",
+        "initiative": "name in_short kind direction? municipalities? starts_on? ends_on? summary",
         "need": "need",
         "target_group": "description",
         "parties": "parties?",
@@ -220,7 +220,7 @@ _PRESET_QUESTIONS: Mapping[FormPreset, Mapping[str, str]] = {
     FormPreset.FILE: {
         "organisation": "name organisation_number?",
         "contacts": "people?",
-        "initiative": "name kind direction municipalities? starts_on ends_on summary?",
+        "initiative": "name in_short? kind direction municipalities? starts_on ends_on summary?",
         "purpose": "purposes",
         whole.BUDGET: "applied",
     },

@@ -250,7 +250,7 @@ def test_custom_form_survives_json_export_and_import(client, office, db_session,
 
     content = export_application(db_session, application.name)
 
-    assert json.loads(content)["version"] == 2
+    assert json.loads(content)["version"] == 4
     imported = import_application(db_session, actor=None, content=content)
     assert imported.form == application.form
     sections_by_key = {

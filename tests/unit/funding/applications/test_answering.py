@@ -23,7 +23,7 @@ def list_fault_codes(key, raw_answers):
     return [(fault.path, fault.code) for fault in parse_section(key, raw_answers)[1]]
 
 
-@pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", list_sections(TailoredForm()), ids=lambda page: page.key)
 def test_vagen_vidare_is_kept_as_it_is(page):
     assert parse_answers(page, VAGEN_VIDARE[page.key]) == (VAGEN_VIDARE[page.key], ())
 
