@@ -24,7 +24,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.preparation import queries as rounds
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import agenda, briefs, opinions
+from app.funding.preparation.services import agenda, briefs, meetings, opinions
 from app.funding.preparation.services import rounds as round_services
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
@@ -305,7 +305,7 @@ class ApplicationPlayer:
         if meeting is None:
             return
         names = [self.cast.people[key].name for key in present]
-        opinions.save_meeting(
+        meetings.save_meeting(
             **self.cast.office,
             meeting_id=meeting.id,
             version=meeting.version_id,
@@ -315,7 +315,7 @@ class ApplicationPlayer:
             absent=meeting.absent,
             other_points="Nästa möte hålls om sex veckor.",
         )
-        opinions.make_report(**self.cast.office, meeting_id=meeting.id)
+        meetings.make_report(**self.cast.office, meeting_id=meeting.id)
 
     def propose(
         self, application: Application, day: date, kind: DecisionKind, *, share: int = 100, reasons: str = ""

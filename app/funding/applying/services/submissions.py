@@ -33,7 +33,7 @@ from app.funding.applying.domain import ExpectedSchedule, checks, completions, l
 from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services import meetings
 from app.funding.preparation.services.rounds import notify_group_of_withdrawal
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, errors
@@ -418,7 +418,7 @@ def withdraw_application(session: Session, *, actor: Actor, application_id: int,
     notify_office(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparation_queries.find_open_round_for_update(session, application.id):
         notify_group_of_withdrawal(session, application=application, preparation=preparation)
-        opinions.leave_meeting(preparation)
+        meetings.leave_meeting(preparation)
 
 
 def check_withdrawal_allowed(session: Session, application: Application) -> DomainError | None:

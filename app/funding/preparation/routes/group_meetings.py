@@ -18,9 +18,10 @@ from app.funding.applications.queries import get_effective_answers, load_access
 from app.funding.preparation import queries
 from app.funding.preparation.documents import build_group_report_context
 from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, NewMeetingForm
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services import meetings
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.opinions import can_see_round_opinions, get_meeting_notes_place
+from app.funding.preparation.services.meetings import get_meeting_notes_place
+from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import DomainError, NotFound
@@ -86,7 +87,7 @@ def group_meeting_new() -> ViewResponse:
     form = NewMeetingForm.for_bodies(queries.list_groups(db.session()))
     if form.validate_on_submit() and (
         meeting := form.run_for_result(
-            opinions.create_meeting,
+            meetings.create_meeting,
             actor=require_actor(),
             body_id=int(form.body_id.data),
             held_on=form.held_on.data or clock.today(),
@@ -129,7 +130,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
 
 def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) -> None:
     """Save the meeting and each posted position; raise if any position is invalid."""
-    opinions.save_meeting(session, **values)
+    meetings.save_meeting(session, **values)
     for position in form.submitted_positions:
         application = position.round.application
         with position.catch_domain_errors():
@@ -150,7 +151,7 @@ def _redirect_after_saving(meeting: GroupMeeting) -> ViewResponse:
         return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
     file, form = meeting.file_version, Form()
     is_current = file is not None and file.data == build_group_report_context(db.session(), meeting)
-    if is_current or form.run_service(opinions.make_report, actor=require_actor(), meeting_id=meeting.id):
+    if is_current or form.run_service(meetings.make_report, actor=require_actor(), meeting_id=meeting.id):
         return redirect_to(".group_report", meeting_id=meeting.id)
     form.flash_errors()
     return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
@@ -167,7 +168,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
             application_id = coerce_id(choice.removeprefix(MatterForm.UNASSIGNED))
             services.assign_to_meeting(session, actor=actor, meeting_id=meeting_id, application_id=application_id)
         else:
-            service = opinions.remove_matter if action == "remove" else opinions.add_matter
+            service = meetings.remove_matter if action == "remove" else meetings.add_matter
             service(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(choice))
     return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
@@ -179,7 +180,7 @@ def group_report(meeting_id: int) -> ViewResponse:
     meeting = _get_meeting_for_report(meeting_id)
     can_edit = require_actor().may(KEEP_GROUPS)
     form = Form()
-    if can_edit and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
+    if can_edit and form.run_on_submit(meetings.make_report, meeting_id=meeting_id):
         message = "Rapporten är gjord och registrerad."
         return flash_and_redirect(message, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version

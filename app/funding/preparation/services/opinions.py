@@ -1,23 +1,13 @@
-"""Opinions of member organisations, sent once, then locked; the groups' meetings (PREP)."""
+"""Opinions of member organisations, sent once, then locked (PREP)."""
 
 from __future__ import annotations
 
-from datetime import date
-from typing import TYPE_CHECKING
-
 from sqlalchemy.orm import Session
 
-from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
-from app.association.register import services as register
-from app.documents.files import services as files
-from app.documents.kinds import GRUPPRAPPORT
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
-from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
-from app.funding.applications.queries import get_case_id
+from app.funding.applications.models import Application, Opinion, Preparation
 from app.funding.applications.services import IN_OPINION, notify_office, record_audit, require_no_personal_numbers
-from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
     OPINION_MACHINE,
@@ -34,10 +24,6 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, editing
 
-if TYPE_CHECKING:
-    from app.association.organisation.models import Body
-    from app.documents.files.models import FileVersion
-
 
 def require_open_round(preparation: Preparation | None) -> Preparation:
     """Return the round if it is open and its application is in preparation.
@@ -52,14 +38,6 @@ def require_open_round(preparation: Preparation | None) -> Preparation:
     ):
         raise DomainError("preparation.none_open")
     return preparation
-
-
-def get_preparatory_group(session: Session, body_id: int) -> Body:
-    """Return a preparatory group; raises DomainError on ``body_id`` for any other body."""
-    body = organisation.get_body(session, body_id)
-    if body.kind is not BodyKind.PREPARATORY:
-        raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
-    return body
 
 
 def save_opinion(
@@ -222,178 +200,3 @@ def _lock_opinion(
     record_audit(session, user, application, f"opinion_{event}", log_text, member=member)
     subject = "Yttrande" if is_opinion else "Anmälan om jäv"
     notify_office(session, user, application, f"{subject} från {member}: {application.name}", "/beredning")
-
-
-_record_audit = audit_log.Recorder("group_meeting")
-
-
-_LABELS = {"place": "Plats", "present": "Närvarande", "absent": "Frånvarande", "other_points": "Övriga punkter"}
-
-
-def get_meeting_notes_place(meeting_id: int) -> str:
-    """Return the screening key for personnummer in a group meeting's notes."""
-    return f"{GroupMeeting.__tablename__}:{meeting_id}"
-
-
-def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: date | None) -> GroupMeeting | None:
-    """Return the group's meeting on a date, creating it if needed; None without a date."""
-    if day is None:
-        return None
-    meeting = queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
-    return meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
-
-
-def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: date | None) -> None:
-    """Move a round to the group's meeting on a date; a meeting only for it moves along."""
-    old_meeting = round_.meeting
-    if (
-        old_meeting
-        and day
-        and old_meeting.held_on > clock.today()
-        and not (old_meeting.place or old_meeting.present or old_meeting.other_points)
-        and queries.list_meeting_rounds(session, old_meeting.id) == (round_,)
-        and not queries.find_group_meeting_on(session, body_id=old_meeting.body_id, held_on=day)
-    ):
-        _record_audit(session, actor, old_meeting, "save", f"flyttade mötet från {old_meeting.held_on} till {day}")
-        old_meeting.held_on = day
-    else:
-        round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
-
-
-def create_meeting(session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = "") -> GroupMeeting:
-    """Create a preparatory group's meeting on a date.
-
-    Raises:
-        DomainError: on ``body_id`` or ``held_on``.
-    """
-    body = get_preparatory_group(session, body_id)
-    _require_free_day(session, body, held_on)
-    meeting = GroupMeeting(body=body, held_on=held_on, place=place.strip())
-    session.add(meeting)
-    log_text = f"skapade mötet i {body.name} den {held_on.isoformat()}"
-    _record_audit(session, actor, meeting, "create", log_text)
-    return meeting
-
-
-def _require_free_day(session: Session, body: Body, held_on: date) -> None:
-    if queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on) is not None:
-        day = held_on.isoformat()
-        raise DomainError("group.day_taken", field="held_on", body=body.name, day=day)
-
-
-def save_meeting(
-    session: Session,
-    *,
-    actor: Actor,
-    meeting_id: int,
-    version: int,
-    held_on: date,
-    place: str = "",
-    present: str = "",
-    absent: str = "",
-    other_points: str = "",
-) -> GroupMeeting:
-    """Save when and where a group met, who was there (one name a line) and the other points.
-
-    Raises:
-        EditConflict: when somebody else saved first; carries both texts.
-        DomainError: on ``held_on`` or ``other_points``.
-    """
-    meeting = queries.get_group_meeting(session, meeting_id)
-    require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points)
-    if held_on != meeting.held_on:
-        _require_free_day(session, meeting.body, held_on)
-    texts = (place, present, absent, other_points)
-    text_values = dict(zip(_LABELS, (text.strip() for text in texts), strict=True))
-    values = {"held_on": held_on, **text_values}
-    earlier = editing.save(session, meeting, values, version=version, labels=_LABELS)
-    if earlier is not None:
-        log_text = "skrev i anteckningarna från gruppens möte"
-        _record_audit(session, actor, meeting, "save", log_text, **earlier)
-    return meeting
-
-
-def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
-    """Add a round to a group's meeting.
-
-    Raises:
-        DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
-    """
-    meeting = queries.get_group_meeting(session, meeting_id)
-    round_ = require_open_round(queries.get_round(session, preparation_id))
-    if round_.body_id != meeting.body_id:
-        raise DomainError("group.matter_elsewhere")
-    round_.meeting = meeting
-    _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
-    return round_
-
-
-def remove_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_id: int) -> Preparation:
-    """Remove a round from a group's meeting; its notes stay with the round.
-
-    Raises:
-        DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
-    """
-    meeting = queries.get_group_meeting(session, meeting_id)
-    round_ = require_open_round(queries.get_round(session, preparation_id))
-    if round_.meeting_id != meeting.id:
-        raise DomainError("group.matter_elsewhere")
-    round_.meeting = None
-    _record_audit(session, actor, meeting, "remove", f"tog bort ärendet {round_.application.name}")
-    return round_
-
-
-def leave_meeting(preparation: Preparation) -> None:
-    """Detach a round from an upcoming meeting, unless it has notes or a position."""
-    meeting = preparation.meeting
-    was_discussed = preparation.notes or preparation.position
-    if meeting is not None and meeting.held_on >= clock.today() and not was_discussed:
-        preparation.meeting = None
-
-
-def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersion:
-    """Make the group's report in Word and register it in the case of every matter treated.
-
-    A meeting without matters gets a case of its own. A later report is a new version of the same
-    document.
-
-    Raises:
-        DomainError: ``group.nobody_present``, ``group.in_future``.
-    """
-    meeting = queries.get_group_meeting(session, meeting_id)
-    if meeting.held_on > clock.today():
-        raise DomainError("group.in_future", day=meeting.held_on.isoformat())
-    if not meeting.present:
-        raise DomainError("group.nobody_present")
-    context = preparation_documents.build_group_report_context(session, meeting)
-    version = meeting.file_version = files.render_and_store(
-        session,
-        GRUPPRAPPORT,
-        context,
-        actor=actor,
-        filename=preparation_documents.build_report_filename(meeting),
-        after=meeting.file_version,
-    )
-    for case_id in _get_or_open_report_cases(session, actor, meeting, version):
-        register.register_record(
-            session,
-            actor=actor,
-            case_id=case_id,
-            dated=meeting.held_on,
-            counterpart=meeting.body.name,
-            content=f"Rapport från {meeting.body.name} {meeting.held_on.isoformat()}",
-            is_public=True,
-            file_version_ids=[version.id],
-        )
-    _record_audit(session, actor, meeting, "report", "gjorde rapporten från gruppens möte")
-    return version
-
-
-def _get_or_open_report_cases(session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion) -> list[int]:
-    """Return the case ids to register a report in; open a case if there is none."""
-    case_ids = {get_case_id(round_.application) for round_ in queries.list_meeting_rounds(session, meeting.id)}
-    case_ids.update(queries.list_case_ids_with_document(session, version.document_id))
-    if not case_ids:
-        heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"
-        case_ids = {register.open_case(session, actor=actor, heading=heading).id}
-    return sorted(case_ids)

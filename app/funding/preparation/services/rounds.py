@@ -19,7 +19,7 @@ from app.funding.applications.services import IN_OPINION, advance_application, r
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
-from app.funding.preparation.services import links, opinions
+from app.funding.preparation.services import links, meetings, opinions
 from app.funding.rulings.domain import describe_application
 from app.funding.rulings.queries import build_matter
 from app.kernel.core import clock
@@ -109,7 +109,7 @@ def assign_to_group(
             ``transition.blocked`` when the application cannot be prepared now.
     """
     application = queries.get_application(session, application_id)
-    body = opinions.get_preparatory_group(session, body_id)
+    body = meetings.get_preparatory_group(session, body_id)
     members = rows.list_seated_members(session, body_id=body.id, day=clock.today())
     if not members and not meeting_only:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
@@ -120,7 +120,7 @@ def assign_to_group(
         application_id=application.id,
         number=last_round.number + 1 if last_round else 1,
         body_id=body.id,
-        meeting=opinions.get_or_create_meeting(session, actor=actor, body=body, day=meets_on),
+        meeting=meetings.get_or_create_meeting(session, actor=actor, body=body, day=meets_on),
         due_on=due_on,
         meeting_only=meeting_only,
         assigned_at=clock.now(),
@@ -167,7 +167,7 @@ def _enter_preparation(session: Session, actor: Actor, application: Application,
     if earlier_round is not None:
         earlier_round.closed_at = clock.now()
         links.delete_opinion_links(session, earlier_round)
-        opinions.leave_meeting(earlier_round)
+        meetings.leave_meeting(earlier_round)
     record_audit(session, actor, application, "reassign", f"{log_text} i stället")
 
 
@@ -181,7 +181,7 @@ def reschedule_round(
     """
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
-    opinions.move_round_to_day(session, actor, round_, meets_on)
+    meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
     record_audit(session, actor, round_.application, "reschedule", f"ändrade tiden för yttrandena: {due_text}")

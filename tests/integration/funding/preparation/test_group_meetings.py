@@ -15,7 +15,7 @@ from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import opinions, rounds
+from app.funding.preparation.services import meetings, opinions, rounds
 from app.funding.preparation.services.links import check_request
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
@@ -45,7 +45,7 @@ def world(db_session):
 
 @pytest.fixture
 def meeting(db_session, world):
-    group_meeting = opinions.create_meeting(
+    group_meeting = meetings.create_meeting(
         db_session, actor=director_actor(world), body_id=world.group.id, held_on=DAY, place="Hörnellgatan"
     )
     db_session.flush()
@@ -53,7 +53,7 @@ def meeting(db_session, world):
 
 
 def save_meeting(db_session, world, meeting, **values):
-    opinions.save_meeting(
+    meetings.save_meeting(
         db_session,
         actor=director_actor(world),
         meeting_id=meeting.id,
@@ -76,7 +76,7 @@ def mark_confidential(application):
 
 def add_application_to_meeting(db_session, world, meeting):
     application = create_application_in_preparation(db_session, world)
-    opinions.add_matter(
+    meetings.add_matter(
         db_session,
         actor=director_actor(world),
         meeting_id=meeting.id,
@@ -95,14 +95,14 @@ def read_docx_text(version):
 def test_a_group_meets_once_a_day(db_session, world, meeting):
     for values in ({"held_on": DAY}, {"held_on": DAY, "place": "Annanstans"}):
         with pytest.raises(DomainError, match=r"group\.day_taken"):
-            opinions.create_meeting(db_session, actor=director_actor(world), body_id=world.group.id, **values)
-    other = opinions.create_meeting(
+            meetings.create_meeting(db_session, actor=director_actor(world), body_id=world.group.id, **values)
+    other = meetings.create_meeting(
         db_session, actor=director_actor(world), body_id=world.group.id, held_on=date(2017, 2, 11)
     )
     with pytest.raises(DomainError, match=r"group\.day_taken"):
         save_meeting(db_session, world, other, held_on=DAY)
     with pytest.raises(DomainError, match=r"preparation\.not_preparatory"):
-        opinions.create_meeting(db_session, actor=director_actor(world), body_id=world.board.id, held_on=DAY)
+        meetings.create_meeting(db_session, actor=director_actor(world), body_id=world.board.id, held_on=DAY)
 
 
 def test_two_who_write_the_notes_see_both_texts(db_session, world, meeting):
@@ -125,16 +125,16 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
     assert preparation.meets_on == DAY
     assert queries.list_addable_rounds(db_session, meeting) == []
     values = {"actor": director_actor(world), "preparation_id": preparation.id}
-    opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
+    meetings.remove_matter(db_session, meeting_id=meeting.id, **values)
     db_session.flush()
     assert queries.list_addable_rounds(db_session, meeting) == [preparation]
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
-        opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
+        meetings.remove_matter(db_session, meeting_id=meeting.id, **values)
 
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
-    elsewhere = opinions.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
+    elsewhere = meetings.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
-        opinions.add_matter(db_session, meeting_id=elsewhere.id, **values)
+        meetings.add_matter(db_session, meeting_id=elsewhere.id, **values)
 
 
 def test_report_lists_attendees_and_group_position(db_session, world, meeting):
@@ -156,7 +156,7 @@ def test_report_lists_attendees_and_group_position(db_session, world, meeting):
     save_meeting(
         db_session, world, meeting, absent="Gun Gruppmanb, Försäkringskassan", other_points="Nästa möte är i april."
     )
-    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
     text = read_docx_text(report)
 
@@ -178,10 +178,10 @@ def test_report_lists_attendees_and_group_position(db_session, world, meeting):
 def test_a_later_report_is_a_new_version_of_the_same_document(db_session, world, meeting):
     add_application_to_meeting(db_session, world, meeting)
     save_meeting(db_session, world, meeting)
-    first = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    first = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
     db_session.expire(meeting)
-    second = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    second = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
 
     assert (second.document_id, second.number) == (first.document_id, 2)
 
@@ -199,7 +199,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
         return [(offer.item_id, offer.file_version_id, offer.secrecy) for offer in offers]
 
     assert list_offers() == []
-    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     assert list_offers() == [(by_kind.id, report.id, "")]
     mark_confidential(application)
     assert list_offers() == [(by_kind.id, report.id, "26 kap. 1 § OSL")]
@@ -218,11 +218,11 @@ def test_members_without_a_login_are_locked_out_only_of_a_confidential_applicati
 
 def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world, meeting):
     save_meeting(db_session, world, meeting)
-    report = opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    report = meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
     cases = queries.list_case_ids_with_document(db_session, report.document_id)
     db_session.expire(meeting)
-    opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+    meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     db_session.flush()
 
     assert len(cases) == 1
@@ -231,10 +231,10 @@ def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world
 
 def test_report_requires_attendees_and_past_meeting_date(db_session, world, meeting, clock):
     with pytest.raises(DomainError, match=r"group\.nobody_present"):
-        opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+        meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
     save_meeting(db_session, world, meeting, held_on=date(2017, 3, 1))
     with pytest.raises(DomainError, match=r"group\.in_future"):
-        opinions.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
+        meetings.make_report(db_session, actor=director_actor(world), meeting_id=meeting.id)
 
 
 def test_what_is_not_there_is_not_found(db_session, world):
@@ -343,7 +343,7 @@ def test_an_older_page_keeps_as_present_one_who_has_got_another_name(client, sig
 
 def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session, world, meeting):
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
-    elsewhere = opinions.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
+    elsewhere = meetings.create_meeting(db_session, actor=director_actor(world), body_id=other.id, held_on=DAY)
     db_session.flush()
     application = add_application_to_meeting(db_session, world, meeting)
     sign_in(client, world.group_users[0])
