@@ -11,8 +11,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.domain import Purpose
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.domain.providers import ProviderKind
+from app.kernel.database import holds
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 
 class Person(Base):
@@ -22,13 +24,17 @@ class Person(Base):
     __table_args__ = (CheckConstraint("family_name <> ''", name="has_name"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    given_name: Mapped[str]
-    family_name: Mapped[str]
-    sort_key: Mapped[str] = mapped_column(index=True)  # Swedish order, åäö last
-    email: Mapped[str] = mapped_column(default="")
-    telephone: Mapped[str] = mapped_column(default="")
-    title: Mapped[str] = mapped_column(default="")  # printed after the name: "rektor"
-    organisation: Mapped[str] = mapped_column(default="")  # where the person works
+    given_name: Mapped[str] = mapped_column(info=holds.corrected("Förnamn på en person", personal=True))
+    family_name: Mapped[str] = mapped_column(info=holds.corrected("Efternamn på en person", personal=True))
+    sort_key: Mapped[str] = mapped_column(index=True, info=holds.PERSONAL)  # Swedish order, åäö last
+    email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress till en person", personal=True))
+    telephone: Mapped[str] = mapped_column(
+        default="", info=holds.corrected("Telefonnummer till en person", personal=True)
+    )
+    # printed after the name: "rektor"
+    title: Mapped[str] = mapped_column(default="", info=holds.typed("Titel på en person", personal=True))
+    # where the person works
+    organisation: Mapped[str] = mapped_column(default="", info=holds.typed("Arbetsplats för en person", personal=True))
     # Came in by sign-up or an applicant's invitation, so the office never chose the name.
     self_registered: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
@@ -56,8 +62,10 @@ class User(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), unique=True)
-    email: Mapped[str] = mapped_column(unique=True)  # what one logs in with
-    password_hash: Mapped[str | None]  # argon2; None for the invited, and maybe with a binding
+    # what one logs in with
+    email: Mapped[str] = mapped_column(unique=True, info=holds.corrected("E-postadress för inloggning", personal=True))
+    # argon2; None for the invited, and maybe with a binding
+    password_hash: Mapped[str | None] = mapped_column(info=holds.PERSONAL)
     closed_at: Mapped[datetime | None]
     created_at: Mapped[datetime]
 
@@ -103,7 +111,7 @@ class Invitation(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
-    token_hash: Mapped[str] = mapped_column(unique=True)
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     expires_at: Mapped[datetime]
     consumed_at: Mapped[datetime | None]  # set on POST only: mail scanners open links by GET
@@ -118,9 +126,12 @@ class EntryLink(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    email: Mapped[str]  # correcting a wrong address ends the links that went to it
-    token_hash: Mapped[str] = mapped_column(unique=True)
-    target: Mapped[str]  # a path
+    # correcting a wrong address ends the links that went to it
+    email: Mapped[str] = mapped_column(
+        info=holds.kept("Adress som en länk skickades till", Stays.RECIPIENT, personal=True)
+    )
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
+    target: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # a path
     created_at: Mapped[datetime]
     expires_at: Mapped[datetime]
 
@@ -135,11 +146,11 @@ class LoginSession(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
-    token_hash: Mapped[str] = mapped_column(unique=True)
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     last_seen_at: Mapped[datetime]
     revoked_at: Mapped[datetime | None]
-    user_agent: Mapped[str]
+    user_agent: Mapped[str] = mapped_column(info=holds.PERSONAL)
     # Opened without the second factor that the rules ask of the office: may only add one.
     limited: Mapped[bool] = mapped_column(default=False)
     opened_with: Mapped[ProviderKind | None]  # None: a password
@@ -154,7 +165,7 @@ class LoginAttempt(Base):
     __table_args__ = (Index(None, "key", "at"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str]
+    key: Mapped[str] = mapped_column(info=holds.PERSONAL)
     at: Mapped[datetime]
 
 
@@ -166,7 +177,7 @@ class PendingLogin(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
-    token_hash: Mapped[str] = mapped_column(unique=True)
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     consumed_at: Mapped[datetime | None]
     opened_with: Mapped[ProviderKind | None]  # None: a password
@@ -182,7 +193,7 @@ class Totp(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), unique=True)
-    secret: Mapped[str]  # base32, encrypted with a key that comes from SECRET_KEY
+    secret: Mapped[str] = mapped_column(info=holds.PERSONAL)  # base32, encrypted with a key that comes from SECRET_KEY
     created_at: Mapped[datetime]
     confirmed_at: Mapped[datetime | None]  # when a first code showed that the app has the secret
     last_counter: Mapped[int] = mapped_column(default=0)  # a code is never accepted twice
@@ -196,10 +207,11 @@ class Passkey(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
-    credential_id: Mapped[str] = mapped_column(unique=True)  # base64url
-    public_key: Mapped[str]  # COSE, base64url
+    credential_id: Mapped[str] = mapped_column(unique=True, info=holds.PERSONAL)  # base64url
+    public_key: Mapped[str] = mapped_column(info=holds.PERSONAL)  # COSE, base64url
     sign_count: Mapped[int]
-    name: Mapped[str]  # the person's own word for it: "Telefonen"
+    # the person's own word for it: "Telefonen"
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en passnyckel", personal=True))
     created_at: Mapped[datetime]
     last_used_at: Mapped[datetime | None]
 
@@ -216,9 +228,9 @@ class PasskeyChallenge(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
     purpose: Mapped[Purpose]
-    bound_to: Mapped[str]  # SHA-256 in hex of what is signed; empty when nothing is
-    nonce: Mapped[str]  # hex
-    challenge: Mapped[str] = mapped_column(unique=True)  # base64url of SHA-256(nonce + bound_to)
+    bound_to: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # SHA-256 in hex of what is signed; empty when nothing is
+    nonce: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # hex
+    challenge: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # base64url of SHA-256(nonce + bound_to)
     created_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
 
@@ -231,7 +243,7 @@ class RecoveryCode(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"))
-    code_hash: Mapped[str] = mapped_column(unique=True)
+    code_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
 
@@ -256,10 +268,11 @@ class OutsideIdentity(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
     kind: Mapped[ProviderKind]
-    provider_name: Mapped[str]  # as it was, since the provider may be taken out of the settings
-    issuer: Mapped[str]
-    subject: Mapped[str]
-    name: Mapped[str]  # as the provider gave it
+    # as it was, since the provider may be taken out of the settings
+    provider_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    issuer: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    subject: Mapped[str] = mapped_column(info=holds.PERSONAL)
+    name: Mapped[str] = mapped_column(info=holds.PERSONAL)  # as the provider gave it
     origin: Mapped[AttemptPurpose]
     created_at: Mapped[datetime]
     accepted_at: Mapped[datetime | None]  # None while the office has the names to compare
@@ -278,16 +291,17 @@ class OutsideAttempt(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    reference_hash: Mapped[str] = mapped_column(unique=True)  # of ``state`` and a browser's secret
-    provider: Mapped[str]
+    reference_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # of ``state`` and a browser's secret
+    provider: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     purpose: Mapped[AttemptPurpose]
     user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"), index=True)
-    bound_to: Mapped[str]  # SHA-256 in hex of what is signed; empty when nothing is
-    statement: Mapped[str]  # what the signer is asked to confirm
-    salt: Mapped[str]  # hex; the nonce is SHA-256(salt + bound_to)
-    verifier: Mapped[str]  # PKCE
-    continuation: Mapped[str]  # encrypted; emptied when the attempt is used
-    pending_evidence: Mapped[str] = mapped_column(default="")  # the same, from answer to signature
+    bound_to: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # SHA-256 in hex of what is signed; empty when nothing is
+    # what the signer is asked to confirm
+    statement: Mapped[str] = mapped_column(info=holds.typed("Text som visades vid en legitimering", personal=True))
+    salt: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # hex; the nonce is SHA-256(salt + bound_to)
+    verifier: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # PKCE
+    continuation: Mapped[str] = mapped_column(info=holds.PERSONAL)  # encrypted; emptied when the attempt is used
+    pending_evidence: Mapped[str] = mapped_column(default="", info=holds.PERSONAL)  # the same, from answer to signature
     evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"), index=True)
     created_at: Mapped[datetime]
     answered_at: Mapped[datetime | None]

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.domain import BodyKind, PartyType
 from app.kernel.core.actor import Role
+from app.kernel.database import holds
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 
@@ -20,15 +21,15 @@ class Association(Base):
     __table_args__ = (CheckConstraint("id = 1", name="only_one"),)
 
     id: Mapped[int] = mapped_column(primary_key=True, default=1, autoincrement=False)
-    name: Mapped[str]
-    organisation_number: Mapped[str]
-    town: Mapped[str]
-    postal_address: Mapped[str] = mapped_column(default="")  # lines
-    visiting_address: Mapped[str] = mapped_column(default="")  # lines
-    telephone: Mapped[str] = mapped_column(default="")
-    email: Mapped[str] = mapped_column(default="")
-    web_page: Mapped[str] = mapped_column(default="")
-    hidden_features: Mapped[list[str]] = mapped_column(JSON, default=list)  # values of Feature
+    name: Mapped[str] = mapped_column(info=holds.corrected("Förbundets namn"))
+    organisation_number: Mapped[str] = mapped_column(info=holds.corrected("Förbundets organisationsnummer"))
+    town: Mapped[str] = mapped_column(info=holds.typed("Förbundets ort"))
+    postal_address: Mapped[str] = mapped_column(default="", info=holds.typed("Förbundets postadress"))  # lines
+    visiting_address: Mapped[str] = mapped_column(default="", info=holds.typed("Förbundets besöksadress"))  # lines
+    telephone: Mapped[str] = mapped_column(default="", info=holds.corrected("Förbundets telefonnummer"))
+    email: Mapped[str] = mapped_column(default="", info=holds.corrected("Förbundets e-postadress"))
+    web_page: Mapped[str] = mapped_column(default="", info=holds.corrected("Förbundets webbadress"))
+    hidden_features: Mapped[list[str]] = mapped_column(JSON, default=list, info=holds.NO_TEXT)  # values of Feature
     shows_first_steps: Mapped[bool] = mapped_column(default=False)  # from set-up until dismissed
     disposal_review_year: Mapped[int | None]  # the next one; None without retention terms
     version_id: Mapped[int] = mapped_column()
@@ -43,7 +44,7 @@ class MemberOrganisation(Base):
     __table_args__ = (enum_check("party_type", PartyType),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(unique=True)
+    name: Mapped[str] = mapped_column(unique=True, info=holds.corrected("Namn på en medlem"))
     party_type: Mapped[PartyType]
     position: Mapped[int]  # the order in lists
     joined_on: Mapped[date | None]  # None: from the start
@@ -58,7 +59,7 @@ class Body(Base):
     __table_args__ = (enum_check("kind", BodyKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(unique=True)
+    name: Mapped[str] = mapped_column(unique=True, info=holds.corrected("Namn på ett organ"))
     kind: Mapped[BodyKind]
     ended_on: Mapped[date | None]
 
@@ -83,7 +84,9 @@ class Seat(Base):
     role: Mapped[Role]
     body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
-    appointed_by: Mapped[str] = mapped_column(default="")
+    appointed_by: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Vem som har utsett någon till ett uppdrag", personal=True)
+    )
     order_of_call: Mapped[int] = mapped_column(default=0)  # substitutes serve in this order (SUB)
     valid_from: Mapped[date]
     valid_to: Mapped[date | None]
@@ -98,8 +101,8 @@ class Setting(Base):
 
     __tablename__ = "setting"
 
-    name: Mapped[str] = mapped_column(primary_key=True)
-    value: Mapped[Any] = mapped_column(JSON)
+    name: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
+    value: Mapped[Any] = mapped_column(JSON, info=holds.corrected("Inställning"))
     changed_at: Mapped[datetime]
 
 
@@ -116,7 +119,7 @@ class ParagraphPattern(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     from_year: Mapped[int]
-    pattern: Mapped[str]  # "§ {number}/{year}"
+    pattern: Mapped[str] = mapped_column(info=holds.corrected("Mönster för paragrafnummer"))  # "§ {number}/{year}"
 
 
 class NoticeBoard(Base):
@@ -126,12 +129,14 @@ class NoticeBoard(Base):
     __table_args__ = (UniqueConstraint("name"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str]
-    place: Mapped[str]  # "Förbundets webbplats" or a physical place
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en anslagstavla"))
+    # "Förbundets webbplats" or a physical place
+    place: Mapped[str] = mapped_column(info=holds.typed("Plats för en anslagstavla"))
     digital: Mapped[bool]  # shown by this system at /anslagstavla
     ended_on: Mapped[date | None]
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
-    registrar_email: Mapped[str] = mapped_column(default="")  # gets the notices to post
+    # gets the notices to post
+    registrar_email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress till en anslagstavla"))
 
     member_organisation: Mapped[MemberOrganisation | None] = relationship()
 

@@ -10,8 +10,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain import CaseState, RecordDirection
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 _O3 = (
     "(confidentiality_provision = '') = (confidentiality_authority = '') AND "
@@ -32,14 +34,19 @@ class Case(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    number: Mapped[str] = mapped_column(index=True)  # by the association's own pattern (O9)
-    heading: Mapped[str]
-    counterpart: Mapped[str] = mapped_column(default="")
+    # by the association's own pattern (O9)
+    number: Mapped[str] = mapped_column(index=True, info=holds.kept("Diarienummer", Stays.EVIDENCE))
+    heading: Mapped[str] = mapped_column(info=holds.typed("Ärendemening"))
+    counterpart: Mapped[str] = mapped_column(default="", info=holds.typed("Ärendets avsändare eller mottagare"))
     responsible_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     state: Mapped[CaseState] = mapped_column(default=CaseState.OPEN)
     opened_on: Mapped[date] = mapped_column(index=True)
-    confidentiality_provision: Mapped[str] = mapped_column(default="")
-    confidentiality_authority: Mapped[str] = mapped_column(default="")
+    confidentiality_provision: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Bestämmelse i ärendets sekretessmarkering")
+    )
+    confidentiality_authority: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Myndighet i ärendets sekretessmarkering")
+    )
     confidentiality_marked_on: Mapped[date | None]
     # voided after a mistaken import; only the log shows it
     struck_at: Mapped[datetime | None]
@@ -69,12 +76,17 @@ class Record(Base):
     serial: Mapped[int]  # within the case: 2017/0003-2
     direction: Mapped[RecordDirection]
     dated: Mapped[date]  # received, sent or made
-    counterpart: Mapped[str]  # sender or receiver
-    content: Mapped[str]  # shortly what it is about
+    # sender or receiver
+    counterpart: Mapped[str] = mapped_column(info=holds.typed("Handlingens avsändare eller mottagare"))
+    content: Mapped[str] = mapped_column(info=holds.typed("Handlingens innehåll i diariet"))  # shortly what it is about
     registered_at: Mapped[datetime]
-    registered_by: Mapped[str]
-    confidentiality_provision: Mapped[str] = mapped_column(default="")
-    confidentiality_authority: Mapped[str] = mapped_column(default="")
+    registered_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    confidentiality_provision: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Bestämmelse i handlingens sekretessmarkering")
+    )
+    confidentiality_authority: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Myndighet i handlingens sekretessmarkering")
+    )
     confidentiality_marked_on: Mapped[date | None]
     moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
     struck_at: Mapped[datetime | None]  # as a case's

@@ -5,6 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 
 
@@ -15,15 +16,15 @@ class Reminder(Base):
     __table_args__ = (UniqueConstraint("subject_type", "subject_id", "part", "sent_on"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    subject_type: Mapped[str]  # the table of what is awaited
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the table of what is awaited
     subject_id: Mapped[int]
     part: Mapped[int]  # see ``Key``
     sent_on: Mapped[date]
     sent_at: Mapped[datetime] = mapped_column(index=True)
-    sent_by: Mapped[str]
-    people: Mapped[str]  # their names
-    heading: Mapped[str]
-    text: Mapped[str]
+    sent_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    people: Mapped[str] = mapped_column(info=holds.typed("Mottagare av en påminnelse", personal=True))  # their names
+    heading: Mapped[str] = mapped_column(info=holds.typed("Ämne i en påminnelse"))
+    text: Mapped[str] = mapped_column(info=holds.typed("Text i en påminnelse"))
 
 
 class StoppedReminder(Base):
@@ -33,7 +34,7 @@ class StoppedReminder(Base):
     __table_args__ = (UniqueConstraint("subject_type", "subject_id", "part"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    subject_type: Mapped[str]
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
     part: Mapped[int]
     stopped_at: Mapped[datetime]
@@ -46,5 +47,5 @@ class Arrival(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     came_at: Mapped[datetime]
-    text: Mapped[str]
-    place: Mapped[str]  # the path of the page where it is dealt with
+    text: Mapped[str] = mapped_column(info=holds.typed("Avisering till kansliet"))
+    place: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the path of the page where it is dealt with

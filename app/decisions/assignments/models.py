@@ -7,8 +7,10 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.accounts.models import Person
 from app.association.register.models import Record
+from app.kernel.database import holds
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base
+from app.kernel.database.holds import Stays
 from app.meetings.minutes.models import Paragraph
 
 
@@ -29,15 +31,16 @@ class Commission(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey(Paragraph.id), index=True)
     clause_key: Mapped[int | None]  # in the §'s draft; None before att-satser had keys
-    what: Mapped[str]  # without "att"
-    to_words: Mapped[str]  # as the decision says
+    what: Mapped[str] = mapped_column(info=holds.kept("Uppdrag från styrelsen", Stays.DECISION))  # without "att"
+    # as the decision says
+    to_words: Mapped[str] = mapped_column(info=holds.kept("Mottagare av ett uppdrag", Stays.DECISION, personal=True))
     person_id: Mapped[int | None] = mapped_column(ForeignKey(Person.id), index=True)
     due_on: Mapped[date | None]
     given_at: Mapped[datetime]
-    given_by: Mapped[str]
+    given_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     reported_on: Mapped[date | None]
-    report: Mapped[str] = mapped_column(default="")
-    reported_by: Mapped[str] = mapped_column(default="")
+    report: Mapped[str] = mapped_column(default="", info=holds.typed("Redovisning av ett uppdrag", personal=True))
+    reported_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
 
 

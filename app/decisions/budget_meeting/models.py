@@ -5,7 +5,9 @@ from datetime import date
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
+from app.kernel.database.holds import Stays
 
 
 class MeetingAnnouncement(Base):
@@ -15,5 +17,6 @@ class MeetingAnnouncement(Base):
 
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
     notice_board_id: Mapped[int] = mapped_column(ForeignKey("notice_board.id"), primary_key=True)
-    occasion: Mapped[str]  # the time and place that were announced
+    # the time and place that were announced
+    occasion: Mapped[str] = mapped_column(info=holds.kept("Tid och plats i en kungörelse", Stays.NOTICE))
     posted_on: Mapped[date | None]

@@ -11,8 +11,10 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.decisions.delegated.domain import DecisionKind, format_label
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 
@@ -38,18 +40,23 @@ class DelegatedDecision(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
     decided_on: Mapped[date]
     decided_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    decided_by: Mapped[str]  # name and role as printed
-    heading: Mapped[str]
+    decided_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)  # name and role as printed
+    heading: Mapped[str] = mapped_column(info=holds.kept("Rubrik på ett delegationsbeslut", Stays.DECISION))
     background = RichTextAttribute(Notation.MARKED)
-    background_words: Mapped[str] = mapped_column("background", default="")
+    background_words: Mapped[str] = mapped_column(
+        "background", default="", info=holds.kept("Bakgrund till ett delegationsbeslut", Stays.DECISION)
+    )
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    clauses: Mapped[list[str]] = mapped_column(JSON)
-    ground: Mapped[str]
-    urgency: Mapped[str] = mapped_column(default="")  # why it could not wait
+    clauses: Mapped[list[str]] = mapped_column(
+        JSON, info=holds.kept("Att-satser i ett delegationsbeslut", Stays.DECISION)
+    )
+    ground: Mapped[str] = mapped_column(info=holds.kept("Stöd för ett delegationsbeslut", Stays.DECISION))
+    # why it could not wait
+    urgency: Mapped[str] = mapped_column(default="", info=holds.kept("Skäl till ett brådskande beslut", Stays.DECISION))
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     registered_at: Mapped[datetime]
-    registered_by: Mapped[str]
-    notified_in: Mapped[str | None]  # "§ 63"
+    registered_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    notified_in: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "§ 63"
     notified_on: Mapped[date | None]  # the day of the meeting
 
     body: Mapped[Body] = relationship()

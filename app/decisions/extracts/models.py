@@ -6,8 +6,10 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.decisions.extracts.domain import DeliveryMethod
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph
 
@@ -28,13 +30,19 @@ class Dispatch(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     extract_id: Mapped[int] = mapped_column(ForeignKey("extract.id"))
     way: Mapped[DeliveryMethod]
-    recipient: Mapped[str]  # as the minutes call them; several are parted by semicolons
-    address: Mapped[str]  # of the mail, or what stands on the envelope
+    # as the minutes call them; several are parted by semicolons
+    recipient: Mapped[str] = mapped_column(
+        info=holds.kept("Mottagare av ett protokollsutdrag", Stays.RECIPIENT, personal=True)
+    )
+    # of the mail, or what stands on the envelope
+    address: Mapped[str] = mapped_column(
+        info=holds.kept("Adress för ett protokollsutdrag", Stays.RECIPIENT, personal=True)
+    )
     # Another mail takes its place when it is sent again.
     outbox_message_id: Mapped[int | None] = mapped_column(ForeignKey("outbox_message.id"))
     posted_on: Mapped[date | None]  # the day when the letter was posted
     made_at: Mapped[datetime]
-    made_by: Mapped[str]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
     extract: Mapped[Extract] = relationship()
     message: Mapped[OutboxMessage | None] = relationship()
@@ -61,11 +69,11 @@ class DispatchRecipient(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
-    label: Mapped[str]  # "§ 62", as it was printed
+    label: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 62", as it was printed
     position: Mapped[int]
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.kept("Mottagare under Expedieras till", Stays.MINUTES))
     dispatch_id: Mapped[int | None] = mapped_column(ForeignKey("dispatch.id"), index=True)
-    not_needed: Mapped[str] = mapped_column(default="")  # why
+    not_needed: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att ett utdrag inte behövs"))  # why
 
     paragraph: Mapped[Paragraph] = relationship()
     minutes_version: Mapped[MinutesVersion] = relationship()

@@ -8,8 +8,10 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.association.register.domain.authority import Origin
 from app.decisions.matters.domain import FindingKind
+from app.kernel.database import holds
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 
 class SignedRuling(Base):
@@ -36,13 +38,17 @@ class SignedRuling(Base):
     # None when the case was imported without its minutes.
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
     origin: Mapped[Origin]
-    content: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))  # a MatterRuling
-    clauses: Mapped[list[Any]]  # the whole decision, as it reads with this ruling
+    # a MatterRuling
+    content: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True), info=holds.kept("Beslutets uppgifter", Stays.DECISION)
+    )
+    # the whole decision, as it reads with this ruling
+    clauses: Mapped[list[Any]] = mapped_column(info=holds.kept("Beslutets att-satser", Stays.DECISION))
     stated_at: Mapped[datetime]
     stated_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    stated_by: Mapped[str] = mapped_column(default="")
+    stated_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    confirmed_by: Mapped[str] = mapped_column(default="")
+    confirmed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     applied_at: Mapped[datetime | None]
 
 
@@ -74,16 +80,16 @@ class DecisionFinding(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str] = mapped_column(unique=True)
+    key: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     kind: Mapped[FindingKind]
-    invariant: Mapped[str]
-    sentence: Mapped[str]
+    invariant: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    sentence: Mapped[str] = mapped_column(info=holds.typed("Avvikelse i kontrollen av beslut"))
     case_id: Mapped[int | None]
     paragraph_id: Mapped[int | None]
-    case_number: Mapped[str]
-    title: Mapped[str]
-    reference: Mapped[str]  # "§ 5 den 5 januari 2027"; empty when no § is to blame
+    case_number: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    title: Mapped[str] = mapped_column(info=holds.typed("Ärende i kontrollen av beslut"))
+    reference: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 5 den 5 januari 2027"; empty when no § is to blame
     found_at: Mapped[datetime]
     closed_at: Mapped[datetime | None]
-    closed_by: Mapped[str] = mapped_column(default="")
-    note: Mapped[str] = mapped_column(default="")
+    closed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
+    note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning om en avvikelse"))

@@ -7,8 +7,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import NoticeBoard
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set, reject_when
 from app.kernel.database.db import Base
+from app.kernel.database.holds import Stays
 from app.meetings.minutes.models import MinutesVersion
 
 
@@ -36,17 +38,18 @@ class Posting(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     notice_board_id: Mapped[int] = mapped_column(ForeignKey("notice_board.id"))
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
-    body_name: Mapped[str]
+    body_name: Mapped[str] = mapped_column(info=holds.kept("Organ på ett anslag", Stays.NOTICE))
     meeting_on: Mapped[date]
-    paragraphs: Mapped[str]  # "§§ 57–70"
+    paragraphs: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§§ 57–70"
     attested_on: Mapped[date]
     posted_on: Mapped[date]
     posted_at: Mapped[datetime]
-    posted_by: Mapped[str]
+    posted_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     # that it has to be up; ``domain.compute_appeal_period`` weighs all boards
     last_day: Mapped[date]
     take_down_on: Mapped[date]
-    kept_at: Mapped[str]  # where the minutes are kept
+    # where the minutes are kept
+    kept_at: Mapped[str] = mapped_column(info=holds.kept("Förvaringsplats på ett anslag", Stays.NOTICE))
     # False on the digital board of an installation without a public address (rule K20).
     reachable: Mapped[bool] = mapped_column(default=True)
     taken_down_at: Mapped[datetime | None]

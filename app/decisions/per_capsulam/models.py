@@ -15,8 +15,10 @@ from app.association.register.models import Case
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 
@@ -43,30 +45,59 @@ class PerCapsulamDecision(Base):
     state: Mapped[PcState] = mapped_column(default=PcState.DRAFT)
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
-    heading: Mapped[str]
-    reason: Mapped[str]  # why it cannot wait for a meeting
+    heading: Mapped[str] = mapped_column(
+        info=holds.typed(
+            "Rubrik på ett beslut per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        )
+    )
+    # why it cannot wait for a meeting
+    reason: Mapped[str] = mapped_column(
+        info=holds.typed(
+            "Skäl till ett beslut per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        )
+    )
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
-    background_words: Mapped[str] = mapped_column("background", default="")
+    background_words: Mapped[str] = mapped_column(
+        "background",
+        default="",
+        info=holds.typed(
+            "Bakgrund till ett beslut per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        ),
+    )
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
-    clauses: Mapped[list[str]] = mapped_column(JSON)
+    clauses: Mapped[list[str]] = mapped_column(
+        JSON,
+        info=holds.typed(
+            "Att-satser i ett beslut per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        ),
+    )
     # What it proposes on the matter of its case, or else the office's word that it decides none.
-    ruling: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))  # a MatterRuling
+    # a MatterRuling
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True),
+        info=holds.typed(
+            "Uppgifter i ett beslut per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        ),
+    )
     leaves_matter: Mapped[bool] = mapped_column(default=False)
     deadline: Mapped[date]  # the last day to answer
     created_at: Mapped[datetime]
-    created_by: Mapped[str]
+    created_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     sent_at: Mapped[datetime | None]
-    frozen: Mapped[str | None]  # the question with the papers' SHA-256, as one text
-    frozen_sha256: Mapped[str | None]
+    # the question with the papers' SHA-256, as one text
+    frozen: Mapped[str | None] = mapped_column(info=holds.kept("Utskickad fråga per capsulam", Stays.DECISION))
+    frozen_sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     reminded_at: Mapped[datetime | None]
-    ended_because: Mapped[str] = mapped_column(default="")
+    ended_because: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Skäl till att ett beslut per capsulam avbröts")
+    )
     year: Mapped[int | None]
     number: Mapped[int | None]
     decided_on: Mapped[date | None]
     carried: Mapped[bool | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    notified_in: Mapped[str | None]  # "§ 63"
+    notified_in: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "§ 63"
     notified_on: Mapped[date | None]  # the day of the meeting
     version_id: Mapped[int] = mapped_column()
 
@@ -110,7 +141,11 @@ class PerCapsulamPaper(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     decision_id: Mapped[int] = mapped_column(ForeignKey("per_capsulam_decision.id"), index=True)
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    title: Mapped[str]
+    title: Mapped[str] = mapped_column(
+        info=holds.typed(
+            "Namn på ett underlag per capsulam", stays=Stays.DECISION, once="per_capsulam_decision.sent_at"
+        )
+    )
 
     file_version: Mapped[FileVersion] = relationship()
 
@@ -127,9 +162,10 @@ class PerCapsulamVoter(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     decision_id: Mapped[int] = mapped_column(ForeignKey("per_capsulam_decision.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
-    role: Mapped[str]  # in words, as printed
-    member: Mapped[str]  # member organisation
+    name: Mapped[str] = mapped_column(info=holds.kept("Tillfrågad ledamot", Stays.DECISION, personal=True))
+    role: Mapped[str] = mapped_column(info=holds.PERSONAL)  # in words, as printed
+    # member organisation
+    member: Mapped[str] = mapped_column(info=holds.kept("Medlem som en tillfrågad ledamot företräder", Stays.DECISION))
     leads: Mapped[bool]  # whose vote would have broken a tie on the day when this person was asked
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("per_capsulam_voter.id"))
 
@@ -169,12 +205,14 @@ class PerCapsulamAnswer(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     decision_id: Mapped[int] = mapped_column(index=True)
     voter_id: Mapped[int]
-    frozen_sha256: Mapped[str]
+    frozen_sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     form: Mapped[FormAnswer]
     matter: Mapped[MatterAnswer | None]
-    statement: Mapped[str] = mapped_column(default="")
+    statement: Mapped[str] = mapped_column(
+        default="", info=holds.kept("Ledamots yttrande per capsulam", Stays.DECISION, personal=True)
+    )
     answered_at: Mapped[datetime]
-    assurance: Mapped[str]  # "password_totp": how the person showed who it was
+    assurance: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "password_totp": how the person showed who it was
 
     voter: Mapped[PerCapsulamVoter] = relationship(
         primaryjoin="PerCapsulamAnswer.voter_id == PerCapsulamVoter.id",

@@ -10,8 +10,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.meetings.minutes.models import MinutesVersion
 
 
@@ -34,16 +36,16 @@ class Masking(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"), index=True)
-    key: Mapped[str]  # of the finding
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the finding
     kind: Mapped[Kind]
     verdict: Mapped[Verdict]
-    path: Mapped[str]  # in the data: "paragrafer.3.bakgrund.0.stycke"
+    path: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # in the data: "paragrafer.3.bakgrund.0.stycke"
     starts_at: Mapped[int]  # letters into the text there; an empty span is the whole §
     ends_at: Mapped[int]
-    provision: Mapped[str] = mapped_column(default="")
-    reason: Mapped[str] = mapped_column(default="")
+    provision: Mapped[str] = mapped_column(default="", info=holds.kept("Bestämmelse för en maskering", Stays.PUBLISHED))
+    reason: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl för eller emot en maskering"))
     decided_at: Mapped[datetime]
-    decided_by: Mapped[str]
+    decided_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
 
 class PublishedVersion(Base):
@@ -63,18 +65,19 @@ class PublishedVersion(Base):
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     number: Mapped[int]
     supersedes_id: Mapped[int | None] = mapped_column(ForeignKey("published_version.id"))
-    body_name: Mapped[str]
+    body_name: Mapped[str] = mapped_column(info=holds.kept("Organ i ett publicerat protokoll", Stays.PUBLISHED))
     meeting_on: Mapped[date]
-    paragraphs: Mapped[str]  # "§§ 57–70"
-    data: Mapped[dict[str, Any]]  # the snapshot, masked
-    sha256: Mapped[str]  # of the snapshot
+    paragraphs: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§§ 57–70"
+    # the snapshot, masked
+    data: Mapped[dict[str, Any]] = mapped_column(info=holds.kept("Publicerat protokoll", Stays.PUBLISHED))
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the snapshot
     word_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))  # without metadata
     published_at: Mapped[datetime]
-    published_by: Mapped[str]
+    published_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     unpublish_on: Mapped[date | None]  # the first day that it is no longer shown
     unpublished_at: Mapped[datetime | None]
-    unpublished_by: Mapped[str] = mapped_column(default="")
-    unpublish_reason: Mapped[str] = mapped_column(default="")
+    unpublished_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
+    unpublish_reason: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till en avpublicering"))
 
     minutes_version: Mapped[MinutesVersion] = relationship()
     word: Mapped[FileVersion] = relationship()
@@ -90,10 +93,11 @@ class PublishedParagraph(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     published_version_id: Mapped[int] = mapped_column(ForeignKey("published_version.id"))
     position: Mapped[int]
-    label: Mapped[str]  # "§ 63"
-    anchor: Mapped[str]  # "p-63"
-    heading: Mapped[str]
-    text: Mapped[str]  # heading and all that is read under it
+    label: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 63"
+    anchor: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "p-63"
+    heading: Mapped[str] = mapped_column(info=holds.kept("Rubrik på en publicerad paragraf", Stays.PUBLISHED))
+    # heading and all that is read under it
+    text: Mapped[str] = mapped_column(info=holds.kept("Publicerad paragraf", Stays.PUBLISHED))
 
 
 _UNPUBLISH_COLUMNS = ("unpublished_at", "unpublished_by", "unpublish_reason")

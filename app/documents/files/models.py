@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, TXT
+from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base
 from app.kernel.database.storage import FILE_REFERENCE
@@ -18,8 +19,9 @@ class Document(Base):
     __tablename__ = "document"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    kind: Mapped[str]  # kallelse, protokoll, protokollsutdrag, anslagsbevis, bilaga, skanning
-    title: Mapped[str]
+    # kallelse, protokoll, protokollsutdrag, anslagsbevis, bilaga, skanning
+    kind: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    title: Mapped[str] = mapped_column(info=holds.typed("Namn på ett dokument"))
 
 
 class FileVersion(Base):
@@ -35,14 +37,15 @@ class FileVersion(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("document.id"))
     number: Mapped[int]
-    sha256: Mapped[str] = mapped_column(index=True, info={FILE_REFERENCE: True})
+    sha256: Mapped[str] = mapped_column(index=True, info=holds.NO_TEXT | {FILE_REFERENCE: True})
     size: Mapped[int]
-    media_type: Mapped[str]
-    filename: Mapped[str]
-    data: Mapped[dict[str, Any] | None]  # template context of a generated document
+    media_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    filename: Mapped[str] = mapped_column(info=holds.typed("Filnamn"))
+    # template context of a generated document
+    data: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Text i ett dokument som Klubba har skapat"))
     edited_by_hand: Mapped[bool]  # re-uploaded after a user edited it in Word
     created_at: Mapped[datetime]
-    created_by: Mapped[str]
+    created_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
     document: Mapped[Document] = relationship()
 
@@ -64,8 +67,8 @@ class Stationery(Base):
     __tablename__ = "stationery"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str]  # logotype, letterhead, or the name of a kind of document
+    name: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # logotype, letterhead, or the name of a kind of document
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # None: removed
-    passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of an on-disk template to ignore
+    passed_over: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # SHA-256 of an on-disk template to ignore
 
     file_version: Mapped[FileVersion | None] = relationship()

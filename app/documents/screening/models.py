@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import JSON, CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
@@ -19,12 +20,13 @@ class FindingApproval(Base):
     __table_args__ = (enum_check("what", SensitiveKind), CheckConstraint("reason <> ''", name="has_reason"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str] = mapped_column(unique=True)  # of the finding
+    key: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # of the finding
     what: Mapped[SensitiveKind]
-    found_in: Mapped[str]  # "Ärende 6"
-    reason: Mapped[str]
+    # "Ärende 6"
+    found_in: Mapped[str] = mapped_column(info=holds.typed("Plats för en känslig uppgift som fick skickas"))
+    reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till att en känslig uppgift fick skickas"))
     decided_at: Mapped[datetime]
-    decided_by: Mapped[str]
+    decided_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
 
 class FileScan(Base):
@@ -32,9 +34,10 @@ class FileScan(Base):
 
     __tablename__ = "file_look"
 
-    sha256: Mapped[str] = mapped_column(primary_key=True)
+    sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
     looked_at: Mapped[datetime]
-    finds: Mapped[list[Any]] = mapped_column(JSON)  # [what, place in the file, text]
+    # [what, place in the file, text]
+    finds: Mapped[list[Any]] = mapped_column(JSON, info=holds.derived("Känslig uppgift som har hittats i en fil"))
 
 
 append_only(FindingApproval, erasable={"found_in": ERASED_TEXT, "reason": ERASED_TEXT})

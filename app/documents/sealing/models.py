@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.files.models import FileVersion
 from app.documents.sealing.domain import STATE_LABELS, STATE_STYLES
 from app.kernel.core.state_machine import JobState
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 
 
@@ -32,9 +33,10 @@ class PdfExport(Base):
     tries: Mapped[int] = mapped_column(default=0)  # also shows a worker that it lost its lease
     claimed_until: Mapped[datetime]
     finished_at: Mapped[datetime | None]
-    failed_because: Mapped[str] = mapped_column(default="")
+    failed_because: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    trouble: Mapped[str | None]  # message about the server problem that blocks the job
+    # message about the server problem that blocks the job
+    trouble: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
 
     source: Mapped[FileVersion] = relationship(foreign_keys=[source_id])
     file_version: Mapped[FileVersion | None] = relationship(foreign_keys=[file_version_id])

@@ -4,6 +4,7 @@ from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.funding.applications.domain import InitiativeDirection
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 
 
@@ -18,7 +19,7 @@ class StoredActivity(Base):
     __table_args__ = (enum_check("direction", InitiativeDirection),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en verksamhet i budgeten"))
     direction: Mapped[InitiativeDirection]
     application_id: Mapped[int | None] = mapped_column(ForeignKey("application.id", ondelete="SET NULL"), unique=True)
 

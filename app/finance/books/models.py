@@ -11,7 +11,9 @@ from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
 from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection, normalize_name
 from app.finance.books.domain.outcome import format_period
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 _IN_USE = text("state = 'in_use'")
 
@@ -29,20 +31,25 @@ class Book(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     state: Mapped[BookState] = mapped_column(default=BookState.READ)
-    filename: Mapped[str]
-    sha256: Mapped[str]
-    content: Mapped[dict[str, Any]]  # a ``ParsedFile``
+    filename: Mapped[str] = mapped_column(info=holds.kept("Namn på en bokföringsfil", Stays.BOOKKEEPING))
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    # a ``ParsedFile``
+    content: Mapped[dict[str, Any]] = mapped_column(
+        info=holds.kept("Konton och objekt i bokföringen", Stays.BOOKKEEPING)
+    )
     # The compressed original file, if the office chose to keep it. Deleted with the book.
-    packed: Mapped[bytes | None] = mapped_column(LargeBinary, deferred=True)
+    packed: Mapped[bytes | None] = mapped_column(
+        LargeBinary, deferred=True, info=holds.kept("Verifikationer i bokföringen", Stays.BOOKKEEPING)
+    )
     has_file: Mapped[bool] = column_property(packed.is_not(None))
     read_on: Mapped[date]
-    read_by: Mapped[str]
+    read_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     ends_on: Mapped[date | None]  # None until the period has been confirmed
     year_index: Mapped[int] = mapped_column(default=0)  # which of the file's years: 0 or -1
     # A person has confirmed that the comparison figures cover the whole previous year.
     previous_year_confirmed: Mapped[bool] = mapped_column(default=False)
     chart: Mapped[AccountChart]
-    dimension: Mapped[str]  # whose objects are placed; empty for none
+    dimension: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # whose objects are placed; empty for none
     # Its placements have been saved with the lines of ``DETAIL_KEYS`` on offer.
     places_reviewed: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
@@ -121,8 +128,8 @@ class Placement(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     book_id: Mapped[int] = mapped_column(ForeignKey("book.id"))
-    key: Mapped[str]
-    line: Mapped[str | None]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    line: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
 
 
@@ -133,7 +140,7 @@ class OwnLine(Base):
     __table_args__ = (enum_check("section", StatementSection), UniqueConstraint("section", "name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en egen rad i en not"))
     section: Mapped[StatementSection]
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"))  # made for it
 

@@ -15,8 +15,10 @@ from app.documents.files.models import FileVersion
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
 from app.finance.budget.domain.sharing import ENTRY_LABELS, Basis, EntryKind
+from app.kernel.database import holds
 from app.kernel.database.append_only import DRIVERS, append_only, reject_when
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 _OPEN = text("state <> 'adopted'")
 
@@ -50,21 +52,39 @@ class Budget(Base):
     year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"))
     number: Mapped[int]
     state: Mapped[BudgetState] = mapped_column(default=BudgetState.DRAFT)
-    comment: Mapped[str] = mapped_column(default="")
+    comment: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Kommentar till budgeten", stays=Stays.DECISION, once="budget.adopted_by_id")
+    )
     # Names of initiatives outside the frame.
-    reserved: Mapped[list[Any]] = mapped_column(default=list)
-    clause: Mapped[str] = mapped_column(default="")  # The att-sats proposed to the board.
+    reserved: Mapped[list[Any]] = mapped_column(
+        default=list,
+        info=holds.typed("Reserverade medel i budgeten", stays=Stays.DECISION, once="budget.adopted_by_id"),
+    )
+    # The att-sats proposed to the board.
+    clause: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Att-sats om budgeten", stays=Stays.DECISION, once="budget.adopted_by_id")
+    )
     held: Mapped[bool] = mapped_column(default=False)  # Locked by a frozen verksamhetsplan.
-    reference: Mapped[str] = mapped_column(default="")  # "§ 45"
+    # "§ 45"
+    reference: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed("Hänvisning till beslutet om budgeten", stays=Stays.DECISION, once="budget.adopted_by_id"),
+    )
     decided_on: Mapped[date | None]
     # The attested § that adopted it; none when the office has entered the reference.
     adopted_by_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     # An attested § worded differently from the proposal; the office must interpret it.
-    heard: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    heard: Mapped[dict[str, Any]] = mapped_column(
+        default=dict,
+        info=holds.typed("Samråd som budgeten bygger på", stays=Stays.DECISION, once="budget.adopted_by_id"),
+    )
     # What it held when it came from 0.3.0 or earlier, whose rulings name it by its sums alone.
-    digest_at_upgrade: Mapped[str | None]
+    digest_at_upgrade: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     # The öre that cells had before the ruling that adopted it changed them.
-    amended_from: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))
+    amended_from: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True),
+        info=holds.typed("Budgetförslag före styrelsens ändring", stays=Stays.DECISION, once="budget.adopted_by_id"),
+    )
 
     lines: Mapped[list[BudgetLine]] = relationship(
         order_by="BudgetLine.id", cascade="all, delete-orphan", lazy="selectin"
@@ -89,8 +109,10 @@ class BudgetLine(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"), index=True)
-    line: Mapped[str]
-    name: Mapped[str]
+    line: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    name: Mapped[str] = mapped_column(
+        info=holds.typed("Namn på en budgetrad", stays=Stays.DECISION, once="budget.adopted_by_id")
+    )
     # It may change after the version is adopted, since no amount does.
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
@@ -107,10 +129,10 @@ class OwnForecast(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(index=True)
-    line: Mapped[str]
+    line: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
-    why: Mapped[str]
+    why: Mapped[str] = mapped_column(info=holds.typed("Skäl till en prognos"))
     made_on: Mapped[date]
 
 
@@ -124,7 +146,8 @@ class ContributionYear(Base):
     year: Mapped[int] = mapped_column(unique=True)
     ore: Mapped[int] = mapped_column(BigInteger)
     basis: Mapped[Basis]
-    giro: Mapped[str] = mapped_column(default="")  # the association's own
+    # the association's own
+    giro: Mapped[str] = mapped_column(default="", info=holds.corrected("Konto för medlemsbidrag"))
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"))
     version_id: Mapped[int] = mapped_column(default=0)  # grows with each act
 
@@ -149,8 +172,9 @@ class Contribution(Base):
     key: Mapped[int] = mapped_column(BigInteger)  # millionths or inhabitants; 0 when it is alone
     by_key_ore: Mapped[int] = mapped_column(BigInteger)
     own_ore: Mapped[int | None] = mapped_column(BigInteger)  # when the member decided otherwise
-    reference: Mapped[str] = mapped_column(default="")  # to the member's own decision
-    email: Mapped[str] = mapped_column(default="")
+    # to the member's own decision
+    reference: Mapped[str] = mapped_column(default="", info=holds.typed("Referens för ett medlemsbidrag"))
+    email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress för medlemsbidrag"))
 
     member: Mapped[MemberOrganisation] = relationship(lazy="joined")
     entries: Mapped[list[ContributionEntry]] = relationship(order_by="ContributionEntry.id", lazy="selectin")
@@ -177,7 +201,9 @@ class ContributionEntry(Base):
     ore: Mapped[int] = mapped_column(BigInteger)
     dated: Mapped[date]
     due_on: Mapped[date | None]
-    sent_to: Mapped[str] = mapped_column(default="")
+    sent_to: Mapped[str] = mapped_column(
+        default="", info=holds.kept("Mottagare av en begäran om medlemsbidrag", Stays.RECIPIENT)
+    )
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     struck_on: Mapped[date | None]
 
@@ -197,9 +223,10 @@ class Consultation(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"), unique=True)
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"))
-    amounts: Mapped[list[Any]]  # [line, name, initiative, öre of three years]
+    # [line, name, initiative, öre of three years]
+    amounts: Mapped[list[Any]] = mapped_column(info=holds.typed("Budgetrader i ett samråd"))
     proposal_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    message: Mapped[str]
+    message: Mapped[str] = mapped_column(info=holds.typed("Meddelande i ett samråd"))
     sent_on: Mapped[date]
     due_on: Mapped[date]
     closed_on: Mapped[date | None]
@@ -225,14 +252,14 @@ class MemberView(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     consultation_id: Mapped[int] = mapped_column(ForeignKey("consultation.id"))
     member_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
-    email: Mapped[str] = mapped_column(default="")
-    token_hash: Mapped[str | None] = mapped_column(unique=True)
+    email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress för ett samråd"))
+    token_hash: Mapped[str | None] = mapped_column(unique=True, info=holds.NO_TEXT)
     stance: Mapped[Stance | None]
-    text: Mapped[str] = mapped_column(default="")
-    answered_by: Mapped[str] = mapped_column(default="")
+    text: Mapped[str] = mapped_column(default="", info=holds.typed("Medlems svar i ett samråd"))
+    answered_by: Mapped[str] = mapped_column(default="", info=holds.typed("Vem som svarade i ett samråd"))
     answered_on: Mapped[date | None]
     # Who entered it; empty if it came by link.
-    typed_by: Mapped[str] = mapped_column(default="")
+    typed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     version_id: Mapped[int] = mapped_column(default=0)
 
     consultation: Mapped[Consultation] = relationship(back_populates="views")

@@ -12,8 +12,10 @@ from app.documents.files.models import FileVersion
 from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.applications.domain.changes import Line
 from app.funding.applications.models import Application, unique_per_application
+from app.kernel.database import holds
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 
@@ -36,14 +38,31 @@ class Agreement(Base):
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     number: Mapped[int]
     state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
-    budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
+    # the revised budget, as the form's section holds it
+    budget: Mapped[dict[str, Any]] = mapped_column(
+        info=holds.typed("Budget i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on")
+    )
     # Its budget, report dates and payments replace those of all earlier agreements.
     restates: Mapped[bool] = mapped_column(default=False)
     terms = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
-    terms_words: Mapped[str] = mapped_column("terms", default="")
+    terms_words: Mapped[str] = mapped_column(
+        "terms",
+        default="",
+        info=holds.typed("Villkor i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on"),
+    )
     terms_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    owner_signatory: Mapped[str] = mapped_column(default="")
-    our_signatory: Mapped[str] = mapped_column(default="")
+    owner_signatory: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Insatsägarens företrädare i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on"
+        ),
+    )
+    our_signatory: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Förbundets företrädare i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on"
+        ),
+    )
     signed_on: Mapped[date | None]
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
@@ -51,7 +70,9 @@ class Agreement(Base):
     # Imported, not signed in Klubba: holds a grant made before the import, from ``signed_on``.
     moved_in: Mapped[bool] = mapped_column(default=False)
     # What a revised decision has taken from the signed budget: öre by cost, then calendar year.
-    cuts: Mapped[dict[str, Any] | None]
+    cuts: Mapped[dict[str, Any] | None] = mapped_column(
+        info=holds.typed("Minskningar i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on")
+    )
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()

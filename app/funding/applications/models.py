@@ -18,6 +18,7 @@ from app.funding.applications.domain import calls, changes, opinions, tailoring
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
+from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
@@ -40,18 +41,21 @@ class Call(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    title: Mapped[str]
+    title: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en utlysning"))
     text = RichTextAttribute(Notation.PASTED)  # what can be applied for
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Text i en utlysning"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     criteria = RichTextAttribute(Notation.PASTED)  # what is weighed
-    criteria_words: Mapped[str] = mapped_column("criteria", default="")
+    criteria_words: Mapped[str] = mapped_column(
+        "criteria", default="", info=holds.typed("Bedömningsgrunder i en utlysning")
+    )
     criteria_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     opens_on: Mapped[date]
     closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
     open_to_all: Mapped[bool]  # on the public page, or only by invitation
     published_at: Mapped[datetime | None]
-    own_form: Mapped[dict[str, Any] | None]  # Its customisations of the full form.
+    # Its customisations of the full form.
+    own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Egna frågor i en utlysning"))
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -106,12 +110,13 @@ class Application(Base):
     # The application that an extension or a change continues.
     extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
     form_version: Mapped[int]
-    own_form: Mapped[dict[str, Any] | None]  # the call's, as it was when this was begun
+    # the call's, as it was when this was begun
+    own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Utlysningens frågor i en ansökan"))
     state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
     # What lists and searches ask for; written from the answers by the same service that saves them.
-    name: Mapped[str] = mapped_column(default="")
-    organisation: Mapped[str] = mapped_column(default="")
-    organisation_number: Mapped[str] = mapped_column(default="")
+    name: Mapped[str] = mapped_column(default="", info=holds.typed("Namn på en ansökan"))
+    organisation: Mapped[str] = mapped_column(default="", info=holds.typed("Sökande organisation"))
+    organisation_number: Mapped[str] = mapped_column(default="", info=holds.corrected("Sökandens organisationsnummer"))
     kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)
     direction: Mapped[domain.InitiativeDirection | None]
     starts_on: Mapped[date | None]
@@ -121,11 +126,12 @@ class Application(Base):
     created_at: Mapped[datetime]
     submitted_at: Mapped[datetime | None]
     reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
-    parties_override: Mapped[str] = mapped_column(default="")  # why one party type is enough (F5)
+    # why one party type is enough (F5)
+    parties_override: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att en part räcker"))
     reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
     outcome: Mapped[domain.ApplicationOutcome | None]
     granted_ore: Mapped[int | None] = mapped_column(BigInteger)
-    paragraph_label: Mapped[str] = mapped_column(default="")
+    paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     decided_on: Mapped[date | None]
     decision_record_id: Mapped[int | None]
     # A body that decides it on the board's delegation.
@@ -214,10 +220,10 @@ class ApplicationSection(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
-    key: Mapped[str]
-    content: Mapped[dict[str, Any]]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    content: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Svar i en ansökan", personal=True))
     saved_at: Mapped[datetime]
-    saved_by: Mapped[str]
+    saved_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -242,7 +248,7 @@ class ApplicationPlace(Base):
     __tablename__ = "application_place"
 
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
-    municipality: Mapped[str] = mapped_column(primary_key=True)
+    municipality: Mapped[str] = mapped_column(primary_key=True, info=holds.corrected("Kommun i en ansökan"))
 
 
 class Collaborator(Base):
@@ -256,7 +262,7 @@ class Collaborator(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     part: Mapped[domain.WriterPart]
     added_at: Mapped[datetime]
-    added_by: Mapped[str]
+    added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
     person: Mapped[Person] = relationship()
 
@@ -268,10 +274,10 @@ class ApplicationFile(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
-    title: Mapped[str]
+    title: Mapped[str] = mapped_column(info=holds.typed("Namn på en bilaga till en ansökan"))
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     added_at: Mapped[datetime]
-    added_by: Mapped[str]
+    added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     removed_at: Mapped[datetime | None]
 
     file_version: Mapped[FileVersion] = relationship()
@@ -290,11 +296,15 @@ class Submission(Base):
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     number: Mapped[int]
     form_version: Mapped[int]
-    own_form: Mapped[dict[str, Any] | None]  # an idea answers other questions than what it became
-    content: Mapped[dict[str, Any]]  # {"sections": …, "files": [{"title", "sha256", "filename"}]}
-    sha256: Mapped[str]  # of the content in canonical JSON
+    # an idea answers other questions than what it became
+    own_form: Mapped[dict[str, Any] | None] = mapped_column(
+        info=holds.typed("Utlysningens frågor i en inskickad ansökan")
+    )
+    # {"sections": …, "files": [{"title", "sha256", "filename"}]}
+    content: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Svar i en inskickad ansökan", personal=True))
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the content in canonical JSON
     submitted_at: Mapped[datetime]
-    submitted_by: Mapped[str]
+    submitted_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))  # the Word document
 
     file_version: Mapped[FileVersion] = relationship()
@@ -328,16 +338,19 @@ class CompletionRequest(Base):
     state: Mapped[domain.CompletionState] = mapped_column(default=domain.CompletionState.OPEN)
     due_on: Mapped[date]
     message = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
-    message_words: Mapped[str] = mapped_column("message", default="")
+    message_words: Mapped[str] = mapped_column(
+        "message", default="", info=holds.typed("Meddelande i en begäran om komplettering")
+    )
     message_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     sent_at: Mapped[datetime]
-    sent_by: Mapped[str]
+    sent_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     reminded_at: Mapped[datetime | None]
     answered_at: Mapped[datetime | None]
     read_at: Mapped[datetime | None]  # when the office had looked at what was changed
     before_number: Mapped[int]  # the submission that was asked about
     answer_number: Mapped[int | None]  # the submission that answers
-    answer_text: Mapped[str] = mapped_column(default="")  # what the applicant said beside it
+    # what the applicant said beside it
+    answer_text: Mapped[str] = mapped_column(default="", info=holds.typed("Svar på en begäran om komplettering"))
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
 
     application: Mapped[Application] = relationship()
@@ -354,9 +367,9 @@ class CompletionPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     request_id: Mapped[int] = mapped_column(ForeignKey("completion_request.id"))
     position: Mapped[int]
-    key: Mapped[str]  # the section
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the section
     text = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
-    text_words: Mapped[str] = mapped_column("text")
+    text_words: Mapped[str] = mapped_column("text", info=holds.typed("Punkt i en begäran om komplettering"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
 
 
@@ -369,11 +382,15 @@ class GroupMeeting(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     held_on: Mapped[date]
-    place: Mapped[str] = mapped_column(default="")
-    present: Mapped[str] = mapped_column(default="")  # one name a line
-    absent: Mapped[str] = mapped_column(default="")  # one name a line
+    place: Mapped[str] = mapped_column(default="", info=holds.typed("Plats för en beredningsgrupps möte"))
+    # one name a line
+    present: Mapped[str] = mapped_column(default="", info=holds.typed("Närvarande på en beredningsgrupps möte"))
+    # one name a line
+    absent: Mapped[str] = mapped_column(default="", info=holds.typed("Frånvarande på en beredningsgrupps möte"))
     other_points = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
-    other_points_words: Mapped[str] = mapped_column("other_points", default="")
+    other_points_words: Mapped[str] = mapped_column(
+        "other_points", default="", info=holds.typed("Övriga frågor på en beredningsgrupps möte")
+    )
     other_points_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     version_id: Mapped[int] = mapped_column()
@@ -408,12 +425,14 @@ class Preparation(Base):
     meeting_only: Mapped[bool] = mapped_column(default=False)  # nobody is asked for an opinion
     assigned_at: Mapped[datetime]
     notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting
-    notes_words: Mapped[str] = mapped_column("notes", default="")
+    notes_words: Mapped[str] = mapped_column("notes", default="", info=holds.typed("Anteckningar från beredningen"))
     notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position: Mapped[domain.Stance | None]
     position_ore: Mapped[int | None] = mapped_column(BigInteger)
     position_text = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
-    position_text_words: Mapped[str] = mapped_column("position_text", default="")
+    position_text_words: Mapped[str] = mapped_column(
+        "position_text", default="", info=holds.typed("Beredningsgruppens ställningstagande")
+    )
     position_text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position_at: Mapped[datetime | None]
     closed_at: Mapped[datetime | None]
@@ -518,11 +537,12 @@ class Opinion(Base):
     stance: Mapped[domain.Stance | None]
     ore: Mapped[int | None] = mapped_column(BigInteger)
     text = RichTextAttribute(Notation.NONE, shown_as_typed=True)
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Yttrande", personal=True))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    ground: Mapped[str] = mapped_column(default="")  # of the recusal (rule K12)
+    # of the recusal (rule K12)
+    ground: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till jäv i ett yttrande", personal=True))
     given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    given_by: Mapped[str] = mapped_column(default="")
+    given_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     sent_at: Mapped[datetime | None]
     by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set
     received_via: Mapped[opinions.Channel | None]

@@ -11,6 +11,7 @@ from app.association.accounts.models import Person
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application
 from app.funding.applying.domain.invitations import InvitationState
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 
 
@@ -22,10 +23,10 @@ class SectionComment(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
-    key: Mapped[str]  # the section
-    text: Mapped[str]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the section
+    text: Mapped[str] = mapped_column(info=holds.typed("Kommentar i en ansökan", personal=True))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    written_by: Mapped[str]
+    written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     written_at: Mapped[datetime]
     settled_at: Mapped[datetime | None]
 
@@ -42,15 +43,15 @@ class Question(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Fråga till kansliet", personal=True))
     # An extension is requested up to and including this date.
     wanted_until: Mapped[date | None]
     asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    asked_by: Mapped[str]
+    asked_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     asked_at: Mapped[datetime]
-    answer: Mapped[str] = mapped_column(default="")
+    answer: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets svar på en fråga"))
     given_until: Mapped[date | None]  # the new last day
-    answered_by: Mapped[str] = mapped_column(default="")
+    answered_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     answered_at: Mapped[datetime | None]
 
     application: Mapped[Application] = relationship()
@@ -76,12 +77,16 @@ class ColleagueInvitation(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
-    given_name: Mapped[str]  # as the inviter typed it
-    family_name: Mapped[str]
-    email: Mapped[str]  # lower case
+    # as the inviter typed it
+    given_name: Mapped[str] = mapped_column(info=holds.typed("Förnamn i en inbjudan till en ansökan", personal=True))
+    family_name: Mapped[str] = mapped_column(info=holds.typed("Efternamn i en inbjudan till en ansökan", personal=True))
+    # lower case
+    email: Mapped[str] = mapped_column(
+        info=holds.corrected("E-postadress i en inbjudan till en ansökan", personal=True)
+    )
     part: Mapped[WriterPart]
     state: Mapped[InvitationState] = mapped_column(default=InvitationState.WAITING)
-    token_hash: Mapped[str] = mapped_column(unique=True)
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     invited_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     created_at: Mapped[datetime] = mapped_column(index=True)
 

@@ -8,6 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.funding.applications.models import Call
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 
 
@@ -27,11 +28,12 @@ class SignUp(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     call_id: Mapped[int] = mapped_column(ForeignKey("application_call.id"))
-    given_name: Mapped[str]
-    family_name: Mapped[str]
-    email: Mapped[str]  # as it is compared
-    address: Mapped[str]  # The requester's network address, for the rate limit.
-    token_hash: Mapped[str | None] = mapped_column(unique=True)
+    given_name: Mapped[str] = mapped_column(info=holds.typed("Förnamn på den som vill ansöka", personal=True))
+    family_name: Mapped[str] = mapped_column(info=holds.typed("Efternamn på den som vill ansöka", personal=True))
+    # as it is compared
+    email: Mapped[str] = mapped_column(info=holds.typed("E-postadress till den som vill ansöka", personal=True))
+    address: Mapped[str] = mapped_column(info=holds.PERSONAL)  # The requester's network address, for the rate limit.
+    token_hash: Mapped[str | None] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]
     expires_at: Mapped[datetime]
     consumed_at: Mapped[datetime | None]  # set on POST only: mail scanners open links by GET

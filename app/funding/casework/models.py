@@ -5,6 +5,7 @@ from __future__ import annotations
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 
 
@@ -16,5 +17,6 @@ class SavedView(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
-    query: Mapped[str]  # the address's query string
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på ett sparat urval", personal=True, private=True))
+    # the address's query string
+    query: Mapped[str] = mapped_column(info=holds.typed("Sökord i ett sparat urval", personal=True, private=True))

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from app.funding.figures.domain import Common, Gender, Listing, Measure
 from app.funding.figures.domain.goals import GoalVerdict
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
@@ -23,9 +24,9 @@ class Breakdown(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    key: Mapped[str] = mapped_column(unique=True)
+    key: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     listing: Mapped[Listing]
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en uppdelning av deltagare"))
     common: Mapped[Common]
     first_year: Mapped[int | None]
     last_year: Mapped[int | None]
@@ -41,13 +42,13 @@ class FigureBatch(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    subject_type: Mapped[str]
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
-    source: Mapped[str]  # "Lägesrapport 2"
+    source: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "Lägesrapport 2"
     given_at: Mapped[datetime]
-    given_by: Mapped[str]
+    given_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("figure_batch.id"), unique=True)
-    reason: Mapped[str]
+    reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till en rättelse av siffror"))
 
 
 class Figure(Base):
@@ -66,7 +67,7 @@ class Figure(Base):
     measure: Mapped[Measure]
     starts_on: Mapped[date]
     ends_on: Mapped[date]
-    breakdown: Mapped[str]
+    breakdown: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     gender: Mapped[Gender]
     value: Mapped[int] = mapped_column(BigInteger)
 
@@ -83,15 +84,15 @@ class Goal(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"), index=True)
-    text: Mapped[str]
-    indicator: Mapped[str]
-    target: Mapped[str]
-    measure: Mapped[str]
-    result: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Mål i en rapport"))
+    indicator: Mapped[str] = mapped_column(info=holds.typed("Indikator i en rapport"))
+    target: Mapped[str] = mapped_column(info=holds.typed("Målvärde i en rapport"))
+    measure: Mapped[str] = mapped_column(info=holds.typed("Mätmetod i en rapport"))
+    result: Mapped[str] = mapped_column(info=holds.typed("Resultat för ett mål i en rapport"))
     value: Mapped[int | None]
     whole: Mapped[int | None]
     verdict: Mapped[GoalVerdict]
-    comment: Mapped[str]
+    comment: Mapped[str] = mapped_column(info=holds.typed("Kommentar till ett mål i en rapport"))
 
 
 append_only(FigureBatch, erasable={"reason": ERASED_TEXT})

@@ -12,6 +12,7 @@ from app.association.register.models import Case
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.domain import InitiativeState
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -38,12 +39,13 @@ class Initiative(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
     agreement_id: Mapped[int]
     agreement_signed_on: Mapped[date]
-    name: Mapped[str]
-    owner: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en insats"))
+    owner: Mapped[str] = mapped_column(info=holds.typed("Insatsägare"))
     direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]
     ends_on: Mapped[date]
-    goals: Mapped[list[Any]]  # as the application had them; reports are written against them
+    # as the application had them; reports are written against them
+    goals: Mapped[list[Any]] = mapped_column(info=holds.typed("Mål för en insats"))
     # True: it was under way at the upgrade or the move, and what it had been paid is unknown.
     # False: the office has said what had been paid. None: nobody has been asked.
     payments_missing: Mapped[bool | None]

@@ -15,9 +15,11 @@ from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.account import Key
 from app.kernel.core.money import format_kronor, sum_by_key
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.database.holds import Stays
 
 _OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
 
@@ -25,7 +27,7 @@ _OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
 class _LineAmountMixin:
     """An amount on one granted line."""
 
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.kept("Budgetrad i en rekvisition eller betalning", Stays.BOOKKEEPING))
     year: Mapped[int]
     ore: Mapped[int] = mapped_column(BigInteger)
 
@@ -55,15 +57,21 @@ class PaymentRequest(Base):
     initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"))
     number: Mapped[int]
     state: Mapped[RequestState] = mapped_column(index=True)
-    payee: Mapped[str]
-    organisation_number: Mapped[str]
-    giro: Mapped[str]  # "Bankgiro 670-6600"
-    reference: Mapped[str]
-    invoice_number: Mapped[str] = mapped_column(default="")
+    payee: Mapped[str] = mapped_column(
+        info=holds.typed("Mottagare i en rekvisition", stays=Stays.BOOKKEEPING, once="payment_request.approved_by_id")
+    )
+    organisation_number: Mapped[str] = mapped_column(info=holds.corrected("Organisationsnummer i en rekvisition"))
+    # "Bankgiro 670-6600"
+    giro: Mapped[str] = mapped_column(info=holds.kept("Konto i en rekvisition", Stays.BOOKKEEPING))
+    reference: Mapped[str] = mapped_column(
+        info=holds.typed("Referens i en rekvisition", stays=Stays.BOOKKEEPING, once="payment_request.approved_by_id")
+    )
+    invoice_number: Mapped[str] = mapped_column(default="", info=holds.typed("Fakturanummer i en rekvisition"))
     vat_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # paid, but not from the grant
-    project_code: Mapped[str] = mapped_column(default="")  # in the association's books
-    purpose: Mapped[str]
-    signatory: Mapped[str]
+    # in the association's books
+    project_code: Mapped[str] = mapped_column(default="", info=holds.typed("Projektkod i en rekvisition"))
+    purpose: Mapped[str] = mapped_column(info=holds.typed("Vad en rekvisition avser"))
+    signatory: Mapped[str] = mapped_column(info=holds.typed("Undertecknare av en rekvisition"))
     written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     sent_on: Mapped[date | None]
     checked_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
@@ -72,7 +80,8 @@ class PaymentRequest(Base):
     account_confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     approved_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     approved_on: Mapped[date | None]
-    remark: Mapped[str] = mapped_column(default="")  # why it was returned, refused or stopped
+    # why it was returned, refused or stopped
+    remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets besked om en rekvisition"))
     returned_on: Mapped[date | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     version_id: Mapped[int] = mapped_column()
@@ -161,7 +170,7 @@ class PaymentList(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     number: Mapped[int] = mapped_column(unique=True)
     made_on: Mapped[date]
-    made_by: Mapped[str]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
     payments: Mapped[list[Payment]] = relationship(order_by="Payment.id", back_populates="listed")
 
@@ -185,15 +194,15 @@ class Payment(Base):
     kind: Mapped[PaymentKind]
     request_id: Mapped[int | None] = mapped_column(ForeignKey("payment_request.id"), unique=True)
     claim_id: Mapped[int | None] = mapped_column(ForeignKey("repayment_claim.id"))
-    note: Mapped[str] = mapped_column(default="")
+    note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning om en betalning"))
     made_on: Mapped[date]
-    made_by: Mapped[str]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     list_id: Mapped[int | None] = mapped_column(ForeignKey("payment_list.id"), index=True)
     paid_on: Mapped[date | None] = mapped_column(index=True)
     struck_on: Mapped[date | None]
     # Who has asked to void it, and why; another person does the voiding (rule PAY).
     doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    doubt: Mapped[str] = mapped_column(default="")
+    doubt: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl att makulera en betalning", personal=True))
 
     initiative: Mapped[Initiative] = relationship()
     doubted_by: Mapped[Person | None] = relationship()
@@ -243,11 +252,12 @@ class LineChange(_LineAmountMixin, Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
-    target: Mapped[str | None]  # the cost that got it, in the same year; None: the frame
+    # the cost that got it, in the same year; None: the frame
+    target: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
     payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment.id"))  # that goes with it
-    note: Mapped[str]
+    note: Mapped[str] = mapped_column(info=holds.typed("Skäl till en flytt av medel"))
     made_on: Mapped[date]
-    made_by: Mapped[str]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     struck_on: Mapped[date | None]
 
     @property
@@ -265,8 +275,9 @@ class RepaymentClaim(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
     ore: Mapped[int] = mapped_column(BigInteger)
-    giro: Mapped[str]  # the association's own; empty when a revision claimed before any was known
-    note: Mapped[str]
+    # the association's own; empty when a revision claimed before any was known
+    giro: Mapped[str] = mapped_column(info=holds.kept("Konto i ett återkrav", Stays.BOOKKEEPING))
+    note: Mapped[str] = mapped_column(info=holds.typed("Skäl till ett återkrav"))
     made_on: Mapped[date]
     due_on: Mapped[date]
     struck_on: Mapped[date | None]

@@ -5,7 +5,9 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
+from app.kernel.database.holds import Stays
 
 
 class OpinionLink(Base):
@@ -16,6 +18,9 @@ class OpinionLink(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"), index=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    email: Mapped[str]  # correcting a wrong address ends the links that went to it
-    token_hash: Mapped[str] = mapped_column(unique=True)
+    # correcting a wrong address ends the links that went to it
+    email: Mapped[str] = mapped_column(
+        info=holds.kept("Adress som en begäran om yttrande skickades till", Stays.RECIPIENT, personal=True)
+    )
+    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     created_at: Mapped[datetime]

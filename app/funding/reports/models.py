@@ -11,6 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.files.models import FileVersion
 from app.funding.figures.models import FigureBatch
 from app.funding.reports.domain import Period, ReportState
+from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check, from_row
 
@@ -33,8 +34,10 @@ class ProgressReport(Base):
     due_on: Mapped[date]
     final: Mapped[bool]
     state: Mapped[ReportState]
-    answers: Mapped[dict[str, Any]]  # by the names of Sheet.questions
-    remark: Mapped[str] = mapped_column(default="")  # why the office returned or waived it
+    # by the names of Sheet.questions
+    answers: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Svar i en rapport"))
+    # why the office returned or waived it
+    remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kansliets besked om en rapport"))
     returned_on: Mapped[date | None]
     extended_to: Mapped[date | None]  # a later last day that the office has given
     version_id: Mapped[int] = mapped_column()
@@ -58,7 +61,7 @@ class ReportVersion(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     report_id: Mapped[int] = mapped_column(ForeignKey("progress_report.id"))
     number: Mapped[int]
-    answers: Mapped[dict[str, Any]]
+    answers: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Svar i en inskickad rapport"))
     batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"), unique=True)
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     accepted_at: Mapped[datetime | None]

@@ -12,8 +12,10 @@ from app.documents.files.models import FileVersion
 from app.funding.applications import domain
 from app.funding.applications.models import Application
 from app.funding.rulings.domain import Stage
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 
 _CURRENT = text("stage <> 'superseded'")
 
@@ -27,7 +29,7 @@ class FundFrame(Base):
     year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     id: Mapped[int] = synonym("year")  # by which the log names it
     ore: Mapped[int] = mapped_column(BigInteger)
-    source: Mapped[str] = mapped_column(default="")  # "Budget 2017, § 62/2016"
+    source: Mapped[str] = mapped_column(default="", info=holds.typed("Källa för årets ram"))  # "Budget 2017, § 62/2016"
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -63,20 +65,44 @@ class ApplicationDecision(Base):
     round: Mapped[int]
     stage: Mapped[Stage]
     kind: Mapped[domain.DecisionKind]
-    conditions: Mapped[str] = mapped_column(default="")  # one a line
-    reasons: Mapped[str] = mapped_column(default="")
-    refer_to: Mapped[str] = mapped_column(default="")  # for what, when it is referred back
+    # one a line
+    conditions: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Villkor i ett beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        ),
+    )
+    reasons: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Skäl i ett beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        ),
+    )
+    # for what, when it is referred back
+    refer_to: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Syfte med en återremiss av en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        ),
+    )
     table_to: Mapped[date | None]  # the meeting that it is tabled to
     ends_on: Mapped[date | None]  # of a change, when the board gives another than was asked
     meeting_on: Mapped[date | None]  # the meeting whose agenda it is on
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]
-    written_by: Mapped[str]
+    written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     # Imported: in effect by minutes from before Klubba.
     moved_in: Mapped[bool] = mapped_column(default=False)
     # Only a revision has these: why it replaced a decision, and the att-satser of its § by then.
-    cause: Mapped[str] = mapped_column(default="")
-    clauses: Mapped[list[Any] | None]
+    cause: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Orsak till ett ändrat beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        ),
+    )
+    clauses: Mapped[list[Any] | None] = mapped_column(
+        info=holds.typed("Att-satser om en ansökan", stays=Stays.DECISION, once="application_decision.record_id")
+    )
     # Only a superseded row has these: the § that carried it, and whether an agreement was signed
     # while it was in effect.
     former_record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
@@ -102,9 +128,10 @@ class RecordedDecision(Base):
     record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), unique=True)
     round: Mapped[int | None]  # the application's round when it came; None: not on the agenda
     meeting_on: Mapped[date]
-    body_name: Mapped[str]
-    paragraph_label: Mapped[str]
-    clauses: Mapped[list[Any]]  # att-satser without the word "att", as they were attested
+    body_name: Mapped[str] = mapped_column(info=holds.kept("Organ som har beslutat", Stays.DECISION))
+    paragraph_label: Mapped[str] = mapped_column(info=holds.kept("Paragraf för ett beslut", Stays.DECISION))
+    # att-satser without the word "att", as they were attested
+    clauses: Mapped[list[Any]] = mapped_column(info=holds.kept("Att-satser i ett beslut", Stays.DECISION))
     recorded_at: Mapped[datetime]
 
 
@@ -121,7 +148,13 @@ class GrantLine(Base):
     decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"))
     year: Mapped[int] = mapped_column(index=True)
     position: Mapped[int]  # the line of the budget; 0 when the whole amount is one line
-    text: Mapped[str] = mapped_column(default="")  # the line in words
+    # the line in words
+    text: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed(
+            "Budgetrad i ett beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        ),
+    )
     ore: Mapped[int] = mapped_column(BigInteger)
 
 
@@ -134,7 +167,9 @@ class DecisionLetter(Base):
     decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"), unique=True)
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     sent_at: Mapped[datetime | None]
-    sent_to: Mapped[str] = mapped_column(default="")
+    sent_to: Mapped[str] = mapped_column(
+        default="", info=holds.kept("Mottagare av ett beslutsbrev", Stays.RECIPIENT, personal=True)
+    )
 
     decision: Mapped[ApplicationDecision] = relationship()
     file_version: Mapped[FileVersion] = relationship()

@@ -9,6 +9,7 @@ from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.imports.existing_data.domain.drafts import MoveState
+from app.kernel.database import holds
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
 
@@ -23,9 +24,10 @@ class Move(Base):
     state: Mapped[MoveState] = mapped_column(default=MoveState.DRAFT)
     user_id: Mapped[int | None] = mapped_column(ForeignKey("user_account.id"))  # None: a command
     changed_at: Mapped[datetime]
-    trouble: Mapped[str] = mapped_column(default="")  # why the worker could not save it
+    # why the worker could not save it
+    trouble: Mapped[str] = mapped_column(default="", info=holds.typed("Fel vid en import"))
     # The keys of the rows that it added, by table; those of the log too.
-    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True, info=holds.typed("Resultat av en import"))
 
     parts: Mapped[list[MovePart]] = relationship(order_by="MovePart.id", cascade="all, delete-orphan")
 
@@ -37,19 +39,26 @@ class MovePart(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     move_id: Mapped[int] = mapped_column(ForeignKey("move.id"), index=True)
-    name: Mapped[str]
-    kind: Mapped[str]  # empty when nothing could be read
-    refusal: Mapped[str] = mapped_column(default="")  # Why nothing could be read
-    rows: Mapped[list[Any]] = mapped_column(default=list, deferred=True)
-    content: Mapped[bytes] = mapped_column(LargeBinary, default=b"", deferred=True)
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en importerad fil"))
+    kind: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # empty when nothing could be read
+    # Why nothing could be read
+    refusal: Mapped[str] = mapped_column(default="", info=holds.typed("Fel i en importerad fil"))
+    rows: Mapped[list[Any]] = mapped_column(
+        default=list, deferred=True, info=holds.typed("Rader i en import som inte är sparad")
+    )
+    content: Mapped[bytes] = mapped_column(
+        LargeBinary, default=b"", deferred=True, info=holds.expiring("Fil i en import som inte är sparad")
+    )
     # A list's masked cells, to be read again; and its answers, choices, unread parts and remarks.
-    source: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
-    mapping: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    source: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True, info=holds.typed("Källa för en import"))
+    mapping: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True, info=holds.typed("Val i en import"))
     # The number of new rows that were saved.
     saved: Mapped[int] = mapped_column(default=0)
     known: Mapped[int] = mapped_column(default=0)  # rows that were there already
     # This file's part of ``Move.made``
-    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    made: Mapped[dict[str, Any]] = mapped_column(
+        default=dict, deferred=True, info=holds.typed("Resultat av en importerad fil")
+    )
 
 
 prevent_id_reuse(Move)

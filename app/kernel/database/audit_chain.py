@@ -25,11 +25,12 @@ from sqlalchemy.sql.elements import ColumnElement
 
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.kernel.database import db
+from app.kernel.database import db, holds
 from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_TABLES, append_only
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
+from app.kernel.database.holds import Stays
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.text.swedish import format_datetime, pluralize
 
@@ -65,15 +66,15 @@ class AuditSeal(Base):
     __tablename__ = "audit_seal"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    covers: Mapped[str]  # the name of the table
-    columns: Mapped[list[Any]]  # the immutable ones, in the order they are hashed
+    covers: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # the name of the table
+    columns: Mapped[list[Any]] = mapped_column(info=holds.NO_TEXT)  # the immutable ones, in the order they are hashed
     first_id: Mapped[int]
     last_id: Mapped[int]
     count: Mapped[int]
-    row_hashes: Mapped[bytes]  # (id, SHA-256) of each row, 40 bytes
+    row_hashes: Mapped[bytes] = mapped_column(info=holds.NO_TEXT)  # (id, SHA-256) of each row, 40 bytes
     sealed_at: Mapped[datetime]
-    previous_sha256: Mapped[str] = mapped_column(unique=True)  # so the chain cannot fork
-    sha256: Mapped[str]
+    previous_sha256: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # so the chain cannot fork
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
 
 
 append_only(AuditSeal, sealed=False)
@@ -245,10 +246,11 @@ class AuditCheck(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     checked_at: Mapped[datetime] = mapped_column(index=True)
     milliseconds: Mapped[int]
-    looked: Mapped[list[Any]]  # ["2 340 rader i loggen", …]
-    findings: Mapped[list[Any]]  # [[place, sentence], …]
+    looked: Mapped[list[Any]] = mapped_column(info=holds.NO_TEXT)  # ["2 340 rader i loggen", …]
+    # [[place, sentence], …]
+    findings: Mapped[list[Any]] = mapped_column(info=holds.kept("Avvikelse i en kontroll av loggen", Stays.EVIDENCE))
     seal_number: Mapped[int | None]
-    seal_sha256: Mapped[str]
+    seal_sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
 
 
 append_only(AuditCheck)

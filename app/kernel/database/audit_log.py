@@ -15,6 +15,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.state_machine import StateMachine
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, Statement, execute, get_table, prepared
 from app.kernel.database.erasure_log import ERASED_NAME, ERASED_TEXT
@@ -29,12 +30,12 @@ class AuditEntry(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     at: Mapped[datetime] = mapped_column(index=True)
     user_id: Mapped[int | None] = mapped_column(index=True)
-    actor_name: Mapped[str]
-    action: Mapped[str]
-    subject_type: Mapped[str]
+    actor_name: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    action: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
-    sentence: Mapped[str]
-    details: Mapped[dict[str, Any]]
+    sentence: Mapped[str] = mapped_column(info=holds.typed("Händelse i loggen", personal=True))
+    details: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Uppgifter om en händelse i loggen"))
 
 
 class StateChange(Base):
@@ -46,12 +47,12 @@ class StateChange(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     at: Mapped[datetime]
     user_id: Mapped[int | None]
-    subject_type: Mapped[str]
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
-    source: Mapped[str]
-    event: Mapped[str]
-    target: Mapped[str]
-    note: Mapped[str]
+    source: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    event: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    target: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    note: Mapped[str] = mapped_column(info=holds.typed("Anteckning till en händelse"))
 
 
 append_only(AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_TEXT, "details": "{}"})

@@ -14,6 +14,7 @@ from sqlalchemy.dialects.postgresql import insert as postgresql_insert
 from sqlalchemy.dialects.sqlite import insert as sqlite_insert
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base, get_table
 
 
@@ -22,7 +23,7 @@ class Counter(Base):
 
     __tablename__ = "counter"
 
-    name: Mapped[str] = mapped_column(primary_key=True)
+    name: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
     value: Mapped[int] = mapped_column(default=0)  # the last number issued here
     brought: Mapped[int] = mapped_column(default=0)  # the highest on imported documents
     said: Mapped[int] = mapped_column(default=0)  # the last one used, as entered by the office

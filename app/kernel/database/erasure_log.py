@@ -5,8 +5,10 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
+from app.kernel.database.holds import Stays
 
 ERASED_TEXT = "(texten är gallrad)"
 ERASED_NAME = "(namnet är gallrat)"
@@ -19,10 +21,11 @@ class Erasure(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     erased_at: Mapped[datetime]
-    erased_by: Mapped[str]
-    subject: Mapped[str]  # "handling 2026/0004-2", "fil 57 i handling 2026/0004-2"
-    ground: Mapped[str]
-    reference: Mapped[str]  # the line of the plan, the decision, or the reason
+    erased_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    subject: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "handling 2026/0004-2", "fil 57 i handling 2026/0004-2"
+    ground: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    # the line of the plan, the decision, or the reason
+    reference: Mapped[str] = mapped_column(info=holds.kept("Grund för en gallring", Stays.EVIDENCE))
 
 
 class ErasedRow(Base):
@@ -33,10 +36,10 @@ class ErasedRow(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     erasure_id: Mapped[int] = mapped_column(ForeignKey("erasure.id"))
-    table_name: Mapped[str]
+    table_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     row_id: Mapped[int]
-    sha256_before: Mapped[str]
-    sha256_after: Mapped[str]
+    sha256_before: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    sha256_after: Mapped[str] = mapped_column(info=holds.NO_TEXT)
 
 
 class PendingCleanup(Base):
@@ -45,7 +48,8 @@ class PendingCleanup(Base):
     __tablename__ = "pending_cleanup"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    sha256: Mapped[str | None]  # None: rewrite SQLite's file; "": only empty its log
+    # None: rewrite SQLite's file; "": only empty its log
+    sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
 
 
 append_only(Erasure)

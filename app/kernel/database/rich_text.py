@@ -5,6 +5,7 @@ from typing import Any, Self, overload
 from sqlalchemy import JSON
 from sqlalchemy.orm import MappedColumn, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.text.editor_tree import normalize_blocks
 from app.kernel.text.notation import Notation
 from app.kernel.text.rich_text import RichText, has_own_blocks, has_words
@@ -13,7 +14,7 @@ from app.kernel.text.stored_text import needs_blocks
 
 def blocks_column() -> MappedColumn[Any]:
     """Declare the column of a ``RichTextAttribute`` that holds ``{"blocks": […]}`` or null."""
-    return mapped_column(JSON(none_as_null=True))
+    return mapped_column(JSON(none_as_null=True), info=holds.BLOCKS)
 
 
 def is_storable(stored: Any, words: str) -> bool:

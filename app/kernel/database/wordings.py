@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Connection, Index, and_, delete, event, se
 from sqlalchemy.orm import Mapped, Mapper, Session, mapped_column
 
 from app.kernel.core import clock
-from app.kernel.database import db
+from app.kernel.database import db, holds
 from app.kernel.database.audit_log import HasIdentity
 
 KEPT_DAYS = 30
@@ -52,13 +52,13 @@ class EarlierWording(db.Base):
     __table_args__ = (Index(None, "owner_table", "owner_id"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    owner_table: Mapped[str]
+    owner_table: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     owner_id: Mapped[int]
-    part: Mapped[str]
-    field: Mapped[str]
-    label: Mapped[str]
-    words: Mapped[str]
-    tree: Mapped[str]
+    part: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    field: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    label: Mapped[str] = mapped_column(info=holds.typed("Fält för en ersatt text"))
+    words: Mapped[str] = mapped_column(info=holds.typed("Ersatt text"))
+    tree: Mapped[str] = mapped_column(info=holds.typed("Ersatt text", is_json=True))
     replaced_at: Mapped[datetime]
     user_id: Mapped[int | None]  # who replaced it; None through a personal link
 

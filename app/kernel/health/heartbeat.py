@@ -17,7 +17,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.config import COMMAND
 from app.kernel.core import clock
-from app.kernel.database import db, outages, time_limits
+from app.kernel.database import db, holds, outages, time_limits
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base
 from app.kernel.health import conditions
@@ -38,9 +38,9 @@ class Heartbeat(Base):
 
     __tablename__ = "sign"
 
-    name: Mapped[str] = mapped_column(primary_key=True)
+    name: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
     at: Mapped[datetime]
-    told: Mapped[dict[str, Any]]
+    told: Mapped[dict[str, Any]] = mapped_column(info=holds.NO_TEXT)
 
 
 def record(session: Session, source: HeartbeatSource, **payload: Any) -> None:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.kernel.core import clock
-from app.kernel.database import bell, storage
+from app.kernel.database import bell, holds, storage
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 from app.kernel.mail import statuses
@@ -33,22 +33,23 @@ class OutboxMessage(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    message_id: Mapped[str] = mapped_column(unique=True)
-    recipient: Mapped[str]
-    heading: Mapped[str]
-    body: Mapped[str] = mapped_column(EmailBody)
-    attachments: Mapped[list[Any]] = mapped_column(  # [{"sha256", "filename", "media_type"}]
-        info={storage.FILE_REFERENCE: True}
+    message_id: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
+    recipient: Mapped[str] = mapped_column(info=holds.typed("Mottagare av e-post", personal=True))
+    heading: Mapped[str] = mapped_column(info=holds.typed("Ämne i e-post", personal=True))
+    body: Mapped[str] = mapped_column(EmailBody, info=holds.typed("Text i e-post", personal=True))
+    # Each has a sha256, a filename and a media_type.
+    attachments: Mapped[list[Any]] = mapped_column(
+        info=holds.typed("Namn på en bilaga i e-post") | {storage.FILE_REFERENCE: True}
     )
     # An iCalendar object, sent as text/calendar.
-    calendar: Mapped[str | None] = mapped_column(EmailBody)
-    calendar_method: Mapped[str | None]
-    subject_type: Mapped[str]
+    calendar: Mapped[str | None] = mapped_column(EmailBody, info=holds.typed("Kalenderinbjudan i e-post"))
+    calendar_method: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
     created_at: Mapped[datetime]
     next_try_at: Mapped[datetime]
     attempts: Mapped[int] = mapped_column(default=0)
-    last_error: Mapped[str | None]
+    last_error: Mapped[str | None] = mapped_column(info=holds.typed("Felmeddelande om e-post"))
     sent_at: Mapped[datetime | None]
     failed_at: Mapped[datetime | None]
 

@@ -14,8 +14,10 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.core.days import MeetingDate
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
@@ -49,19 +51,23 @@ class Meeting(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
     held_on: Mapped[date]
     # The date as used in URLs and on pages; it tells apart meetings on the same day.
-    day: Mapped[MeetingDate] = mapped_column(OccasionType, unique=True, default=_default_day_from_held_on)
+    day: Mapped[MeetingDate] = mapped_column(
+        OccasionType, unique=True, default=_default_day_from_held_on, info=holds.NO_TEXT
+    )
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day
-    place: Mapped[str]
-    details: Mapped[str] = mapped_column(default="")
-    digital_link: Mapped[str] = mapped_column(default="")
+    place: Mapped[str] = mapped_column(info=holds.typed("Plats för ett sammanträde"))
+    details: Mapped[str] = mapped_column(default="", info=holds.typed("Upplysningar om ett sammanträde"))
+    digital_link: Mapped[str] = mapped_column(default="", info=holds.corrected("Länk till ett sammanträde"))
     convener_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     state: Mapped[MeetingState] = mapped_column(default=MeetingState.PLANNED)
-    cancelled_because: Mapped[str] = mapped_column(default="")
+    cancelled_because: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Skäl till att ett sammanträde ställdes in")
+    )
     # Whether to remind e-mail recipients who have not opened the summons.
     remind_unopened: Mapped[bool] = mapped_column(default=False)
-    calendar_uid: Mapped[str] = mapped_column(unique=True)  # the same through updates and cancel
+    calendar_uid: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # the same through updates and cancel
     calendar_sequence: Mapped[int] = mapped_column(default=0)
     version_id: Mapped[int] = mapped_column()
 
@@ -99,26 +105,35 @@ class AgendaItem(Base):
     position: Mapped[int]
     kind: Mapped[ItemKind]
     standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
-    heading: Mapped[str]
+    heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på dagordningen"))
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
-    background_words: Mapped[str] = mapped_column("background", default="")
+    background_words: Mapped[str] = mapped_column(
+        "background", default="", info=holds.typed("Bakgrund på dagordningen")
+    )
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
-    presenter: Mapped[str] = mapped_column(default="")
+    presenter: Mapped[str] = mapped_column(default="", info=holds.typed("Föredragande på dagordningen"))
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     subordinate: Mapped[bool] = mapped_column(default=False)  # "13 a", under the item before
     added_late: Mapped[bool] = mapped_column(default=False)  # at the meeting, not summoned to
     planned_minutes: Mapped[int | None]  # how long it is thought to take
     # its number in the summons, which is kept
-    sent_as: Mapped[str] = mapped_column(default="")
-    election_of: Mapped[str] = mapped_column(default="")  # "ersättare i styrelsen"
+    sent_as: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
+    # "ersättare i styrelsen"
+    election_of: Mapped[str] = mapped_column(default="", info=holds.typed("Uppdrag i ett val på dagordningen"))
     election_count: Mapped[int | None]
-    election_term: Mapped[str] = mapped_column(default="")  # "för mandatperioden 2019–2022"
-    secrecy: Mapped[str] = mapped_column(default="")  # the provision that may apply, else empty
+    # "för mandatperioden 2019–2022"
+    election_term: Mapped[str] = mapped_column(default="", info=holds.typed("Mandatperiod i ett val på dagordningen"))
+    # the provision that may apply, else empty
+    secrecy: Mapped[str] = mapped_column(default="", info=holds.typed("Sekretessbestämmelse på dagordningen"))
     # The proposed MatterRuling. Its att-satser are the first ones of ``clauses``.
-    ruling: Mapped[dict[str, Any] | None] = mapped_column(JSON(none_as_null=True))
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(
+        JSON(none_as_null=True), info=holds.typed("Uppgifter i ett förslag till beslut")
+    )
     # Which annex each number in the text means; null if it names none, and in text from earlier releases.
-    annex_references: Mapped[list[dict[str, Any]] | None] = mapped_column(JSON(none_as_null=True))
+    annex_references: Mapped[list[dict[str, Any]] | None] = mapped_column(
+        JSON(none_as_null=True), info=holds.typed("Hänvisning till en bilaga")
+    )
     version_id: Mapped[int] = mapped_column()
 
     meeting: Mapped[Meeting] = relationship(back_populates="items")
@@ -173,23 +188,28 @@ class WaitingMatter(Base):
     body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
     reason: Mapped[WaitingReason]
     kind: Mapped[ItemKind]
-    heading: Mapped[str]
+    heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på ett väntande ärende"))
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
-    background_words: Mapped[str] = mapped_column("background", default="")
+    background_words: Mapped[str] = mapped_column(
+        "background", default="", info=holds.typed("Bakgrund till ett väntande ärende")
+    )
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
-    clauses: Mapped[list[str]] = mapped_column(JSON, default=list)
+    clauses: Mapped[list[str]] = mapped_column(JSON, default=list, info=holds.typed("Att-satser i ett väntande ärende"))
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
-    presenter: Mapped[str] = mapped_column(default="")
+    presenter: Mapped[str] = mapped_column(default="", info=holds.typed("Föredragande för ett väntande ärende"))
     not_before: Mapped[date | None]  # the day that it was tabled until
-    told: Mapped[str] = mapped_column(default="")  # where it comes from: "§ 63, 24 februari 2017"
-    source: Mapped[str | None]  # "paragraph:12": the same thing never waits twice
+    # where it comes from: "§ 63, 24 februari 2017"
+    told: Mapped[str] = mapped_column(default="", info=holds.typed("Ursprung till ett väntande ärende"))
+    source: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "paragraph:12": the same thing never waits twice
     earlier_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # put off
     added_at: Mapped[datetime]
-    added_by: Mapped[str]
+    added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # taken up at
     dropped_at: Mapped[datetime | None]
-    dropped_because: Mapped[str] = mapped_column(default="")
+    dropped_because: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Skäl till att ett väntande ärende togs bort")
+    )
 
     body: Mapped[Body] = relationship()
     case: Mapped[Case | None] = relationship()
@@ -210,7 +230,7 @@ class ProposalClause(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"))
     position: Mapped[int]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Förslag till beslut på dagordningen"))
 
 
 class Annex(Base):
@@ -223,10 +243,12 @@ class Annex(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"), index=True)
     number: Mapped[int]
-    title: Mapped[str]
+    title: Mapped[str] = mapped_column(info=holds.typed("Namn på en bilaga"))
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    secrecy: Mapped[str] = mapped_column(default="")  # the provision that may apply, else empty
-    ruling_digest: Mapped[str | None]  # of the ruling that it shows, if it was added in the minutes
+    # the provision that may apply, else empty
+    secrecy: Mapped[str] = mapped_column(default="", info=holds.typed("Sekretessbestämmelse för en bilaga"))
+    # of the ruling that it shows, if it was added in the minutes
+    ruling_digest: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
 
     file_version: Mapped[FileVersion] = relationship()
 
@@ -269,7 +291,7 @@ class Summons(Base):
     version: Mapped[int]
     kind: Mapped[SummonsKind]
     sent_at: Mapped[datetime]
-    sent_by: Mapped[str]
+    sent_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     late: Mapped[bool]  # sent later than the rules of procedure ask
     outside_on: Mapped[date | None]
@@ -298,8 +320,11 @@ class SummonsRecipient(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     summons_id: Mapped[int] = mapped_column(ForeignKey("summons.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
-    email: Mapped[str]  # empty when the person gets it on paper, or outside Klubba
+    name: Mapped[str] = mapped_column(info=holds.kept("Mottagare av en kallelse", Stays.RECIPIENT, personal=True))
+    # empty when the person gets it on paper, or outside Klubba
+    email: Mapped[str] = mapped_column(
+        info=holds.kept("Adress som en kallelse skickades till", Stays.RECIPIENT, personal=True)
+    )
     outbox_message_id: Mapped[int | None] = mapped_column(ForeignKey("outbox_message.id"))
 
     person: Mapped[Person] = relationship()
@@ -333,13 +358,15 @@ class Reply(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    token_hash: Mapped[str]
+    token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     asked_at: Mapped[datetime]
     asked_for: Mapped[date]  # the date summoned to; a new date needs a new reply
     answer: Mapped[ReplyAnswer | None]
-    comment: Mapped[str] = mapped_column(default="")
+    comment: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Kommentar i ett svar på en kallelse", personal=True)
+    )
     answered_at: Mapped[datetime | None]
-    answered_by: Mapped[str] = mapped_column(default="")
+    answered_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     serves_for_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))  # asked to serve
     version_id: Mapped[int] = mapped_column()
 

@@ -8,6 +8,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import Body
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.meetings.agenda.domain import Hours, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -57,7 +58,7 @@ class PlannedMeeting(Base):
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day
-    place: Mapped[str]
+    place: Mapped[str] = mapped_column(info=holds.typed("Plats i årsplanen"))
     meeting_id: Mapped[int | None] = mapped_column(ForeignKey("meeting.id"))
 
     meeting: Mapped[Meeting | None] = relationship()
@@ -89,7 +90,7 @@ class DutyDone(Base):
     year: Mapped[int]
     kind: Mapped[DutyKind]
     done_on: Mapped[date]
-    reference: Mapped[str]
+    reference: Mapped[str] = mapped_column(info=holds.typed("Hänvisning för en uppgift i årshjulet"))
 
 
 class CalendarFeed(Base):
@@ -100,5 +101,5 @@ class CalendarFeed(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    token_hash: Mapped[str]
+    token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     made_at: Mapped[datetime]

@@ -9,8 +9,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.register.domain.authority import CorrectorRole
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
@@ -35,15 +37,16 @@ class Correction(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     number: Mapped[int]  # in a series per meeting
-    was: Mapped[str]
-    should_be: Mapped[str]
-    reason: Mapped[str]
+    was: Mapped[str] = mapped_column(info=holds.kept("Tidigare lydelse i en rättelse", Stays.MINUTES))
+    should_be: Mapped[str] = mapped_column(info=holds.kept("Ny lydelse i en rättelse", Stays.MINUTES))
+    reason: Mapped[str] = mapped_column(info=holds.kept("Skäl till en rättelse", Stays.MINUTES))
     made_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    made_by: Mapped[str]  # the name and the role as printed: "Bo Almqvist, ordförande"
+    # the name and the role as printed: "Bo Almqvist, ordförande"
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     made_at: Mapped[datetime]
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    sha256: Mapped[str]  # of the bytes that were signed
-    assurance: Mapped[str]  # how the signer authenticated
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the bytes that were signed
+    assurance: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # how the signer authenticated
 
     meeting: Mapped[Meeting] = relationship()
     paragraph: Mapped[Paragraph] = relationship()
@@ -62,11 +65,14 @@ class CorrectionProposal(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
-    ruling: Mapped[dict[str, Any]] = mapped_column(JSON)  # a MatterRuling
-    was: Mapped[str]
-    should_be: Mapped[str]
-    reason: Mapped[str]
-    sha256: Mapped[str]  # of the wording, which every signature is bound to
+    # a MatterRuling
+    ruling: Mapped[dict[str, Any]] = mapped_column(
+        JSON, info=holds.kept("Uppgifter i en föreslagen rättelse", Stays.MINUTES)
+    )
+    was: Mapped[str] = mapped_column(info=holds.kept("Tidigare lydelse i en föreslagen rättelse", Stays.MINUTES))
+    should_be: Mapped[str] = mapped_column(info=holds.kept("Ny lydelse i en föreslagen rättelse", Stays.MINUTES))
+    reason: Mapped[str] = mapped_column(info=holds.kept("Skäl till en föreslagen rättelse", Stays.MINUTES))
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # of the wording, which every signature is bound to
     closed_at: Mapped[datetime | None]
     correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
 
@@ -83,10 +89,10 @@ class CorrectionSignature(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("correction_proposal.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     role: Mapped[CorrectorRole]
     signed_at: Mapped[datetime]
-    assurance: Mapped[str]
+    assurance: Mapped[str] = mapped_column(info=holds.NO_TEXT)
 
 
 append_only(CorrectionProposal, mutable=("closed_at", "correction_id"))

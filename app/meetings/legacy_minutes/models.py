@@ -13,8 +13,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import Body
 from app.association.register.models import Case
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 from app.kernel.database.editing import content_version
+from app.kernel.database.holds import Stays
 from app.meetings.legacy_minutes.domain import format_decision_lines
 
 
@@ -29,11 +31,15 @@ class EarlierMinutes(Base):
     held_on: Mapped[date] = mapped_column(index=True)
     opened_at: Mapped[time | None]
     closed_at: Mapped[time | None]
-    place: Mapped[str]
-    attendance: Mapped[list[Any]]  # each ``domain.EarlierAttendee``; only releases 1 and 2 saved any
+    place: Mapped[str] = mapped_column(info=holds.kept("Plats i ett äldre protokoll", Stays.MINUTES))
+    # each ``domain.EarlierAttendee``; only releases 1 and 2 saved any
+    attendance: Mapped[list[Any]] = mapped_column(info=holds.kept("Närvarande i ett äldre protokoll", Stays.MINUTES))
     attested_on: Mapped[date | None]  # as the file says; nobody has attested anything here
     posted_on: Mapped[date | None]
-    outside: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # as EarlierFacts
+    # as EarlierFacts
+    outside: Mapped[dict[str, Any]] = mapped_column(
+        default=dict, deferred=True, info=holds.kept("Text utanför paragraferna i ett äldre protokoll", Stays.MINUTES)
+    )
 
     body: Mapped[Body] = relationship()
     case: Mapped[Case] = relationship()
@@ -51,19 +57,36 @@ class EarlierParagraph(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_id: Mapped[int] = mapped_column(ForeignKey("earlier_minutes.id"))
     number: Mapped[int]
-    heading: Mapped[str]
-    case_number: Mapped[str] = mapped_column(index=True)  # as written: the case may come later
-    blocks: Mapped[list[Any]] = mapped_column(default=list)  # the text as written
-    suggestion: Mapped[list[Any]] = mapped_column(default=list)  # lines that may be the decision
+    heading: Mapped[str] = mapped_column(info=holds.kept("Rubrik i ett äldre protokoll", Stays.MINUTES))
+    # as written: the case may come later
+    case_number: Mapped[str] = mapped_column(
+        index=True, info=holds.kept("Diarienummer i ett äldre protokoll", Stays.MINUTES)
+    )
+    # the text as written
+    blocks: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.kept("Paragraf i ett äldre protokoll", Stays.MINUTES)
+    )
+    # lines that may be the decision
+    suggestion: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.kept("Möjligt beslut i ett äldre protokoll", Stays.MINUTES)
+    )
     # The decision, without "att" unless it is ``plain``. Earlier releases saved it unconfirmed.
-    clauses: Mapped[list[Any]] = mapped_column(default=list)
+    clauses: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.kept("Beslut i ett äldre protokoll", Stays.MINUTES)
+    )
     plain: Mapped[bool] = mapped_column(default=False)
     confirmed: Mapped[bool] = mapped_column(default=False)
     withheld: Mapped[bool]
     # What earlier releases saved instead of ``blocks``.
-    background: Mapped[str] = mapped_column(default="")
-    dispatch_to: Mapped[list[Any]] = mapped_column(default=list)
-    tables: Mapped[list[Any]] = mapped_column(default=list)
+    background: Mapped[str] = mapped_column(
+        default="", info=holds.kept("Bakgrund i ett äldre protokoll", Stays.MINUTES)
+    )
+    dispatch_to: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.kept("Expediering i ett äldre protokoll", Stays.MINUTES)
+    )
+    tables: Mapped[list[Any]] = mapped_column(
+        default=list, info=holds.kept("Tabell i ett äldre protokoll", Stays.MINUTES)
+    )
 
     minutes: Mapped[EarlierMinutes] = relationship(back_populates="paragraphs")
 

@@ -22,8 +22,10 @@ from app.association.accounts.models import Person
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
 from app.meetings.agenda.domain import ItemKind, StandingPart
@@ -43,12 +45,13 @@ class Minutes(Base):
     opened_at: Mapped[time | None]  # as it really was, not as planned
     closed_at: Mapped[time | None]
     closed_on: Mapped[date | None]  # when that is another day than the meeting's
-    place: Mapped[str] = mapped_column(default="")
-    attestation_place: Mapped[str] = mapped_column(default="")
+    place: Mapped[str] = mapped_column(default="", info=holds.minuted("Plats i protokollet"))
+    attestation_place: Mapped[str] = mapped_column(default="", info=holds.minuted("Plats för justeringen"))
     attestation_on: Mapped[date | None]
     attestation_time: Mapped[time | None]
-    kept_at: Mapped[str] = mapped_column(default="")
-    distance_basis: Mapped[str] = mapped_column(default="")  # the board's decision on it (F16)
+    kept_at: Mapped[str] = mapped_column(default="", info=holds.minuted("Förvaringsplats för protokollet"))
+    # the board's decision on it (F16)
+    distance_basis: Mapped[str] = mapped_column(default="", info=holds.minuted("Stöd för deltagande på distans"))
     version_id: Mapped[int] = mapped_column()
 
     meeting: Mapped[Meeting] = relationship()
@@ -73,13 +76,20 @@ class Attendance(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     position: Mapped[int]
     capacity: Mapped[terms.Capacity]
-    title: Mapped[str] = mapped_column(default="")  # printed after the name
-    organisation: Mapped[str] = mapped_column(default="")  # printed after the title
+    # printed after the name
+    title: Mapped[str] = mapped_column(default="", info=holds.minuted("Titel i närvarolistan", personal=True))
+    # printed after the title
+    organisation: Mapped[str] = mapped_column(
+        default="", info=holds.minuted("Organisation i närvarolistan", personal=True)
+    )
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
     present: Mapped[bool]  # the default for the whole meeting
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # serves whole
     mode: Mapped[terms.Mode] = mapped_column(default=terms.Mode.IN_ROOM)
-    mode_reason: Mapped[str] = mapped_column(default="")  # why by sound only (rule F16)
+    # why by sound only (rule F16)
+    mode_reason: Mapped[str] = mapped_column(
+        default="", info=holds.minuted("Skäl till deltagande med enbart ljud", personal=True)
+    )
     chairs: Mapped[bool] = mapped_column(default=False)
     takes_minutes: Mapped[bool] = mapped_column(default=False)
     attests: Mapped[bool] = mapped_column(default=False)
@@ -119,12 +129,13 @@ class AttendanceChange(Base):
     partly: Mapped[bool] = mapped_column(default=False)  # "del av § 63"
     clock: Mapped[time | None]
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # when serving
-    ground: Mapped[str] = mapped_column(default="")  # of a recusal, in words
+    # of a recusal, in words
+    ground: Mapped[str] = mapped_column(default="", info=holds.minuted("Skäl till jäv i protokollet", personal=True))
     ground_kind: Mapped[terms.RecusalGround | None]
     raised_by_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # None: oneself
     ruling: Mapped[terms.Ruling | None]
     # set when it applies to only one question of the §
-    question: Mapped[str] = mapped_column(default="")
+    question: Mapped[str] = mapped_column(default="", info=holds.minuted("Fråga som ett jäv gäller"))
 
 
 class Adjournment(Base):
@@ -174,21 +185,24 @@ class Paragraph(Base):
     position: Mapped[int]
     kind: Mapped[ItemKind]
     standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
-    series: Mapped[str | None]  # "1:2016": body and year
+    series: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "1:2016": body and year
     number: Mapped[int | None]
-    heading: Mapped[str]
+    heading: Mapped[str] = mapped_column(info=holds.minuted("Rubrik på en paragraf"))
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), index=True)
     background = RichTextAttribute(Notation.SIMPLE, marked="marked_up")
-    background_words: Mapped[str] = mapped_column("background", default="")
+    background_words: Mapped[str] = mapped_column(
+        "background", default="", info=holds.minuted("Bakgrund i en paragraf")
+    )
     background_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     marked_up: Mapped[bool] = mapped_column(default=False)  # the background contains markup
     notes = RichTextAttribute(Notation.NONE, marked="notes_marked_up")  # printed after the decision
-    notes_words: Mapped[str] = mapped_column("notes", default="")
+    notes_words: Mapped[str] = mapped_column("notes", default="", info=holds.minuted("Anteckningar i en paragraf"))
     notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     notes_marked_up: Mapped[bool] = mapped_column(default=False)  # the notes contain markup
-    dispatch_to: Mapped[str] = mapped_column(default="")  # lines
+    dispatch_to: Mapped[str] = mapped_column(default="", info=holds.minuted("Mottagare under Expedieras till"))  # lines
     outcome: Mapped[terms.Outcome] = mapped_column(default=terms.Outcome.NONE)
-    outcome_reason: Mapped[str] = mapped_column(default="")  # what a referral back is for
+    # what a referral back is for
+    outcome_reason: Mapped[str] = mapped_column(default="", info=holds.minuted("Syfte med en återremiss"))
     tabled_until: Mapped[date | None]  # the meeting that a tabled matter waits for
     behind_closed_doors: Mapped[bool] = mapped_column(default=False)
     at_once: Mapped[bool] = mapped_column(default=False)  # attested at once (rule IMM)
@@ -197,9 +211,14 @@ class Paragraph(Base):
     from_proposal: Mapped[bool] = mapped_column(default=True)  # the decision is not yet touched
     # ``clauses``, ``ruling`` and the outcome are computed from the draft and the questions, and
     # written by ``services.decisions.store_decision`` alone. Without a draft the § is only text.
-    draft: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
-    ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
-    summoned_proposal: Mapped[list[Any] | None] = mapped_column(_JSON)  # if it was changed since
+    draft: Mapped[dict[str, Any] | None] = mapped_column(_JSON, info=holds.minuted("Förslag i en paragraf"))
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(
+        _JSON, info=holds.minuted("Beslutets uppgifter i en paragraf")
+    )
+    # if it was changed since
+    summoned_proposal: Mapped[list[Any] | None] = mapped_column(
+        _JSON, info=holds.minuted("Kallelsens förslag i en paragraf")
+    )
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))  # in its case, once signed
     version_id: Mapped[int] = mapped_column()
 
@@ -226,7 +245,7 @@ class DecisionClause(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
     position: Mapped[int]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.minuted("Att-sats i protokollet"))
 
 
 class UnsavedText(Base):
@@ -238,9 +257,9 @@ class UnsavedText(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id", ondelete="CASCADE"))
     user_id: Mapped[int] = mapped_column(ForeignKey("user_account.id"), index=True)
-    written_by: Mapped[str]
+    written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     written_at: Mapped[datetime]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Osparad text i en paragraf", personal=True))
 
     paragraph: Mapped[Paragraph] = relationship()
 
@@ -266,13 +285,16 @@ class Motion(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     position: Mapped[int]
     kind: Mapped[terms.MotionKind]
-    text: Mapped[str] = mapped_column(default="")  # what follows "yrkar att"; empty for the usual
+    # what follows "yrkar att"; empty for the usual
+    text: Mapped[str] = mapped_column(default="", info=holds.minuted("Yrkande"))
     withdrawn: Mapped[bool] = mapped_column(default=False)
     is_fallback: Mapped[bool] = mapped_column(default=False)  # moved "i andra hand"
-    part_keys: Mapped[list[Any] | None] = mapped_column(_JSON)  # of the §'s draft; None is all
+    part_keys: Mapped[list[Any] | None] = mapped_column(_JSON, info=holds.NO_TEXT)  # of the §'s draft; None is all
     target_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
-    ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
-    ending: Mapped[dict[str, Any] | None] = mapped_column(_JSON)
+    ruling: Mapped[dict[str, Any] | None] = mapped_column(_JSON, info=holds.minuted("Uppgifter i ett yrkande"))
+    ending: Mapped[dict[str, Any] | None] = mapped_column(
+        _JSON, info=holds.minuted("Uppgifter om hur ett yrkande avslutar ärendet")
+    )
 
     movers: Mapped[list[Attendance]] = relationship(
         secondary=motion_mover, order_by="Attendance.position, Attendance.id"
@@ -294,8 +316,9 @@ class Proposition(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     position: Mapped[int]
-    asked: Mapped[str]  # own words, or empty for the standard ones
-    found: Mapped[str]
+    # own words, or empty for the standard ones
+    asked: Mapped[str] = mapped_column(info=holds.minuted("Ordförandens fråga i beslutsgången"))
+    found: Mapped[str] = mapped_column(info=holds.minuted("Vad ordföranden fann i beslutsgången"))
     winner_kind: Mapped[terms.OptionKind | None]
     winner_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
     loser_kind: Mapped[terms.OptionKind | None]
@@ -335,15 +358,18 @@ class Ballot(Base):
     yes_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
     no_kind: Mapped[terms.OptionKind | None]
     no_motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
-    yes_means: Mapped[str] = mapped_column(default="")  # own words, or empty for the standard ones
-    no_means: Mapped[str] = mapped_column(default="")
+    # own words, or empty for the standard ones
+    yes_means: Mapped[str] = mapped_column(default="", info=holds.minuted("Innebörd av ja i en omröstning"))
+    no_means: Mapped[str] = mapped_column(default="", info=holds.minuted("Innebörd av nej i en omröstning"))
     majority: Mapped[terms.Majority] = mapped_column(default=terms.Majority.SIMPLE)
     yes_count: Mapped[int | None]  # of a secret ballot; an open one has its votes
     no_count: Mapped[int | None]
     abstain_count: Mapped[int | None]  # blank slips in a secret ballot
     casting: Mapped[terms.Choice | None]  # the chair's casting vote (rule F14)
-    lot_fell_on: Mapped[str] = mapped_column(default="")  # the candidate that lots were drawn for
-    question: Mapped[str] = mapped_column(default="")  # of the §, where others take part
+    # the candidate that lots were drawn for
+    lot_fell_on: Mapped[str] = mapped_column(default="", info=holds.minuted("Kandidat som lotten föll på"))
+    # of the §, where others take part
+    question: Mapped[str] = mapped_column(default="", info=holds.minuted("Fråga i en omröstning"))
 
     votes: Mapped[list[Vote]] = relationship(cascade="all, delete-orphan", order_by="Vote.attendance_id")
     candidates: Mapped[list[Candidate]] = relationship(cascade="all, delete-orphan", order_by="Candidate.position")
@@ -373,7 +399,7 @@ class Candidate(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     ballot_id: Mapped[int] = mapped_column(ForeignKey("ballot.id", ondelete="CASCADE"))
     position: Mapped[int]
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.minuted("Kandidat i ett val"))
     votes: Mapped[int]
 
 
@@ -397,7 +423,8 @@ class Dissent(Base):
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"))
     motion_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))  # "till förmån för"
     notified_at: Mapped[time]
-    motivation: Mapped[str] = mapped_column(default="")  # may come until attestation
+    # may come until attestation
+    motivation: Mapped[str] = mapped_column(default="", info=holds.minuted("Reservation", personal=True))
 
 
 class Statement(Base):
@@ -411,7 +438,7 @@ class Statement(Base):
     attendance_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))
     position: Mapped[int]
     kind: Mapped[terms.StatementKind]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.minuted("Särskilt yttrande eller protokollsanteckning", personal=True))
 
 
 def _partial_unique_index(name: str, *columns: str, where: str) -> Index:
@@ -444,11 +471,11 @@ class MinutesVersion(Base):
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
     number: Mapped[int]
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    sha256: Mapped[str]
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     frozen_at: Mapped[datetime]
-    frozen_by: Mapped[str]
+    frozen_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     voided_at: Mapped[datetime | None]
-    void_reason: Mapped[str] = mapped_column(default="")
+    void_reason: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att protokollet låstes upp"))
 
     meeting: Mapped[Meeting] = relationship()
     file_version: Mapped[FileVersion] = relationship()
@@ -498,7 +525,7 @@ class Signer(Base):
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     role: Mapped[terms.SignerRole]
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.kept("Den som justerar ett protokoll", Stays.MINUTES, personal=True))
 
     person: Mapped[Person] = relationship()
 
@@ -528,13 +555,13 @@ class Attestation(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int]
     person_id: Mapped[int]
-    sha256: Mapped[str]
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     method: Mapped[terms.AttestationMethod]
     attested_on: Mapped[date]
     registered_at: Mapped[datetime]
-    registered_by: Mapped[str]
+    registered_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     scan_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    assurance: Mapped[str] = mapped_column(default="")  # how the signer authenticated
+    assurance: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # how the signer authenticated
     evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # a signature
 
 
@@ -546,9 +573,9 @@ class Extract(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"), index=True)
     file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
-    paragraphs: Mapped[str]  # "§ 62"
+    paragraphs: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # "§ 62"
     made_at: Mapped[datetime]
-    made_by: Mapped[str]
+    made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
     file_version: Mapped[FileVersion] = relationship()
 

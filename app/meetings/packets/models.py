@@ -7,6 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.kernel.core.state_machine import JobState
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.storage import FILE_REFERENCE
 from app.meetings.agenda.models import Meeting
@@ -29,8 +30,9 @@ class Packet(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     state: Mapped[JobState] = mapped_column(default=JobState.QUEUED)
     asked_at: Mapped[datetime]
-    asked_by: Mapped[str]
-    fingerprint: Mapped[str]  # of what it was made from; the papers may have changed since
+    asked_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    # of what it was made from; the papers may have changed since
+    fingerprint: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     of_draft: Mapped[bool]  # the summons was not sent: the office's own (rule O5)
     total_papers: Mapped[int]  # the summons and every annex
     done_papers: Mapped[int] = mapped_column(default=0)
@@ -39,9 +41,9 @@ class Packet(Base):
     finished_at: Mapped[datetime | None]
     pages: Mapped[int] = mapped_column(default=0)
     left_out: Mapped[int] = mapped_column(default=0)  # papers replaced by a placeholder page
-    failed_because: Mapped[str] = mapped_column(default="")
+    failed_because: Mapped[str] = mapped_column(default="", info=holds.typed("Fel i ett handlingspaket"))
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
-    trouble: Mapped[str | None]  # what it waits for on the server, a sentence
+    trouble: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # what it waits for on the server, a sentence
 
     meeting: Mapped[Meeting] = relationship()
     file_version: Mapped[FileVersion | None] = relationship()
@@ -52,5 +54,5 @@ class PdfCopy(Base):
 
     __tablename__ = "pdf_copy"
 
-    source_sha256: Mapped[str] = mapped_column(primary_key=True)
-    pdf_sha256: Mapped[str] = mapped_column(info={FILE_REFERENCE: True})
+    source_sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
+    pdf_sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT | {FILE_REFERENCE: True})

@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 
 
@@ -17,7 +18,7 @@ class ReadMark(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     read_at: Mapped[datetime]
-    digests: Mapped[dict[str, Any]]  # by item id
+    digests: Mapped[dict[str, Any]] = mapped_column(info=holds.NO_TEXT)  # by item id
 
 
 class PrivateNote(Base):
@@ -33,8 +34,9 @@ class PrivateNote(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id", ondelete="SET NULL"), index=True)
-    heading: Mapped[str]  # the item's, as it was when the note was written
-    text: Mapped[str]
+    # the item's, as it was when the note was written
+    heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en egen anteckning", personal=True, private=True))
+    text: Mapped[str] = mapped_column(info=holds.typed("Egen anteckning", personal=True, private=True))
     written_at: Mapped[datetime]
     version_id: Mapped[int] = mapped_column()
 

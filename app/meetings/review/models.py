@@ -7,6 +7,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, 
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
 from app.meetings.minutes.models import MinutesVersion, Paragraph
@@ -40,15 +41,16 @@ class ReviewComment(Base):
         ForeignKey(MinutesVersion.id)
     )
     paragraph_id: Mapped[int | None] = mapped_column(ForeignKey(Paragraph.id), index=True)
-    paragraph_heading: Mapped[str] = mapped_column(default="")  # a draft's § can be removed
+    # a draft's § can be removed
+    paragraph_heading: Mapped[str] = mapped_column(default="", info=holds.typed("Paragraf som en kommentar gäller"))
     person_id: Mapped[int] = mapped_column(ForeignKey(Person.id))
     signer_id: Mapped[int | None]  # the same person, where that person signs
     by_office: Mapped[bool]
-    written_by: Mapped[str]
+    written_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     written_at: Mapped[datetime]
-    text: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Kommentar till protokollet", personal=True))
     resolved_at: Mapped[datetime | None]
-    resolved_by: Mapped[str] = mapped_column(default="")
+    resolved_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
 
     version: Mapped[MinutesVersion | None] = relationship()
 
@@ -104,8 +106,8 @@ class ReviewRefusal(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int]
     person_id: Mapped[int]
-    name: Mapped[str]
-    reason: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
+    reason: Mapped[str] = mapped_column(info=holds.typed("Skäl till att inte justera", personal=True))
     refused_at: Mapped[datetime]
 
 
@@ -119,7 +121,7 @@ class ReviewReading(Base):
     minutes_version_id: Mapped[int]
     person_id: Mapped[int] = mapped_column(index=True)
     read_at: Mapped[datetime]
-    fingerprints: Mapped[dict[str, Any]] = mapped_column(JSON)  # by § number; "0": the front page
+    fingerprints: Mapped[dict[str, Any]] = mapped_column(JSON, info=holds.NO_TEXT)  # by § number; "0": the front page
 
 
 class ReviewReminder(Base):

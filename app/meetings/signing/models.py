@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.meetings.minutes.domain.terms import AttestationMethod
@@ -51,21 +52,21 @@ class SigningRequest(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     person_id: Mapped[int | None]  # None: all who had not signed
-    people: Mapped[list[Any]]  # ids of those whose signatures are asked for
+    people: Mapped[list[Any]] = mapped_column(info=holds.NO_TEXT)  # ids of those whose signatures are asked for
     method: Mapped[AttestationMethod]
     state: Mapped[SigningState] = mapped_column(default=SigningState.STARTED)
-    reference: Mapped[str] = mapped_column(unique=True)  # ours, and nobody can guess it
+    reference: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # ours, and nobody can guess it
     started_at: Mapped[datetime]
-    started_by: Mapped[str]
+    started_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     started_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     sent_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the PDF sent
-    links: Mapped[dict[str, Any]] = mapped_column(default=dict)  # where each person signs
+    links: Mapped[dict[str, Any]] = mapped_column(default=dict, info=holds.PERSONAL)  # where each person signs
     next_at: Mapped[datetime]  # when the worker looks at it again
     tries: Mapped[int] = mapped_column(default=0)  # consecutive failures
     claims: Mapped[int] = mapped_column(default=0)  # tells a worker that another took over
-    trouble: Mapped[str] = mapped_column(default="")  # why nothing has come yet, in words
+    trouble: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # why nothing has come yet, in words
     finished_at: Mapped[datetime | None]
-    failed_because: Mapped[str] = mapped_column(default="")
+    failed_because: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     evidence_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
 
     minutes_version: Mapped[MinutesVersion] = relationship()

@@ -6,6 +6,7 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case, Record
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.records.record_requests.domain import APPEAL_LABELS, AppealResult, Outcome, Step, list_steps
 
@@ -20,15 +21,20 @@ class RecordRequest(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), unique=True)
     record_id: Mapped[int] = mapped_column(ForeignKey("record.id"))  # the request as it came in
     received_on: Mapped[date]
-    subject: Mapped[str]
-    email: Mapped[str] = mapped_column(default="")
-    reply_note: Mapped[str] = mapped_column(default="")  # a postal address, or "hämtar själv"
+    subject: Mapped[str] = mapped_column(info=holds.typed("Vad en begäran om allmän handling gäller", personal=True))
+    email: Mapped[str] = mapped_column(
+        default="", info=holds.typed("E-postadress i en begäran om allmän handling", personal=True)
+    )
+    # a postal address, or "hämtar själv"
+    reply_note: Mapped[str] = mapped_column(
+        default="", info=holds.typed("Svarsadress i en begäran om allmän handling", personal=True)
+    )
     outcome: Mapped[Outcome | None]
-    provision: Mapped[str] = mapped_column(default="")
+    provision: Mapped[str] = mapped_column(default="", info=holds.typed("Bestämmelse i ett beslut om utlämnande"))
     answered_on: Mapped[date | None]
     decision_asked_on: Mapped[date | None]  # set only while the decision is waited for
     decided_on: Mapped[date | None]
-    court: Mapped[str] = mapped_column(default="")
+    court: Mapped[str] = mapped_column(default="", info=holds.typed("Domstol i ett beslut om utlämnande"))
     appealed_on: Mapped[date | None]  # set only while the appeal has not been forwarded
     appeal_result: Mapped[AppealResult | None]  # of the appeal against the latest decision
 

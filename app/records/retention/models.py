@@ -5,6 +5,7 @@ from datetime import date
 from sqlalchemy import CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.records.retention.domain.kinds import Disposable
 
@@ -24,5 +25,5 @@ class RetentionTerm(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[Disposable] = mapped_column(unique=True)
     years: Mapped[int]
-    decision: Mapped[str]
+    decision: Mapped[str] = mapped_column(info=holds.typed("Beslut om en gallringsfrist"))
     decided_on: Mapped[date]

@@ -10,8 +10,10 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
+from app.kernel.database import holds
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
+from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.notation import Notation
@@ -45,21 +47,34 @@ class YearDocument(Base):
     # the last day of a delårsrapport's books; newer books do not change it
     until: Mapped[date | None]
     in_thousands: Mapped[bool] = mapped_column(default=False)  # its tables are in tkr
-    annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen, in order
+    annexes: Mapped[list[str]] = mapped_column(JSON, info=holds.NO_TEXT)  # the keys of those chosen, in order
     # By the key of the failed check.
-    explanations: Mapped[dict[str, str]] = mapped_column(JSON)
+    explanations: Mapped[dict[str, str]] = mapped_column(
+        JSON, info=holds.typed("Förklaring i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id")
+    )
     # By initiative id: the checksum of the owner's words that the office read, and its edits.
-    initiative_reviews: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    initiative_reviews: Mapped[dict[str, Any]] = mapped_column(
+        default=dict,
+        info=holds.typed(
+            "Text om en insats i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id"
+        ),
+    )
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
     frozen_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # the latest
-    chapters: Mapped[str] = mapped_column(default="", deferred=True)  # as frozen, in JSON
-    figures_sha256: Mapped[str] = mapped_column(default="")  # tells when the books have changed
+    # as frozen, in JSON
+    chapters: Mapped[str] = mapped_column(
+        default="", deferred=True, info=holds.kept("Låst text i årets dokument", Stays.ANNUAL_REPORT, is_json=True)
+    )
+    figures_sha256: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # tells when the books have changed
     budget_id: Mapped[int | None]  # the version of the budget that a plan was frozen with
     meeting_on: Mapped[date | None]  # when the frozen file stands on an agenda
     # The attested §: the one that adopted it, or one that waits for the office to read it.
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
-    paragraph_label: Mapped[str] = mapped_column(default="")
-    clauses: Mapped[list[str]] = mapped_column(JSON)
+    paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
+    clauses: Mapped[list[str]] = mapped_column(
+        JSON,
+        info=holds.typed("Att-satser om årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id"),
+    )
     adopted_on: Mapped[date | None]
     final_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # what is sealed
     signed_on: Mapped[date | None]
@@ -69,7 +84,7 @@ class YearDocument(Base):
     published_on: Mapped[date | None]
     # The day a correction was started; from then on, this version is only in the register.
     replaced_on: Mapped[date | None]
-    replaces: Mapped[str] = mapped_column(default="")  # "§ 7 den 24 mars 2025" of the one before
+    replaces: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # "§ 7 den 24 mars 2025" of the one before
 
     case: Mapped[Case | None] = relationship()
     frozen: Mapped[FileVersion | None] = relationship(foreign_keys=[frozen_id])
@@ -106,11 +121,17 @@ class YearSection(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
     position: Mapped[int]
-    key: Mapped[str] = mapped_column(default="")  # an own section has none, an own annex "annex-1"
-    heading: Mapped[str]
+    key: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # an own section has none, an own annex "annex-1"
+    heading: Mapped[str] = mapped_column(
+        info=holds.typed("Rubrik i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id")
+    )
     level: Mapped[int]
     text = RichTextAttribute(Notation.MARKED)
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column(
+        "text",
+        default="",
+        info=holds.typed("Avsnitt i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id"),
+    )
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     from_year: Mapped[int | None]  # The year the text was copied from, until it is reviewed.
     version_id: Mapped[int] = mapped_column()
@@ -131,8 +152,15 @@ class YearPicture(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     width: Mapped[int]
     height: Mapped[int]
-    alt_text: Mapped[str]
-    caption: Mapped[str] = mapped_column(default="")
+    alt_text: Mapped[str] = mapped_column(
+        info=holds.typed(
+            "Beskrivning av en bild i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id"
+        )
+    )
+    caption: Mapped[str] = mapped_column(
+        default="",
+        info=holds.typed("Bildtext i årets dokument", stays=Stays.ANNUAL_REPORT, once="year_document.frozen_id"),
+    )
 
     section: Mapped[YearSection | None] = relationship()
     file: Mapped[FileVersion] = relationship(lazy="joined")
@@ -145,7 +173,7 @@ class AuditReport(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
-    auditor: Mapped[str]
+    auditor: Mapped[str] = mapped_column(info=holds.typed("Revisor för en revisionsberättelse"))
     dated_on: Mapped[date]
     file_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     published_on: Mapped[date | None]
@@ -166,13 +194,19 @@ class YearSignature(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    name: Mapped[str]
-    function: Mapped[str]  # in the board, as printed
-    member: Mapped[str]
+    name: Mapped[str] = mapped_column(
+        info=holds.kept("Den som undertecknar årsredovisningen", Stays.ANNUAL_REPORT, personal=True)
+    )
+    function: Mapped[str] = mapped_column(info=holds.PERSONAL)  # in the board, as printed
+    member: Mapped[str] = mapped_column(
+        info=holds.kept("Medlem vid en underskrift av årsredovisningen", Stays.ANNUAL_REPORT)
+    )
     way: Mapped[SignatureAnswer]
     # By ``way``: the login's assurance, who registered the paper, or the excuse.
-    how: Mapped[str]
-    sha256: Mapped[str]
+    how: Mapped[str] = mapped_column(
+        info=holds.typed("Anteckning om en underskrift av årsredovisningen", personal=True)
+    )
+    sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     signed_on: Mapped[date]
     noted_at: Mapped[datetime]
     paper_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
@@ -186,8 +220,10 @@ class YearSending(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     document_id: Mapped[int] = mapped_column(ForeignKey("year_document.id"), index=True)
     member_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
-    name: Mapped[str]
-    address: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.kept("Mottagare av årets dokument", Stays.RECIPIENT, personal=True))
+    address: Mapped[str] = mapped_column(
+        info=holds.kept("Adress som årets dokument skickades till", Stays.RECIPIENT, personal=True)
+    )
     # The newest audit report that was attached.
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     sent_on: Mapped[date]
@@ -207,7 +243,7 @@ class Discharge(Base):
     member_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
     decided_on: Mapped[date]
     granted: Mapped[bool]
-    remark: Mapped[str] = mapped_column(default="")
+    remark: Mapped[str] = mapped_column(default="", info=holds.typed("Anmärkning i ett beslut om ansvarsfrihet"))
     extract_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
 
     extract: Mapped[FileVersion | None] = relationship()

@@ -9,7 +9,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.kernel.database import db
+from app.kernel.database import db, holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
@@ -27,11 +27,16 @@ class GoalYear(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
     text = RichTextAttribute(Notation.MARKED)  # the introduction of the socialt bokslut
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column(
+        "text", default="", info=holds.typed("Inledning till det sociala bokslutet")
+    )
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     final_at: Mapped[datetime | None]
     edition: Mapped[int] = mapped_column(default=0)  # how many times it has been made final
-    frozen: Mapped[str] = mapped_column(default="", deferred=True)  # JSON
+    # JSON
+    frozen: Mapped[str] = mapped_column(
+        default="", deferred=True, info=holds.typed("Fastställd text om årets mål", is_json=True)
+    )
     version_id: Mapped[int] = mapped_column()
 
     areas: Mapped[list[GoalArea]] = relationship(order_by="GoalArea.position", cascade="all, delete-orphan")
@@ -59,9 +64,9 @@ class GoalArea(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
     position: Mapped[int] = mapped_column(default=0)
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på ett målområde"))
     text = RichTextAttribute(Notation.MARKED)
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Text om ett målområde"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     version_id: Mapped[int] = mapped_column()
 
@@ -82,13 +87,13 @@ class YearGoal(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     area_id: Mapped[int] = mapped_column(ForeignKey("goal_area.id"), index=True)
     position: Mapped[int] = mapped_column(default=0)
-    text: Mapped[str]
-    measure: Mapped[str]
-    indicator: Mapped[str]
+    text: Mapped[str] = mapped_column(info=holds.typed("Förbundets mål"))
+    measure: Mapped[str] = mapped_column(info=holds.typed("Mått för förbundets mål"))
+    indicator: Mapped[str] = mapped_column(info=holds.corrected("Indikator för förbundets mål"))
     bound: Mapped[Bound]
     target: Mapped[int | None]
-    result: Mapped[str]
-    comment: Mapped[str]
+    result: Mapped[str] = mapped_column(info=holds.typed("Resultat för förbundets mål"))
+    comment: Mapped[str] = mapped_column(info=holds.typed("Kommentar till förbundets mål"))
     version_id: Mapped[int] = mapped_column()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -110,8 +115,8 @@ class GenderMeasure(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
-    name: Mapped[str]
-    source: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Mått i jämställdhetsindex"))
+    source: Mapped[str] = mapped_column(info=holds.corrected("Källa för ett mått i jämställdhetsindex"))
     women: Mapped[int | None]
     men: Mapped[int | None]
     women_whole: Mapped[int | None]
@@ -137,16 +142,17 @@ class GoodExample(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int]
-    heading: Mapped[str]
-    situation: Mapped[str]
-    together: Mapped[str]
-    changed: Mapped[str]
+    heading: Mapped[str] = mapped_column(info=holds.typed("Rubrik på ett gott exempel"))
+    situation: Mapped[str] = mapped_column(info=holds.typed("Utgångsläge i ett gott exempel"))
+    together: Mapped[str] = mapped_column(info=holds.typed("Samverkan i ett gott exempel"))
+    changed: Mapped[str] = mapped_column(info=holds.typed("Förändring i ett gott exempel"))
     state: Mapped[ExampleState] = mapped_column(default=ExampleState.DRAFT)
     written_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     changed_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     asks_chair: Mapped[bool] = mapped_column(default=False)
     read_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    remark: Mapped[str] = mapped_column(default="")  # The reviewer's comment.
+    # The reviewer's comment.
+    remark: Mapped[str] = mapped_column(default="", info=holds.typed("Kommentar till ett gott exempel"))
     version_id: Mapped[int] = mapped_column()
 
     read_by: Mapped[Person | None] = relationship(foreign_keys=[read_by_id])
@@ -170,9 +176,10 @@ class EquivalentsFile(Base):
     __tablename__ = "equivalents_file"
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str]
+    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en fil från SCB"))
     read_at: Mapped[datetime]
     saved_at: Mapped[datetime | None]
-    rows: Mapped[list[Any]]  # region, gender, year, month, helårsekvivalenter, inhabitants
-    ages: Mapped[str] = mapped_column(default=DEFAULT_AGES)
-    remarks: Mapped[list[Any]]
+    # region, gender, year, month, helårsekvivalenter, inhabitants
+    rows: Mapped[list[Any]] = mapped_column(info=holds.corrected("Rader i en fil från SCB"))
+    ages: Mapped[str] = mapped_column(default=DEFAULT_AGES, info=holds.typed("Åldrar i en fil från SCB"))
+    remarks: Mapped[list[Any]] = mapped_column(info=holds.typed("Anmärkningar om en fil från SCB"))

@@ -5,6 +5,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
@@ -18,7 +19,7 @@ class IndicatorYear(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
-    public: Mapped[list[Any]] = mapped_column(default=list)  # the keys of the chosen offers
+    public: Mapped[list[Any]] = mapped_column(default=list, info=holds.NO_TEXT)  # the keys of the chosen offers
 
 
 class IndicatorFigure(Base):
@@ -34,7 +35,7 @@ class IndicatorFigure(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(ForeignKey("indicator_year.year"))
     source: Mapped[Source]
-    key: Mapped[str]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     part: Mapped[int]
     whole: Mapped[int | None]
     women_part: Mapped[int | None]
@@ -51,9 +52,9 @@ class IndicatorComment(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(ForeignKey("indicator_year.year"))
-    key: Mapped[str]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     text = RichTextAttribute(Notation.MARKED)
-    text_words: Mapped[str] = mapped_column("text", default="")
+    text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Kommentar till indikatorerna"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     version_id: Mapped[int] = mapped_column()
 

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
 from app.reporting.surveys.domain.counting import max_web_answers
@@ -23,13 +24,14 @@ class Survey(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int]
-    title: Mapped[str]
-    intro: Mapped[str] = mapped_column(default="")
+    title: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en enkät"))
+    intro: Mapped[str] = mapped_column(default="", info=holds.typed("Inledning till en enkät"))
     last_day: Mapped[date | None]  # to answer on
     state: Mapped[SurveyState] = mapped_column(default=SurveyState.DRAFT)
-    group_list: Mapped[list[Any]] = mapped_column(default=list)  # the fields of each Group
+    # the fields of each Group
+    group_list: Mapped[list[Any]] = mapped_column(default=list, info=holds.typed("Grupper i en enkät"))
     # By language: {Swedish text: translation}. A text that is changed has none until it gets one.
-    translations: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    translations: Mapped[dict[str, Any]] = mapped_column(default=dict, info=holds.typed("Översättning av en enkät"))
     version_id: Mapped[int] = mapped_column()
 
     question_rows: Mapped[list[SurveyQuestion]] = relationship(order_by="SurveyQuestion.place", cascade=_OWNED)
@@ -59,13 +61,13 @@ class SurveyQuestion(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     survey_id: Mapped[int] = mapped_column(ForeignKey("survey.id"))
     place: Mapped[int]
-    key: Mapped[str]
-    group: Mapped[str] = mapped_column("group_key")
-    text: Mapped[str]
-    answers: Mapped[list[Any]]
+    key: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    group: Mapped[str] = mapped_column("group_key", info=holds.NO_TEXT)
+    text: Mapped[str] = mapped_column(info=holds.typed("Fråga i en enkät"))
+    answers: Mapped[list[Any]] = mapped_column(info=holds.typed("Svarsalternativ i en enkät"))
     positive: Mapped[int]
     indicator: Mapped[int | None]
-    help: Mapped[str]
+    help: Mapped[str] = mapped_column(info=holds.typed("Hjälptext i en enkät"))
 
     @property
     def question(self) -> AskedQuestion:
@@ -89,19 +91,20 @@ class SurveyInvitation(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     survey_id: Mapped[int] = mapped_column(ForeignKey("survey.id"))
-    group: Mapped[str] = mapped_column("group_key")
+    group: Mapped[str] = mapped_column("group_key", info=holds.NO_TEXT)
     initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id", ondelete="SET NULL"), index=True)
-    name: Mapped[str]  # of the initiative; empty for the whole group
-    code: Mapped[str] = mapped_column(unique=True)  # the last segment of its URL
+    # of the initiative; empty for the whole group
+    name: Mapped[str] = mapped_column(info=holds.typed("Insats i en enkät"))
+    code: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # the last segment of its URL
     asked: Mapped[int | None]
     # The office's own last number, which sets the ceiling. The initiative's owner cannot change it.
     asked_by_office: Mapped[int | None]
     left_out_on: Mapped[date | None]  # its answers no longer count
     # Its counts with the bundles, kept at the first change after the closing (rule SMALL).
-    counts_at_closing: Mapped[dict[str, Any] | None] = mapped_column(deferred=True)
-    counts: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)
+    counts_at_closing: Mapped[dict[str, Any] | None] = mapped_column(deferred=True, info=holds.NO_TEXT)
+    counts: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True, info=holds.NO_TEXT)
     # Hashes of the latest forms' tickets, to detect a form that is submitted twice.
-    marks: Mapped[str] = mapped_column(default="", deferred=True)
+    marks: Mapped[str] = mapped_column(default="", deferred=True, info=holds.NO_TEXT)
 
     survey: Mapped[Survey] = relationship(back_populates="invitations")
     bundles: Mapped[list[SurveyBundle]] = relationship(
@@ -127,7 +130,7 @@ class SurveyBundle(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     invitation_id: Mapped[int] = mapped_column(ForeignKey("survey_invitation.id"))
     number: Mapped[int]
-    counts: Mapped[dict[str, Any]]
+    counts: Mapped[dict[str, Any]] = mapped_column(info=holds.NO_TEXT)
     version_id: Mapped[int] = mapped_column()
 
     invitation: Mapped[SurveyInvitation] = relationship(back_populates="bundles")

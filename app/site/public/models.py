@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
 
 
@@ -19,9 +20,9 @@ class Subscription(Base):
     __table_args__ = (CheckConstraint("email <> ''", name="has_address"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    email: Mapped[str] = mapped_column(unique=True)
-    key: Mapped[str] = mapped_column(unique=True)
+    email: Mapped[str] = mapped_column(unique=True, info=holds.corrected("Prenumerants e-postadress", personal=True))
+    key: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     asked_at: Mapped[datetime]  # When a confirmation e-mail was last sent
-    place: Mapped[str] = mapped_column(default="")  # the network address; empty once confirmed
+    place: Mapped[str] = mapped_column(default="", info=holds.PERSONAL)  # the network address; empty once confirmed
     # Notices posted until then have been e-mailed; None until the address is confirmed.
     told_until: Mapped[datetime | None]

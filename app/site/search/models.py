@@ -10,6 +10,7 @@ from typing import Any
 from sqlalchemy import ForeignKey, Index, String, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.site.search.domain import FileState, Kind
 
@@ -42,7 +43,7 @@ class SearchWord(Base):
     # The key holds the whole row, so that a search reads nothing but the key.
     __table_args__ = (Index(None, "entry_id"), {"sqlite_with_rowid": False})
 
-    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True)
+    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True, info=holds.derived("Ord i sökregistret"))
     entry_id: Mapped[int] = mapped_column(ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True)
     weight: Mapped[int] = mapped_column(primary_key=True)
 
@@ -70,8 +71,8 @@ class SearchFile(Base):
     state: Mapped[FileState] = mapped_column(index=True)
     due_at: Mapped[datetime]  # Leased to a worker until this time
     attempts: Mapped[int] = mapped_column(default=0)  # since the last progress
-    scans_left: Mapped[list[Any]] = mapped_column(default=list)  # page numbers
-    problem: Mapped[str] = mapped_column(default="")  # what was left unread, in Swedish
+    scans_left: Mapped[list[Any]] = mapped_column(default=list, info=holds.NO_TEXT)  # page numbers
+    problem: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # what was left unread, in Swedish
 
 
 class SearchPassage(Base):
@@ -81,9 +82,10 @@ class SearchPassage(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     file_id: Mapped[int] = mapped_column(ForeignKey("search_file.id"), index=True)
-    page: Mapped[str]  # "sidan 3"; empty when the file does not tell
-    words: Mapped[str]  # its search keys, each between spaces
-    text: Mapped[str]
+    # "sidan 3"; empty when the file does not tell
+    page: Mapped[str] = mapped_column(info=holds.derived("Sida i en fil"))
+    words: Mapped[str] = mapped_column(info=holds.derived("Ord i en fil"))  # its search keys, each between spaces
+    text: Mapped[str] = mapped_column(info=holds.derived("Text i en fil"))
 
 
 class SearchFileWord(Base):
@@ -98,5 +100,5 @@ class SearchFileWord(Base):
     __table_args__ = (Index(None, "entry_id"), {"sqlite_with_rowid": False})
 
     shared: Mapped[int] = mapped_column(primary_key=True)
-    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True)
+    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True, info=holds.derived("Ord i en fil"))
     entry_id: Mapped[int] = mapped_column(ForeignKey("search_entry.id", ondelete="CASCADE"), primary_key=True)

@@ -1,0 +1,46 @@
+"""Every column that can hold text declares what it holds, so that typed text can be found and erased."""
+
+from sqlalchemy import JSON, Column, Enum, Integer, MetaData, Table, Text
+
+from app.kernel.database import holds
+from app.kernel.database.db import Base
+from app.kernel.database.encryption import EmailBody
+
+
+def list_undeclared(metadata: MetaData) -> list[str]:
+    return [
+        str(column)
+        for table in metadata.tables.values()
+        for column in table.columns
+        if holds.can_hold_text(column) and holds.find_holding(column) is None
+    ]
+
+
+def test_every_text_and_json_column_declares_what_it_holds(app):
+    assert list_undeclared(Base.metadata) == [], "See 'A text or JSON column' in docs/development/how-to.md."
+
+
+def test_column_without_a_declaration_is_reported():
+    metadata = MetaData()
+    Table(
+        "note",
+        metadata,
+        Column("id", Integer),
+        Column("state", Enum("open", "closed")),
+        Column("heading", Text, info=holds.typed("Rubrik")),
+        Column("text", Text),
+        Column("answers", JSON),
+        Column("body", EmailBody),
+    )
+
+    assert list_undeclared(metadata) == ["note.text", "note.answers", "note.body"]
+
+
+def test_declarations_refer_to_columns_that_exist(app):
+    for column, holding in holds.list_holdings(Base.metadata):
+        if holding.blocks_of:
+            words = holds.find_holding(column.table.c[column.name.removesuffix("_blocks")])
+            assert words.is_typed, column
+        if holding.once not in {"", holds.LOCKED_MINUTES}:
+            table, name = holding.once.split(".")
+            assert Base.metadata.tables[table].c[name].nullable, column
