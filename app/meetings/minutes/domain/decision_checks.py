@@ -23,6 +23,8 @@ from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome,
 
 VERDICT_FIELD = "ruling_verdict"
 CONFIRM_FIELD = "bekrafta"
+PROPOSAL_FELL = "förslaget föll. Ange vad som beslutades i stället."
+KEEPS_DECISION = "Ändrar inte beslutet"
 _MARK_CONDITION = "kryssa för ”Tillägget är ett villkor” i yrkandet"
 
 
@@ -35,12 +37,18 @@ class ConfirmationQuery:
 
 
 def find_confirmation_query(
-    paragraph: ParagraphFacts, decision: Decision, matter: str = ""
+    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False
 ) -> ConfirmationQuery | None:
     """Return what the secretary must confirm before locking, if anything.
 
-    ``matter`` is the title of the matter that the § may affect.
+    ``matter`` is the title of the matter that the § may affect, and ``is_decided`` says that it has a decision.
     """
+    if is_decided and has_fallen_without_ruling(decision):
+        return ConfirmationQuery(
+            f"Förslaget föll. Ändrades det tidigare beslutet om {matter} på något annat sätt? Ange det i så fall i "
+            "beslutets fält. Enbart text får ingen verkan.",
+            f"Det tidigare beslutet om {matter} står fast",
+        )
     if matter and decision.worded_motions and decision.ruling:
         words = join_words(f"”{motion.text}”" for motion in decision.worded_motions)
         subject = "yrkandets egna ord" if len(decision.worded_motions) == 1 else "yrkandenas egna ord"
@@ -62,6 +70,10 @@ def find_confirmation_query(
             "fält. Enbart text får ingen verkan.",
             f"Paragrafen varken avgör eller ändrar beslutet om {matter}",
         )
+    return _find_query_on_votes(paragraph, decision)
+
+
+def _find_query_on_votes(paragraph: ParagraphFacts, decision: Decision) -> ConfirmationQuery | None:
     if any(ballot.candidates for ballot in paragraph.deliberation.ballots):
         return ConfirmationQuery(
             "Utser beslutet den som vann omröstningen?", "Beslutet utser den som vann omröstningen"
@@ -72,6 +84,11 @@ def find_confirmation_query(
             "Att-satserna följer propositionen och omröstningen",
         )
     return None
+
+
+def has_fallen_without_ruling(decision: Decision) -> bool:
+    """Return whether a proposed ruling was rejected, and none has been entered in its place."""
+    return decision.has_ruling_part and decision.standing.rejected and not (decision.ruling or decision.ruling_motion)
 
 
 def _point_out_amounts(decision: Decision) -> str:
@@ -110,9 +127,11 @@ def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Confirmat
     return answer is not None and (answer.digest, answer.statement) == (decision.digest, query.statement)
 
 
-def confirmation_problems(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Iterator[Problem]:
+def confirmation_problems(
+    paragraph: ParagraphFacts, decision: Decision, matter: str = "", *, is_decided: bool = False
+) -> Iterator[Problem]:
     """Yield a problem if the secretary has yet to confirm free text or an election."""
-    query = find_confirmation_query(paragraph, decision, matter)
+    query = find_confirmation_query(paragraph, decision, matter, is_decided=is_decided)
     if query and not is_confirmed(paragraph, decision, query):
         sentence = f"en fråga om beslutet är obesvarad. {query.question}"
         yield replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)
@@ -273,7 +292,10 @@ def has_proposal_won(paragraph: ParagraphFacts, decision: Decision) -> bool:
 
 
 def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator[Problem]:
-    """Report a ruling not replaced after a rejection, or changed though the proposal won."""
+    """Report a ruling that returns after a rejection, or is changed though the proposal won.
+
+    Whether a rejection needs a ruling at all depends on the matter; ``services.rulings`` asks it.
+    """
     draft, standing, ruling = paragraph.draft, decision.standing, decision.ruling
     if draft.ruling is None or decision.ruling_motion:
         return
@@ -281,9 +303,8 @@ def _ruling_conflicts(paragraph: ParagraphFacts, decision: Decision) -> Iterator
         return
     proposed = paragraph.proposed_ruling or draft.ruling
     if standing.rejected:
-        if ruling is None or ruling.verdict is proposed.verdict:
-            sentence = "förslaget föll. Ange vad som beslutades i stället."
-            yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
+        if ruling and ruling.verdict is proposed.verdict:
+            yield replace(paragraph.problem("ruling_missing", PROPOSAL_FELL), field=VERDICT_FIELD)
         return
     if not has_proposal_won(paragraph, decision) or _describe_effect(draft.ruling, decision) == _describe_effect(
         proposed, decision

@@ -11,7 +11,11 @@ from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.acts import check_deliberation
 from app.meetings.minutes.domain.ballots import compute_result, describe_ballot_question
 from app.meetings.minutes.domain.decision import compute_decision, is_settled
-from app.meetings.minutes.domain.decision_checks import confirmation_problems, decision_problems
+from app.meetings.minutes.domain.decision_checks import (
+    confirmation_problems,
+    decision_problems,
+    has_fallen_without_ruling,
+)
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.motions import motion_sentences
 from app.meetings.minutes.domain.presence import Quorum, is_recused_in_any_part
@@ -186,6 +190,8 @@ def _build_done_mark(facts: MinutesFacts, paragraph: ParagraphFacts) -> Progress
 
 
 def _has_decision_error(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    if has_fallen_without_ruling(compute_decision(facts, paragraph)) and not paragraph.draft.confirmation:
+        return True
     return any(problem.weight is Severity.ERROR for problem in decision_problems(facts, paragraph))
 
 

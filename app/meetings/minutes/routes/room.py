@@ -34,6 +34,7 @@ from app.meetings.minutes.routes import decisions, editor, immediate
 from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import access, outcomes
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
+from app.meetings.minutes.services.rulings import list_fallen_problems
 from app.meetings.reader import queries as reader_queries
 
 if TYPE_CHECKING:
@@ -270,6 +271,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
     problems = [
         *check_deliberation(facts, paragraph),
         *(problem for problem in decision_problems(facts, paragraph) if problem.code not in not_put_codes),
+        *list_fallen_problems(db.session(), facts, paragraph),
     ]
     return {
         "meeting": meeting,

@@ -19,7 +19,7 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import decision_checks, motions
 from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
-from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, ConfirmationQuery
+from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, PROPOSAL_FELL, VERDICT_FIELD, ConfirmationQuery
 from app.meetings.minutes.domain.drafts import Confirmation, Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -100,8 +100,14 @@ def find_unconfirmed_query(
 ) -> ConfirmationQuery | None:
     """Return the question about free text that still waits for an answer."""
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    query = decision_checks.find_confirmation_query(paragraph, decision, matter.title if matter else "")
+    title = matter.title if matter else ""
+    query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=_may_stand(matter, decision))
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
+
+
+def _may_stand(matter: RuledMatter | None, decision: Decision) -> bool:
+    """Return whether the proposal fell and the matter has an earlier decision, so that it needs no new one."""
+    return decision.standing.rejected and matter is not None and matter.stage is MatterStage.DECIDED
 
 
 def confirm_text(
@@ -144,11 +150,18 @@ def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: Parag
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
     if problems:
         return problems
-    problems += decision_checks.confirmation_problems(paragraph, decision, matter.title if matter else "")
+    title, is_decided = matter.title if matter else "", _may_stand(matter, decision)
+    problems += decision_checks.confirmation_problems(paragraph, decision, title, is_decided=is_decided)
     fault = ruling_annex.describe_fault(matter, paragraph, decision.ruling)
     if fault and not filter_blocking(list(decision_checks.decision_problems(facts, paragraph))):
         problems.append(replace(paragraph.problem("annex_outdated", fault), field=ANNEX_FIELD))
     return problems
+
+
+def list_fallen_problems(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Problem]:
+    """List what a § needs whose proposed ruling has just fallen. No other § costs a query."""
+    has_fallen = decision_checks.has_fallen_without_ruling(compute_decision(facts, paragraph))
+    return list_ruling_problems(session, facts, paragraph) if has_fallen else []
 
 
 def _list_other_rulings(session: Session, matter: RuledMatter, paragraph: ParagraphFacts) -> list[queries.Treatment]:
@@ -204,6 +217,8 @@ def _find_fault(
         check_ruling(matter, ruling, facts.held_on)
     except DomainError as error:
         sentence = f"beslutet om {matter.title} behöver rättas. {format_error(error)}"
+        if _may_stand(matter, decision):
+            sentence += f" Står det tidigare beslutet fast, välj ”{KEEPS_DECISION}”."
         return "ruling_invalid", sentence, error.field or VERDICT_FIELD
     return None
 
@@ -213,11 +228,15 @@ def _ruling_problems(
 ) -> Iterator[Problem]:
     """Yield a problem if the §'s ruling is missing or could not take effect."""
     ruling, motion = decision.ruling, decision.ruling_motion
-    if ruling is None:
+    has_fallen = decision_checks.has_fallen_without_ruling(decision)
+    if has_fallen and matter:
+        if not _may_stand(matter, decision):
+            yield replace(paragraph.problem("ruling_missing", PROPOSAL_FELL), field=VERDICT_FIELD)
+    elif ruling is None and not has_fallen:
         if matter and _lacks_ruling(session, matter, paragraph, decision):
             sentence = f"beslutet om {matter.title} är inte angivet."
             yield replace(paragraph.problem("ruling_missing", sentence), field=VERDICT_FIELD)
-    elif ruling.verdict.postpones:
+    elif ruling and ruling.verdict.postpones:
         return
     elif matter is None:
         sentence = (
@@ -225,7 +244,7 @@ def _ruling_problems(
             "nytt. Ange att det utgår, och ta bort frågorna. Det som hände kan stå i en anteckning."
         )
         yield paragraph.problem("matter_gone", sentence)
-    elif fault := _find_fault(session, facts, paragraph, ruling, matter):
+    elif ruling and (fault := _find_fault(session, facts, paragraph, ruling, matter)):
         code, sentence, field = fault
         act = (motion.part, motion.id) if motion else None
         yield replace(paragraph.problem(code, sentence), field=field, act=act)

@@ -170,7 +170,12 @@ def _fill_in(office, paragraph, problem, _yes):
     percents = (80, 60, 40, 20, 100, 0)
     if paragraph.find_winner() == REJECTION:
         percents = percents[:-1] if proposed == model.REJECTED else (0,)
-    _try_percents(office, edit if problem.act else lambda percent: office.enter_ruling(paragraph, percent), percents)
+    try:
+        _try_percents(office, edit if problem.act else lambda each: office.enter_ruling(paragraph, each), percents)
+    except DomainError:
+        if problem.act or paragraph.find_winner() != REJECTION:
+            raise
+        office._enter(paragraph, None, None)  # the earlier decision stands; without one the lock asks again
 
 
 def _restore_proposal(office, paragraph, _problem, _yes):

@@ -234,9 +234,7 @@ def test_rule_dec_decision_follows_each_winner_and_reverts_on_undo(moved, data):
         is_settling = after.ruling and not after.ruling.verdict.postpones
         assert ruled == (after.ruling.clauses if is_settling else ())
         assert compute_decision(facts, replace(paragraph, deliberation=earlier)) == before
-    assert {problem.code for problem in decision_problems(facts, paragraph)} <= (
-        {"freeze.ruling_missing"} if compute_decision(facts, paragraph).standing.rejected else set()
-    )
+    assert list(decision_problems(facts, paragraph)) == []
 
 
 def test_a_matter_is_decided_when_its_last_question_is_answered():

@@ -126,8 +126,8 @@ def test_tabled_matter_cannot_be_decided_afterwards():
     assert list_problem_codes(TABLING, finding(TABLING, TODAY), APPROVED) == ["ballot_against"]
 
 
-@pytest.mark.parametrize(("instead", "refused"), [(None, True), (grant(5), True), (REFUSAL, False)])
-def test_rule_k6_a_proposal_that_fell_needs_the_opposite_ruling(instead, refused):
+@pytest.mark.parametrize(("instead", "refused"), [(grant(5), True), (REFUSAL, False)])
+def test_rule_k6_a_proposal_that_fell_does_not_return_as_the_ruling(instead, refused):
     draft = replace(GRANT_DRAFT, ruling_if_rejected=instead)
 
     assert list_problem_codes(FELL, ruling=GRANT, draft=draft) == ["ruling_missing"] * refused
