@@ -39,6 +39,7 @@ class SeedInitiative:
     men: int = 15
     contact: str = "Fatima Hadad"
     email: str = "fatima@sokande.example"
+    answers: str = ""  # a file in ``demonstration/`` whose answers replace the short ones
 
     @property
     def ore(self) -> int:
@@ -53,12 +54,7 @@ def build_answers(seed: SeedInitiative) -> Answers:
         "name": seed.owner,
         "organisation_number": seed.organisation_number,
         "form": seed.form,
-        "employees": "251-",
-        "postal_address": f"Stadshuset, {seed.municipality}",
-        "visiting_address": "Stora torget 1",
-        "workplace": "Socialförvaltningen",
-        "email": "kommunen@sokande.example",
-    }
+    } | _describe_owner(seed)
     answers["organisation"].pop("cfar", None)
     answers["contacts"] = {"people": _build_contacts(seed)}
     answers["initiative"] |= {
@@ -93,7 +89,28 @@ def build_answers(seed: SeedInitiative) -> Answers:
         "text": "Projektledaren leder arbetet tillsammans med parternas handläggare.",
     }
     answers["budget"] = _build_budget(seed)
+    if seed.answers:
+        for key, written in read_seed(seed.answers).items():
+            answers[key] |= written
     return answers
+
+
+def _describe_owner(seed: SeedInitiative) -> dict[str, str]:
+    if seed.form == "municipality":
+        return {
+            "employees": "251-",
+            "postal_address": f"Stadshuset, {seed.municipality}",
+            "visiting_address": "Stora torget 1",
+            "workplace": "Socialförvaltningen",
+            "email": "kommunen@sokande.example",
+        }
+    return {
+        "employees": "1-10",
+        "postal_address": f"Box 12, {seed.municipality}",
+        "visiting_address": "Verkstadsgatan 4",
+        "workplace": seed.owner,
+        "email": "info@sokande.example",
+    }
 
 
 def _build_contacts(seed: SeedInitiative) -> list[dict[str, str]]:

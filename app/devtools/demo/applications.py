@@ -1,6 +1,6 @@
 """Plays the demonstration's applications through the services, each on its own days."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
@@ -39,6 +39,12 @@ from app.meetings.minutes.services import set_ruling
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
 _FRAME = 6_000_000
+_CRITERIA = (
+    "Minst två slags parter delar behovet.",
+    "Målen går att följa upp.",
+    "Insatsen når kvinnor och män lika.",
+    "Det finns en plan för vad som händer efteråt.",
+)
 _REASONS = {
     Stance.GRANT: "Behovet är väl beskrivet och delas av flera parter.",
     Stance.GRANT_IN_PART: "Insatsen behövs, men lokalkostnaden bör rymmas hos sökanden.",
@@ -56,6 +62,7 @@ class ApplicationPlayer:
         self.today = clock.today()
         self.plans = load_application_plans(self.today)
         self.made: dict[str, Application] = {}
+        self.open_call_id: int | None = None
 
     def set_up_frames_and_calls(self) -> None:
         """Set the years' frames, and publish one open and one closed call."""
@@ -71,20 +78,34 @@ class ApplicationPlayer:
                 title=title,
                 text="Parterna och andra som arbetar för förbundets målgrupp kan söka medel "
                 "till insatser som ger samordnat stöd till arbete, studier och hälsa.",
-                criteria="Minst två slags parter delar behovet. Målen går att följa upp. Insatsen "
-                "når kvinnor och män lika. Det finns en plan för vad som händer efteråt.",
+                criteria="\n".join(f"- {criterion}" for criterion in _CRITERIA),
                 opens_on=self.today + timedelta(days=opens),
                 closes_on=self.today + timedelta(days=closes),
                 open_to_all=True,
             )
             call = call_services.create_call(**self.cast.office, facts=facts)
             call_services.publish_call(**self.cast.office, call_id=call.id)
+            if closes > 0:
+                self.open_call_id = call.id
 
     def play_pending_applications(self) -> None:
         """Play the applications not yet on an agenda: incomplete, in a group, new, a draft."""
         for key in ("trygg", "sparet", "forstudie", "kultur"):
             self.prepare(key)
         self._create_shared_draft()
+
+    def play_round(self) -> None:
+        """Play three applications in the open call up to their group's meeting, which is today."""
+        for key in ("kurs", "sprak", "skjuts"):
+            plan = self.plans[key]
+            received_on = self.today + timedelta(days=plan.submitted)
+            application = self._write_and_submit(build_answers(plan.seed), received_on, call_id=self.open_call_id)
+            with frozen_on(received_on + timedelta(days=_REGISTERED)):
+                intake.register_application(**self.cast.about(application))
+            round_ = self.assign_to_group(
+                application, plan.group, self.today - timedelta(days=14), self.today, days_before=0
+            )
+            self._play_opinions(round_, plan, self.today - timedelta(days=4))
 
     def prepare(self, key: str) -> Application:
         """Play an application from its draft to a proposal, as far as its plan goes."""
@@ -117,11 +138,13 @@ class ApplicationPlayer:
         self.propose(application, VAGEN_VIDARE_GROUP_MET_ON, DecisionKind.GRANT)
         return application
 
-    def _write_and_submit(self, answers: Answers, received_on: date, *, on_paper: bool = False) -> Application:
+    def _write_and_submit(
+        self, answers: Answers, received_on: date, *, on_paper: bool = False, call_id: int | None = None
+    ) -> Application:
         """Write every page and submit; the office does it for what came on paper."""
         actor = self.cast.director if on_paper else self.applicant
         with frozen_on(received_on - timedelta(days=2)):
-            application = self._write_draft(answers, actor, on_paper=on_paper)
+            application = self._write_draft(answers, actor, on_paper=on_paper, call_id=call_id)
         with frozen_on(received_on):
             scan = submissions.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
             submissions.submit_application(
@@ -133,8 +156,10 @@ class ApplicationPlayer:
             )
         return application
 
-    def _write_draft(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
-        application = drafts.create_draft(self.session, actor=actor, on_paper=on_paper)
+    def _write_draft(
+        self, answers: Answers, actor: Actor, *, on_paper: bool = False, call_id: int | None = None
+    ) -> Application:
+        application = drafts.create_draft(self.session, actor=actor, on_paper=on_paper, call_id=call_id)
         application_args = ApplicationArgs(session=self.session, actor=actor, application_id=application.id)
         for key, content in answers.items():
             drafts.save_section(**application_args, key=key, version=0, content=content)
@@ -164,11 +189,7 @@ class ApplicationPlayer:
             return
         meets = received_on + timedelta(days=_GROUP_MEETS)
         round_ = self.assign_to_group(application, plan.group, received_on + timedelta(days=_ASSIGNED), meets)
-        self.send_opinions(round_, plan.stances, received_on + timedelta(days=_OPINIONS))
-        if plan.recused:
-            opinion_args = self._build_opinion_args(round_, plan.recused)
-            with frozen_on(received_on + timedelta(days=_OPINIONS)):
-                opinions.recuse(**opinion_args, ground=Ground.PARTY, text="Organisationen är sökande.")
+        self._play_opinions(round_, plan, received_on + timedelta(days=_OPINIONS))
         if plan.position is not None:
             present = [key for key, _ in plan.stances]
             self.record_group_position(application, plan.position, meets, present, share=plan.share)
@@ -177,6 +198,13 @@ class ApplicationPlayer:
         if plan.proposal is not None:
             day = received_on + timedelta(days=_PROPOSED)
             self.propose(application, day, plan.proposal, share=plan.share, reasons=plan.reasons)
+
+    def _play_opinions(self, round_: Preparation, plan: Plan, day: date) -> None:
+        self.send_opinions(round_, plan.stances, day, plan.remarks)
+        if plan.recused:
+            opinion_args = self._build_opinion_args(round_, plan.recused)
+            with frozen_on(day):
+                opinions.recuse(**opinion_args, ground=Ground.PARTY, text="Organisationen är sökande.")
 
     def put_on_agenda(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
@@ -247,25 +275,32 @@ class ApplicationPlayer:
                 with frozen_on(day):
                     service(**self.cast.office, initiative_id=initiative.id)
 
-    def assign_to_group(self, application: Application, group: str, day: date, meets: date) -> Preparation:
-        """Assign the application to a preparatory group that meets on a given day."""
+    def assign_to_group(
+        self, application: Application, group: str, day: date, meets: date, *, days_before: int = 2
+    ) -> Preparation:
+        """Assign the application to a group; opinions are due ``days_before`` it meets."""
         with frozen_on(day):
             return round_services.assign_to_group(
                 **self.cast.about(application),
                 body_id=self.cast.groups[group].id,
                 meets_on=meets,
-                due_on=meets - timedelta(days=2),
+                due_on=meets - timedelta(days=days_before),
             )
 
-    def send_opinions(self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date) -> None:
+    def send_opinions(
+        self,
+        round_: Preparation,
+        stances: Iterable[tuple[str, Stance]],
+        day: date,
+        remarks: Mapping[str, str] | None = None,
+    ) -> None:
         """Let members send their organisations' opinions."""
         for key, stance in stances:
             partial_ore = round_.application.applied_ore * 3 // 4 // 100 * 100
             ore = partial_ore if stance is Stance.GRANT_IN_PART else None
+            text = (remarks or {}).get(key, _REASONS[stance])
             with frozen_on(day):
-                opinions.save_opinion(
-                    **self._build_opinion_args(round_, key), stance=stance, ore=ore, text=_REASONS[stance]
-                )
+                opinions.save_opinion(**self._build_opinion_args(round_, key), stance=stance, ore=ore, text=text)
                 opinions.send_opinion(**self._build_opinion_args(round_, key))
 
     def _build_opinion_args(self, round_: Preparation, key: str) -> dict[str, Any]:

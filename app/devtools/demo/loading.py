@@ -57,6 +57,7 @@ def load(session: Session) -> None:
     annual.play_annual_report(player)
     surveys.publish_indicators(session, office)
     public_records.play_public_records(session, office, today)
+    player.desk.play_round()
     player.mark_emails_sent()
     session.execute(update(PdfExport).values(is_awaited=False))  # nobody waits for those of the invented years
 

@@ -1,6 +1,6 @@
 """The demonstration's meetings and applications around today."""
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 
 from app.devtools.seed_applications import SeedInitiative
@@ -63,6 +63,7 @@ class Plan:
     submitted: int
     group: str = ""
     stances: tuple[tuple[str, Stance], ...] = ()
+    remarks: dict[str, str] = field(default_factory=dict)  # what a person writes, if not the usual
     recused: str = ""
     position: Stance | None = None
     proposal: DecisionKind | None = None
