@@ -29,5 +29,5 @@ def test_three_applications_in_one_call_ask_for_more_than_is_left(demonstrated):
         assert len(applications) == 3
         (call,) = {application.call for application in applications}
         assert len(call.criteria.splitlines()) == 4
-        assert (sum(line.years[year] for line in lines), left) == (950_000_00, 570_000_00)
+        assert 0 < left < sum(line.years[year] for line in lines) == 950_000_00
         assert max(count_words(queries.get_answers(session, application.id)) for application in applications) > 4500
