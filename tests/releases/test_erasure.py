@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
-from app.kernel.database import db
+from app.kernel.database import db, erasure
+from app.kernel.database.audit_log import AuditEntry
 from app.records.erasure import services
 from app.records.erasure.domain import Ground, GroundKind
 from tests.support import people, releases, traces
@@ -23,6 +26,18 @@ RECORD = "Förlängning av insatsen Lugn start"  # also the heading of its case
 # A scanned application, an annex of a summons, and (release 2) the evidence of a payment request.
 FILENAMES = ("ansokan.pdf", "sammanträdesplan-för-nästa-år.pdf", "Kostnader.csv")
 PHRASES = ("i Norsjö, så som den kom in", f"bilagan ”{ANNEX}", f"Bilaga 2, {ANNEX}", f"-1: {RECORD}")
+
+
+def assert_a_passage_leaves_the_log(session: Session) -> None:
+    """Two passages go from the sentences that the release sealed, and the rest of each stays."""
+    act = services.record_act(session, None, "en text", GROUND)
+    entries = session.scalars(select(AuditEntry).where(AuditEntry.text_sha256.is_(None))).all()
+    expected = [entry.sentence for entry in entries]
+    for passage in ("ärendet", "till"):
+        assert erasure.blank_passage_in_log(session, act, entries, passage) > 5
+        expected = [re.sub(passage, "(texten är gallrad)", text, flags=re.IGNORECASE) for text in expected]
+    assert [entry.sentence for entry in entries] == expected
+    assert not session.scalars(select(AuditEntry.id).where(AuditEntry.sealed_sentence.contains("ärendet"))).all()
 
 
 @pytest.mark.parametrize("kind", ["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)])
@@ -43,6 +58,7 @@ def test_records_and_files_of_a_release_are_erased(release: Path, kind: str, tmp
                     services.erase_file(session, **file, **service_args)
                 for record in session.scalars(select(Record).filter_by(content=RECORD)).all():
                     services.erase_record(session, record_id=record.id, **service_args)
+                assert_a_passage_leaves_the_log(session)
             traces.assert_erased(*FILENAMES, *PHRASES)
         verified = run(app, "audit", "verify")
         assert verified.exit_code == 0, verified.output

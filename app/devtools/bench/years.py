@@ -27,6 +27,7 @@ from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.audit_text import AuditText, prepare_text
 from app.kernel.database.db import Base
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -48,7 +49,7 @@ _WITHOUT_LETTER = 2  # of those that were decided last
 _ORE = 40_000_000
 _PLACES = ("Norsjö", "Skellefteå")
 _TO_ATTEST, _APPEAL = timedelta(days=7), timedelta(days=21)
-_KEYED = (Case, Record, Meeting, Paragraph, Document, FileVersion, MinutesVersion, models.Application)
+_KEYED = (Case, Record, Meeting, Paragraph, Document, FileVersion, MinutesVersion, models.Application, AuditEntry)
 
 _Row = tuple[type[Base], dict[str, Any]]
 _FirstIds = Mapping[Any, int]  # the first free key of each model
@@ -118,16 +119,18 @@ def _list_register_rows(start: date, first_ids: _FirstIds) -> Iterator[_Row]:
             registered_by="Kansliet",
         )
     for n, day in enumerate(_spread_days(start, ENTRIES)):
+        text = prepare_text(f"registrerade handling {n + 1}", {})
         yield _row(
             AuditEntry,
+            id=first_ids[AuditEntry] + n,
             at=_to_datetime(day),
             actor_name="Kansliet",
             action="registry.record_registered",
             subject_type=Case.__tablename__,
             subject_id=first_ids[Case] + n % CASES,
-            sentence=f"registrerade handling {n + 1}",
-            details={},
+            text_sha256=text.sha256,
         )
+        yield _row(AuditText, id=first_ids[AuditEntry] + n, **text._asdict())
 
 
 def _list_meeting_rows(start: date, first_ids: _FirstIds, board: Body) -> Iterator[_Row]:

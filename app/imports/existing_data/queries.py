@@ -64,7 +64,7 @@ def list_stale_drafts(session: Session, cutoff: datetime) -> Sequence[Move]:
 
 def is_derived_table(table: str) -> bool:
     """Say whether a table only holds bookkeeping that follows from other tables' rows."""
-    return table in {"counter", "state_change"} or table.startswith(("search_", "move"))
+    return table in {"counter", "state_change", "audit_text"} or table.startswith(("search_", "move"))
 
 
 @cache

@@ -17,7 +17,7 @@ from itertools import groupby
 from time import monotonic
 from typing import Any
 
-from sqlalchemy import JSON, Table, Text, func, or_, select, text, type_coerce
+from sqlalchemy import JSON, Table, Text, case, func, or_, select, text, type_coerce
 from sqlalchemy import cast as sql_cast
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Mapped, Session, defer, mapped_column
@@ -27,6 +27,8 @@ from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db, holds
 from app.kernel.database.append_only import ERASABLE_COLUMNS, REDACTED, SEALED_TABLES, append_only
+from app.kernel.database.audit_log import AuditEntry
+from app.kernel.database.audit_text import AuditText, hash_text
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
@@ -307,12 +309,30 @@ def verify_chain(session: Session) -> list[Verification]:
     findings = [
         finding for name, table_seals in seals_by_table.items() for finding in _verify_table(session, name, table_seals)
     ]
+    reported = {finding.place for finding in findings}
+    texts = [finding for finding in _find_changed_texts(session) if finding.place not in reported]
+    findings += _cap(AuditText.__tablename__, texts)
     return [
         links,
         Verification(f"{count} rader med kontrollsumma i {tables}", tuple(findings)),
         *_verify_erased_rows(session),
         Verification(f"{count_unsealed(session)} rader som ännu inte har någon kontrollsumma"),
     ]
+
+
+def _find_changed_texts(session: Session) -> Iterator[Finding]:
+    """Report every log entry whose text is not the one that it, or its latest erasure, has the hash of."""
+    entries, texts = db.get_table(AuditEntry), db.get_table(AuditText)
+    erasures = _list_erasures(session, texts)
+    # An entry with a sentence of its own is from before the hash, which its seal may not cover.
+    first_sha256 = case((entries.c.sentence == "", entries.c.text_sha256))
+    statement = select(entries.c.id, first_sha256, texts.c.salt, texts.c.sentence, sql_cast(texts.c.details, Text))
+    rows = session.connection().execute(statement.outerjoin(texts, texts.c.id == entries.c.id).order_by(entries.c.id))
+    for entry_id, first, salt, sentence, details in rows:
+        found = "" if salt is None else hash_text(salt, sentence, details)
+        if _follow_erasures(erasures, entry_id, first or "") != found:
+            change = "ändrad" if found else "borttagen"
+            yield Finding(f"{entries.name} {entry_id}", f"Händelsens text är {change} utan gallring.")
 
 
 def _verify_erased_rows(session: Session) -> Iterator[Verification]:
@@ -347,9 +367,8 @@ def _list_erasures(session: Session, table: Table) -> dict[tuple[int, str], str]
     }
 
 
-def _follow_erasures(erasures: dict[tuple[int, str], str], row_id: int, sealed: bytes) -> str:
+def _follow_erasures(erasures: dict[tuple[int, str], str], row_id: int, sha256: str) -> str:
     """Return the hash that a sealed row should have now. Consumes the erasures it follows."""
-    sha256 = sealed.hex()
     while (row_id, sha256) in erasures:
         sha256 = erasures.pop((row_id, sha256))
     return sha256
@@ -370,7 +389,10 @@ def _find_broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
 def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[Finding]:
     if name not in SEALED_TABLES:
         return [Finding(name, "Tabellen har en kontrollsumma men finns inte längre.")]
-    findings = list(_find_changed_rows(session, SEALED_TABLES[name][0], chain))
+    return _cap(name, list(_find_changed_rows(session, SEALED_TABLES[name][0], chain)))
+
+
+def _cap(name: str, findings: list[Finding]) -> list[Finding]:
     omitted = len(findings) - MAX_FINDINGS_PER_TABLE
     if omitted > 0:
         summary = Finding(name, f"Ytterligare {omitted} rader i tabellen är ändrade.")
@@ -395,7 +417,7 @@ def _find_changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -
             expected = sealed_rows.pop(row_id, None)
             if expected is None:
                 yield _row_finding(table, row_id, "är inlagd bland rader som redan hade en kontrollsumma.")
-            elif _follow_erasures(erasures, row_id, expected[0]) != row_hash.hex():
+            elif _follow_erasures(erasures, row_id, expected[0].hex()) != row_hash.hex():
                 yield _row_finding(
                     table, row_id, f"är ändrad sedan kontrollsumman beräknades {_format_sealed_at(expected[1])}."
                 )

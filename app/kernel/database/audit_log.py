@@ -1,4 +1,7 @@
-"""The append-only audit log, and the history of every state machine (rule O4)."""
+"""The append-only audit log, and the history of every state machine (rule O4).
+
+No sentence or detail is sealed: they are stored in ``audit_text``, and the entry holds their salted hash (ADR 66).
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -8,8 +11,9 @@ from enum import StrEnum
 from itertools import takewhile
 from typing import Any, Generic, Protocol, TypeVar, cast
 
-from sqlalchemy import ColumnElement, Index, func, insert, select
-from sqlalchemy.orm import Mapped, Session, mapped_column
+from sqlalchemy import ColumnElement, Connection, Index, func, insert, select
+from sqlalchemy.event import listens_for
+from sqlalchemy.orm import Mapped, Mapper, Session, column_property, mapped_column
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -17,8 +21,16 @@ from app.kernel.core.hooks import Hook
 from app.kernel.core.state_machine import StateMachine
 from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
+from app.kernel.database.audit_text import DETAILS, SENTENCE, AuditText, prepare_text, store_texts
 from app.kernel.database.db import Base, Statement, execute, get_table, prepared
 from app.kernel.database.erasure_log import ERASED_NAME, ERASED_TEXT
+
+
+def _read_text(name: str, entry_id: Any, sealed: Any) -> Any:
+    """Map a column of the entry's text, or else what an earlier release sealed in the entry itself."""
+    texts = get_table(AuditText)
+    stored = select(texts.c[name]).where(texts.c.id == entry_id).correlate_except(texts).scalar_subquery()
+    return column_property(func.coalesce(stored, sealed).label(name))
 
 
 class AuditEntry(Base):
@@ -34,8 +46,24 @@ class AuditEntry(Base):
     action: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_type: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     subject_id: Mapped[int]
-    sentence: Mapped[str] = mapped_column(info=holds.typed("Händelse i loggen", personal=True))
-    details: Mapped[dict[str, Any]] = mapped_column(info=holds.typed("Uppgifter om en händelse i loggen"))
+    # Only releases 1 to 3 wrote in these two.
+    sealed_sentence: Mapped[str] = mapped_column("sentence", default="", deferred=True, info=SENTENCE)
+    sealed_details: Mapped[dict[str, Any]] = mapped_column("details", default=dict, deferred=True, info=DETAILS)
+    text_sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+
+    sentence: Mapped[str] = _read_text("sentence", id, sealed_sentence)  # noqa: A003 -- the column
+    details: Mapped[dict[str, Any]] = _read_text("details", id, sealed_details)  # noqa: A003 -- the column
+
+
+@listens_for(AuditEntry, "before_insert")
+def _take_out_text(_mapper: Mapper[Any], _connection: Connection, entry: AuditEntry) -> None:
+    text = vars(entry)["text_to_store"] = prepare_text(entry.sentence, entry.details)
+    entry.text_sha256 = text.sha256
+
+
+@listens_for(AuditEntry, "after_insert")
+def _store_text(_mapper: Mapper[Any], connection: Connection, entry: AuditEntry) -> None:
+    store_texts(connection, [(entry.id, vars(entry).pop("text_to_store"))])
 
 
 class StateChange(Base):
@@ -52,11 +80,12 @@ class StateChange(Base):
     source: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     event: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     target: Mapped[str] = mapped_column(info=holds.NO_TEXT)
-    note: Mapped[str] = mapped_column(info=holds.typed("Anteckning till en händelse"))
+    # Only releases 1 to 3 wrote here. The note is now a detail of the entry.
+    note: Mapped[str] = mapped_column(default="", info=holds.typed("Anteckning till en händelse"))
 
 
 append_only(AuditEntry, erasable={"actor_name": ERASED_NAME, "sentence": ERASED_TEXT, "details": "{}"})
-append_only(StateChange)
+append_only(StateChange, erasable={"note": ERASED_TEXT})
 
 SYSTEM_NAME = "Klubba"
 _BATCH, _BATCHED_IDS = "audit_log.batch", "audit_log.batched_ids"  # keys of session.info
@@ -122,15 +151,25 @@ def batch(session: Session) -> Iterator[None]:
     finally:
         del session.info[_BATCH]
     session.flush()
-    for model, rows in pending.items():
-        if rows:
-            table = get_table(model)
-            ids = session.scalars(
-                insert(table).returning(table.c.id), [values | {"subject_id": subject.id} for subject, values in rows]
-            ).all()
-            get_batched_ids(session).extend(sorted(ids) if model is AuditEntry else ())
+    changes, entries = ([values | {"subject_id": subject.id} for subject, values in rows] for rows in pending.values())
+    if changes:
+        session.execute(insert(get_table(StateChange)), changes)
+    if entries:
+        get_batched_ids(session).extend(_insert_entries(session, entries))
     for subject, values in pending[AuditEntry]:
         recorded(session, AuditEntry(subject_id=subject.id, **values), subject)
+
+
+def _insert_entries(session: Session, entries: list[dict[str, Any]]) -> list[int]:
+    """Insert many entries and their texts in two statements, and return their ids in order."""
+    table, texts = get_table(AuditEntry), {}
+    for values in entries:
+        text = prepare_text(values.pop("sentence"), values.pop("details"))
+        values["text_sha256"] = text.sha256
+        texts[values["text_sha256"]] = text
+    inserted = session.execute(insert(table).returning(table.c.id, table.c.text_sha256), entries).all()
+    store_texts(session, [(entry_id, texts[sha256]) for entry_id, sha256 in inserted])
+    return sorted(entry_id for entry_id, _ in inserted)
 
 
 def get_batched_ids(session: Session) -> list[int]:
@@ -171,7 +210,7 @@ def transition(
 ) -> S:
     """Apply an event: set the new state, and add a ``StateChange`` and an audit log entry.
 
-    ``details`` go in the audit log entry, as in :func:`record`.
+    ``details`` go in the audit log entry, as in :func:`record`, and so does ``note_text``, as ``note``.
 
     Raises:
         DomainError: if there is no such transition or a guard rejects it. Nothing is changed.
@@ -179,9 +218,11 @@ def transition(
     source = cast("S", subject.state)
     target = machine.next_state(source, event, facts)
     subject.state = target
-    change = {"source": source, "event": event, "target": target, "note": note_text}
+    change = {"source": source, "event": event, "target": target}
     _add(session, StateChange, subject, {"user_id": actor.user_id if actor else None, **change})
     action = f"{machine.name}.{event}"
+    if note_text:
+        details["note"] = note_text
     record(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
     return target
 

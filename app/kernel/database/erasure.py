@@ -1,16 +1,20 @@
 """Overwrite sealed rows under an erasure, so that the audit chain still verifies (ADR 58)."""
 
 import json
+import re
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from sqlalchemy import JSON, Table, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, object_mapper
 
 from app.kernel.database import audit_chain, db
 from app.kernel.database.append_only import SEALED_TABLES
 from app.kernel.database.audit_chain import AuditSeal
-from app.kernel.database.audit_log import AuditEntry, HasIdentity
+from app.kernel.database.audit_log import AuditEntry, HasIdentity, StateChange
+from app.kernel.database.audit_text import AuditText, SaltedText, change_words, prepare_text, store_texts
 from app.kernel.database.erasure_log import ERASED_TEXT, ErasedRow, Erasure, PendingCleanup
+from app.kernel.text.sensitive import MASKED, mask_personal_numbers
 
 
 def overwrite(session: Session, erasure: Erasure, row: HasIdentity, **values: Any) -> None:
@@ -36,7 +40,7 @@ def overwrite(session: Session, erasure: Erasure, row: HasIdentity, **values: An
     )
     session.flush()  # the trigger looks for this row
     for name, value in values.items():
-        setattr(row, name, value)
+        setattr(row, object_mapper(row).get_property_by_column(table.c[name]).key, value)
     session.flush()
     if _read_sealed_values(session, table, row.id) != after:
         raise RuntimeError(f"{table.name} {row.id} was not stored as its erasure says")
@@ -56,7 +60,62 @@ def _read_sealed_values(session: Session, table: Table, row_id: int) -> dict[str
 
 def blank_log_entry(session: Session, erasure: Erasure, entry: AuditEntry) -> None:
     """Erase an audit entry's text and details. Its time, person, action and subject stay."""
-    overwrite(session, erasure, entry, sentence=ERASED_TEXT, details={})
+    _rewrite_entry(session, erasure, entry, ERASED_TEXT, {})
+
+
+def blank_passage_in_log(session: Session, erasure: Erasure, entries: Iterable[AuditEntry], passage: str) -> int:
+    """Blank a passage, in any case and spacing, in entries of any release. Return how many entries had it.
+
+    The passage is also found as the log has it, with its personnummer masked.
+    """
+    forms = {passage, mask_personal_numbers(passage)}
+    words = [form.split() for form in sorted(forms) if form.replace(MASKED, "").strip()]
+    if not words:
+        return 0
+    pattern = re.compile("|".join(r"\s+".join(map(re.escape, form)) for form in words), re.IGNORECASE)
+    return redact_log(session, erasure, entries, lambda text: pattern.sub(ERASED_TEXT, text))
+
+
+def redact_log(session: Session, erasure: Erasure, entries: Iterable[AuditEntry], redact: Callable[[str], str]) -> int:
+    """Apply ``redact`` to the sentence and every text in the details, and return how many entries changed.
+
+    Releases 1 to 3 also put a step's reason in its state change. No page shows that copy, so it is blanked whole.
+    """
+    count, subjects = 0, set()
+    for entry in entries:
+        subjects.add((entry.subject_type, entry.subject_id))
+        sentence, details = change_words(entry.sentence, redact), change_words(entry.details, redact)
+        count += _rewrite_entry(session, erasure, entry, sentence, details)
+    for change in session.scalars(select(StateChange).where(StateChange.note.not_in(("", ERASED_TEXT)))).all():
+        if (change.subject_type, change.subject_id) in subjects and redact(change.note) != change.note:
+            overwrite(session, erasure, change, note=ERASED_TEXT)
+    return count
+
+
+def _rewrite_entry(session: Session, erasure: Erasure, entry: AuditEntry, sentence: str, details: Any) -> bool:
+    """Give an entry other words with a new salt, and seal the hashes before and after. False if it has them."""
+    session.flush()
+    if (sentence, details) == (entry.sentence, entry.details):
+        return False
+    stored = session.get(AuditText, entry.id, with_for_update=True, populate_existing=True)
+    if stored is None:  # an earlier release sealed the words; what remains of them moves out
+        overwrite(session, erasure, entry, sentence=ERASED_TEXT, details={})
+    if stored is not None or (sentence, details) != (ERASED_TEXT, {}):
+        _replace_text(session, erasure, entry.id, stored, prepare_text(sentence, details))
+    session.expire(entry)
+    return True
+
+
+def _replace_text(session: Session, erasure: Erasure, entry_id: int, old: AuditText | None, new: SaltedText) -> None:
+    before = SaltedText(old.salt, old.sentence, old.details).sha256 if old else ""
+    hashes = {"sha256_before": before, "sha256_after": new.sha256}
+    session.add(ErasedRow(erasure_id=erasure.id, table_name=AuditText.__tablename__, row_id=entry_id, **hashes))
+    session.flush()  # the trigger looks for this row
+    if old is None:
+        store_texts(session, [(entry_id, new)])
+    else:
+        old.salt, old.sentence, old.details = new
+        session.flush()
 
 
 def release_file(session: Session, sha256: str) -> None:

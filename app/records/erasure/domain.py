@@ -10,7 +10,7 @@ from typing import Any
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, ERASED_TITLE
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.sensitive import mask_personal_numbers, personal_number_spans
 
 ERASE_RECORDS = permission("erasure.erase", is_office)
 
@@ -93,7 +93,13 @@ class FileIdentity:
 
 def is_quoted(sentence: str, titles: Collection[str]) -> bool:
     """Tell whether an old-style log sentence names a file by one of the titles."""
+    titles = _add_masked(titles)
     return any(f"”{title}”" in sentence or sentence.endswith(f" handlingen {title}") for title in titles)
+
+
+def _add_masked(texts: Collection[str]) -> set[str]:
+    """Add each text as the log has it, without personnummer."""
+    return {*texts, *map(mask_personal_numbers, texts)}
 
 
 def follow_renames(titles: Collection[str], sentences: Collection[str]) -> frozenset[str]:
@@ -157,6 +163,7 @@ def redact_report(data: Mapping[str, Any], blank: str) -> dict[str, Any]:
 
 def is_quoted_in_log(sentence: str, details: Mapping[str, Any], texts: Collection[str]) -> bool:
     """Tell whether a log entry gives one of the texts as its reason, or as what was replaced."""
+    texts = _add_masked(texts)
     return any(sentence.endswith(f": {text}") for text in texts) or any(
         earlier in texts for _, earlier in details.get("replaced", ())
     )

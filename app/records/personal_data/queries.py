@@ -145,7 +145,7 @@ def _fetch_facts(
 
 
 def _format_value(column: Column[Any], value: Any) -> Any:
-    labels = domain.WORDS.get((column.table.name, column.name), {})
+    labels = domain.WORDS.get((column.table.name, column.name), {}) if isinstance(column, Column) else {}
     return format_kronor(value) if column.name == "ore" else labels.get(value, value)
 
 
@@ -217,7 +217,9 @@ def _list_export_columns(source: PersonalDataSource) -> list[tuple[str, Column[A
     """List the labelled columns to export: what a row belongs to, then its own."""
     tables = Base.metadata.tables
     parent_columns = [(domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about]
-    return parent_columns + [(label, tables[source.table].c[name]) for name, label in source.fields.items()]
+    # The log's sentences are in a table of their own, and the model reads them from there.
+    columns: Any = AuditEntry.__mapper__.columns if source.table == AuditEntry.__tablename__ else tables[source.table].c
+    return parent_columns + [(label, columns[name]) for name, label in source.fields.items()]
 
 
 def _build_person_condition(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:

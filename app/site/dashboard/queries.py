@@ -49,6 +49,11 @@ _HIDDEN_ACTIONS = (
 )
 
 
+# These quote the headings of drafts, also one that has been taken out since.
+_DRAFT_SUBJECTS = ("agenda_item", "paragraph", "waiting_matter")
+_DRAFT_ACTIONS = ("agenda.%", "meeting.put_back", "minutes.paragraph_%")
+
+
 def is_office_or_auditor(actor: Actor) -> bool:
     return is_office(actor, None) or is_auditor(actor, None)
 
@@ -217,7 +222,11 @@ def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
 def list_recent_activities(session: Session, actor: Actor, since: datetime) -> list[Activity]:
     """List other users' actions since a time that the actor may see, newest first."""
     statement = _select_recent_activities(
-        is_office_or_auditor(actor), since=since, user_id=actor.user_id, body_ids=list_own_body_ids(actor)
+        is_office_or_auditor(actor),
+        is_office(actor, None),
+        since=since,
+        user_id=actor.user_id,
+        body_ids=list_own_body_ids(actor),
     )
     return db.fetch_all(session, Activity, statement)
 
@@ -225,6 +234,7 @@ def list_recent_activities(session: Session, actor: Actor, since: datetime) -> l
 @db.prepared
 def _select_recent_activities(
     everything: bool,  # noqa: FBT001 -- its shape
+    drafts_too: bool,  # noqa: FBT001 -- its shape
     /,
     *,
     since: datetime,
@@ -236,6 +246,9 @@ def _select_recent_activities(
         if everything
         else and_(AuditEntry.action.in_(_MEMBER_VISIBLE_ACTIONS), Meeting.body_id.in_(body_ids))
     )
+    if not drafts_too:
+        is_draft = or_(AuditEntry.subject_type.in_(_DRAFT_SUBJECTS), *map(AuditEntry.action.like, _DRAFT_ACTIONS))
+        is_visible = and_(is_visible, ~is_draft)
     return (
         _select_activities()
         .where(

@@ -24,6 +24,7 @@ from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.database.audit_log import AuditEntry, HasIdentity
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
+from app.kernel.text.sensitive import mask_personal_numbers
 from app.records.erasure import domain
 from app.records.erasure.queries.traces import find_report
 from app.records.record_requests import queries as requests
@@ -157,7 +158,9 @@ def _find_report_copies(session: Session, report: ProgressReport, version: Repor
         if entry.action == "report.return" and number == version.number:
             remarks.append(entry.sentence.partition(": ")[2])
     cells = [Cell(version.batch, "reason")]
-    cells += [Cell(report, "remark")] if report.remark in remarks else []
+    if report.remark in remarks or mask_personal_numbers(report.remark) in remarks:
+        cells.append(Cell(report, "remark"))
+        remarks.append(report.remark)
     initiative = session.get_one(Initiative, report.initiative_id)
     return _collect_copies(session, cells, remarks, [report, initiative])
 

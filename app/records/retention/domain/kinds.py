@@ -269,7 +269,7 @@ KINDS = (
         "Användarna",
         "Namn, tid och åtgärd",
         f"{_REGISTRY}. Andra ser händelserna i det som de får läsa",
-        ("audit_entry",),
+        ("audit_entry", "audit_text"),
     ),
 )
 

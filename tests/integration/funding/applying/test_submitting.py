@@ -256,7 +256,9 @@ class TestOnPaper:
             db_session, actor=office, application_id=application.id, late_reason="Posten var sen.", **values
         )
         assert application.state is ApplicationState.SUBMITTED
-        notes = [state_change.note for state_change in audit_log.list_state_changes(db_session, application)]
+        notes = [
+            row.details["note"] for row in audit_log.list_entries(db_session, application) if "note" in row.details
+        ]
         assert notes == ["Posten var sen."]
 
     @pytest.mark.parametrize(

@@ -314,9 +314,11 @@ def test_the_commands_before_the_first_seal(app, db_session):
 
 
 def test_the_hash_of_a_row_is_the_same_on_both_databases(db_session, clock):
-    record_entries(db_session, "Åsa sa ”ja”")
-    table, columns = audit_chain.SEALED_TABLES["audit_entry"]
+    table, _ = audit_chain.SEALED_TABLES["audit_entry"]
+    row = {"at": clock.move(), "user_id": None, "actor_name": "Klubba", "action": "x", "subject_type": "thing"}
+    row |= {"subject_id": 7, "sentence": "Åsa sa ”ja”", "details": {"å": [1, 2]}}
+    db_session.execute(table.insert().values(row))
 
-    [(_, digest)] = audit_chain.hash_rows(db_session, table, [name for name in columns if name != "id"])
+    [(_, digest)] = audit_chain.hash_rows(db_session, table, list(row))
 
     assert digest.hex() == ("419149d7e9f3aec7513a55d7c227676cbd39b09aa5dbae8123e3cc78d35cb22d")

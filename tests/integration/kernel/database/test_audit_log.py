@@ -78,7 +78,8 @@ def test_rule_o4_a_step_writes_state_and_log_together(db_session, actor, clock):
     entry = db_session.scalars(select(AuditEntry)).one()
     assert thing.state == State.CLOSED
     assert (change.source, change.event, change.target) == ("open", "close", "closed")
-    assert (change.note, change.subject_type, change.subject_id) == ("klart", "thing", 7)
+    assert (change.note, change.subject_type, change.subject_id) == ("", "thing", 7)
+    assert entry.details == {"note": "klart"}
     assert (entry.action, entry.actor_name, entry.sentence) == (
         "thing.close", "Åsa Öberg", "stängde ärendet",
     )  # fmt: skip

@@ -16,7 +16,7 @@ from app.funding.applying.services import drafts
 from app.funding.preparation.forms import OpinionForm
 from app.funding.reports.forms import ReportForm
 from app.kernel.core.actor import Role
-from app.kernel.database import db, wordings
+from app.kernel.database import wordings
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.wordings import EarlierWording
 from app.meetings.agenda.forms import AuthorForm, HeadingForm, ItemForm
@@ -280,7 +280,7 @@ def test_wordings_of_an_application_stay_out_of_the_log_and_go_with_the_draft(db
     writing.save(**{name: TEXT})
     writing.save(**{name: ""})
     assert list_kept(db_session) == [TEXT]
-    assert TEXT not in str(db_session.execute(select(db.get_table(AuditEntry))).all())
+    assert TEXT not in str(db_session.execute(select(AuditEntry.sentence, AuditEntry.details)).all())
 
     delete_draft(db_session, erasure.record_act(db_session, None, "utkast", Ground(GroundKind.NEVER_SENT, "")), draft)
 

@@ -172,7 +172,7 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     assert queries.find_current_version(db_session, meeting.id) is None
     assert version.void_reason == "Fel datum i § 5"
     assert list_paragraph_numbers(db_session, meeting) == list(range(1, 9))
-    assert audit_log.list_state_changes(db_session, meeting)[-1].note == "Fel datum i § 5"
+    assert "Fel datum i § 5" in [entry.details.get("note") for entry in audit_log.list_entries(db_session, meeting)]
     assert len(db_session.scalars(select(Attestation)).all()) == 1
 
     again = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting)

@@ -11,11 +11,25 @@ from openpyxl import load_workbook
 from app.association.organisation import queries, services
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
+from app.meetings.agenda.services import agenda
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from app.site.dashboard.queries import list_year_activities
-from tests.factories import cycle, year_documents
+from tests.factories import cycle, meetings, year_documents
 from tests.factories.people import create_world
+
+
+def test_the_headings_of_a_draft_are_news_only_to_the_office(db_session, world, new_client, sign_in):
+    meeting = meetings.create_meeting(db_session, world)
+    agenda.add_item(db_session, actor=cycle.office(world), meeting=meeting, heading="Klagomål från Anna")
+    frame.set_frame(db_session, actor=cycle.office(world), year=2017, ore=100)
+
+    for role in (Role.DIRECTOR, Role.AUDITOR):
+        sign_in(client := new_client(), role)
+        for page in ("/oversikt", "/oversikt/nytt"):
+            words = client.get(page).words
+            assert "satte ramen för 2017" in words
+            assert ("Klagomål från Anna" in words) == (role is Role.DIRECTOR)
 
 
 def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, clock):

@@ -11,6 +11,7 @@ OTHERS = {
     "application_submission.sha256",
     "attestation.sha256",
     "audit_check.seal_sha256",
+    "audit_entry.text_sha256",
     "audit_seal.previous_sha256",
     "audit_seal.sha256",
     "book.sha256",
