@@ -19,6 +19,7 @@ ELSEWHERE = {
         "correction_proposal": "signed where the matter is handled; the rättelse names its signers",
         "dispatch": "sent from where the minutes were attested",
         "dispatch_recipient": "sent from where the minutes were attested",
+        "former_meeting_day": "the URLs that it had in this installation",
         "item_author": "an office's choice of who may write, over when the meeting is held",
         "masking": "a disclosure is answered by the authority that was asked",
         "meeting_announcement": "a notice stays on the board where it was put up",
@@ -29,6 +30,7 @@ ELSEWHERE = {
         "published_version": "published where the minutes were attested",
         "read_mark": "a person's own",
         "reply": "an answer to a summons that was sent from elsewhere",
+        "requeued_matter": "what waits here for a meeting of this association's",
         "required_notice": "the members that announce are those of the association that attested",
         "review_comment": "the round before the signatures is over when a meeting is moved",
         "review_draft_request": "the chair was asked by e-mail from this installation",
@@ -46,6 +48,7 @@ ELSEWHERE = {
     APPLICATION: {
         "activity": "what the budget and the books of this association point at",
         "application_invitation": "its link leads to the installation that sent it",
+        "former_collaborator": "explains a closed page to somebody who had it open in this installation",
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",
         "opinion_link": "opens the round in this installation only",

@@ -437,7 +437,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
         ("teckna överenskommelse med huvudmannen",)
     ]
     assert site.query("SELECT count(*) FROM decision_clause WHERE paragraph_id = 112") == [(3,)]
-    assert site.query("SELECT reason FROM waiting_matter WHERE source = 'paragraph:113'") == [("tabled",)]
+    assert site.query("SELECT reason FROM waiting_matter WHERE paragraph_id = 113") == [("tabled",)]
     site.assert_settled()
 
 

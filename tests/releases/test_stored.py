@@ -39,6 +39,7 @@ from app.kernel.database import db
 from app.kernel.ops import backup, backup_database, schema
 from app.meetings.minutes import exchange as of_minutes
 from tests.browser import samples
+from tests.releases import facts_of_the_log
 from tests.support import people, releases
 from tests.support.installations import empty_app, run
 
@@ -170,6 +171,7 @@ def test_backup_of_every_release_restores_completely(restored: tuple[Flask, back
         else:
             assert_release_1_is_not_misread(session)
         assert_paragraphs_have_their_records(session)
+        facts_of_the_log.assert_answers_agree(session, unpacked / "backup-sqlite/database.sqlite3")
     audited = run(app, "audit", "decisions")
     assert (audited.exit_code, audited.output) == (0, "")
 

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import UniqueConstraint
+from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database import holds
@@ -25,6 +25,15 @@ class Reminder(Base):
     people: Mapped[str] = mapped_column(info=holds.typed("Mottagare av en påminnelse", personal=True))  # their names
     heading: Mapped[str] = mapped_column(info=holds.typed("Ämne i en påminnelse"))
     text: Mapped[str] = mapped_column(info=holds.typed("Text i en påminnelse"))
+
+
+class ReminderMessage(Base):
+    """An e-mail that a reminder was sent as. The reminder is a copy of it, and is erased with it."""
+
+    __tablename__ = "reminder_message"
+
+    message_id: Mapped[int] = mapped_column(ForeignKey("outbox_message.id", ondelete="CASCADE"), primary_key=True)
+    reminder_id: Mapped[int] = mapped_column(ForeignKey("reminder.id"), index=True)
 
 
 class StoppedReminder(Base):

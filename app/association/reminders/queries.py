@@ -1,7 +1,7 @@
 """Queries about reminders and arrivals."""
 
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, datetime
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
@@ -16,6 +16,10 @@ def map_last_reminder_days(session: Session) -> dict[Key, date]:
     last_day = func.max(Reminder.sent_on).label("last_day")
     rows = session.execute(select(*key_columns, last_day).group_by(*key_columns))
     return {Key(row.subject_type, row.subject_id, row.part): row.last_day for row in rows}
+
+
+def find_last_reminder_time(session: Session, key: Key) -> datetime | None:
+    return session.scalar(select(func.max(Reminder.sent_at)).filter_by(**key._asdict()))
 
 
 def was_reminded_on(session: Session, key: Key, day: date) -> bool:

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, String, cast, exists, func, literal, select
+from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
@@ -20,7 +20,6 @@ from app.meetings.minutes.domain.terms import ATTESTED, format_label
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import is_attested_immediately
 
-_SOURCE = "commission:"
 _IS_ATTESTED: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested_immediately()
 
 
@@ -101,13 +100,12 @@ def _select_unreported() -> db.Statement:
 
 def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
     """List the attested, unreported commissions due within 21 days and not yet queued."""
-    source = literal(_SOURCE) + cast(Commission.id, String)
     return list_commissions(
         session,
         Commission.reported_on.is_(None),
         _IS_ATTESTED,
         Commission.due_on <= today + QUEUE_LEAD_TIME,
-        ~exists().where(WaitingMatter.source == source),
+        ~exists().where(WaitingMatter.commission_id == Commission.id),
     )
 
 
@@ -120,11 +118,6 @@ def lock_commission(session: Session, commission_id: int) -> Commission:
 def list_history(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntry]:
     """List a commission's audit log entries, newest first."""
     return audit_log.list_entries_for_row(session, Commission.__tablename__, commission_id)
-
-
-def build_queue_source(commission_id: int) -> str:
-    """Build the key that identifies a commission in the queue for a meeting."""
-    return f"{_SOURCE}{commission_id}"
 
 
 def list_for_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:

@@ -21,6 +21,7 @@ from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.decision import compute_decision
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 _record_audit = audit_log.Recorder("commission")
+_REPORT_AFTER_DUE = 2  # the ``Origin.part`` of a report that follows the matter saying that it is due
 
 
 def give_commission(
@@ -193,15 +195,15 @@ def _require_valid_report(row: CommissionRow, text: str, reported_on: date, *, r
 
 def _queue_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
     """Queue the report for a meeting, replacing the item that said it was due."""
-    source = queries.build_queue_source(row.id)
-    due_matter = agenda_queries.find_matter_by_source(session, source)
+    origin = Origin(commission_id=row.id)
+    due_matter = agenda_queries.find_matter_by_origin(session, origin)
     if due_matter is not None:
-        source = f"{source}:report"
+        origin = Origin(commission_id=row.id, part=_REPORT_AFTER_DUE)
         if due_matter.waits:
             reason = "Uppdraget är redovisat."
             agenda_services.drop_matter(session, actor=actor, waiting_id=due_matter.id, reason=reason)
     background = f"{_describe_origin(row)}\n\n{text}"
-    _queue_for_meeting(session, actor, row, background=background, source=source)
+    _queue_for_meeting(session, actor, row, background=background, origin=origin)
 
 
 def queue_due_commissions(session: Session) -> None:
@@ -210,8 +212,8 @@ def queue_due_commissions(session: Session) -> None:
     They come up at the first meeting after their last day.
     """
     for row in queries.list_due_unqueued(session, clock.today()):
-        source = queries.build_queue_source(row.id)
-        _queue_for_meeting(session, None, row, background=_describe_origin(row), source=source, not_before=row.due_on)
+        origin = Origin(commission_id=row.id)
+        _queue_for_meeting(session, None, row, background=_describe_origin(row), origin=origin, not_before=row.due_on)
 
 
 def mark_reported_at_meeting(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
@@ -235,11 +237,10 @@ def mark_reported_at_meeting(session: Session, _actor: Actor | None, attested: A
 def _iter_commission_ids(session: Session, item_id: int) -> Iterator[int]:
     """Yield the commissions that an agenda item is about, also when it was tabled before."""
     for matter in agenda_queries.list_matters_of_item(session, item_id):
-        kind, _, number = (matter.source or "").partition(":")
-        if kind == "commission" and number.isdigit():
-            yield int(number)
-        elif kind == "paragraph":
-            earlier = minutes_queries.get_paragraph(session, int(number.partition(":")[0]))
+        if matter.commission_id and matter.part != _REPORT_AFTER_DUE:
+            yield matter.commission_id
+        elif matter.paragraph_id:
+            earlier = minutes_queries.get_paragraph(session, matter.paragraph_id)
             yield from _iter_commission_ids(session, earlier.agenda_item_id or 0)
 
 
@@ -254,7 +255,7 @@ def _queue_for_meeting(
     row: CommissionRow,
     *,
     background: str,
-    source: str,
+    origin: Origin,
     not_before: date | None = None,
 ) -> None:
     agenda_services.enqueue_matter(
@@ -270,5 +271,5 @@ def _queue_for_meeting(
         presenter=row.person or row.to_words,
         not_before=not_before,
         source_label=row.given_at,
-        source=source,
+        origin=origin,
     )

@@ -8,8 +8,6 @@ from enum import StrEnum
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 
-SOURCE = "delegated_decision:"  # what a waiting notification comes from
-
 
 class DecisionKind(StrEnum):
     """On what ground somebody decides for the board."""

@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
-from sqlalchemy import Select, String, cast, exists, literal, select
+from sqlalchemy import Select, exists, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.decisions.delegated.domain import SOURCE, DecisionKind
+from app.decisions.delegated.domain import DecisionKind
 from app.decisions.delegated.models import DelegatedDecision
 from app.kernel.database import db
 from app.meetings.agenda.models import WaitingMatter
@@ -50,8 +50,7 @@ def list_unscheduled(session: Session) -> Sequence[DelegatedDecision]:
 @db.prepared
 def _select_unscheduled() -> db.Statement:
     placed = exists().where(
-        WaitingMatter.source == literal(SOURCE) + cast(DelegatedDecision.id, String),
-        WaitingMatter.agenda_item_id.is_not(None),
+        WaitingMatter.delegated_decision_id == DelegatedDecision.id, WaitingMatter.agenda_item_id.is_not(None)
     )
     return _select_unreported().where(~placed)
 

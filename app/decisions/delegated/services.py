@@ -38,7 +38,7 @@ from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.corrections import domain as corrections
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.outcomes import is_dealt_with
@@ -47,9 +47,9 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.association.register.models import Case
     from app.documents.files.models import FileVersion
+    from app.meetings.agenda.models import WaitingMatter
 
 _record_audit = audit_log.Recorder("delegation")
-_COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
 
 
 class Decided(audit_log.HasIdentity, Protocol):
@@ -143,7 +143,8 @@ def register_decision(
     session.flush()
     _record_audit(session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}")
     summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
-    record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, source=domain.SOURCE)
+    origin = Origin(delegated_decision_id=decision.id)
+    record_id = register_and_queue(session, actor, decision, decided_on, summary=summary, origin=origin)
     if ruling is not None:
         authority = (UrgentDecision if kind is DecisionKind.URGENT else Delegation)(decider.roles)
         name = capfirst(f"{decider.title} {decider.name}".strip())
@@ -224,7 +225,7 @@ def register_and_queue(
     day: date,
     *,
     summary: str,
-    source: str,
+    origin: Origin,
     papers: Iterable[int] = (),
 ) -> int:
     """Register a decision in its case and queue its notification; return the record's id."""
@@ -237,7 +238,7 @@ def register_and_queue(
         content=content,
         file_version_ids=[decision.file_version_id, *papers],
     )
-    _queue_notification(session, actor, decision.body_id, content, decision.case_id, f"{source}{decision.id}", summary)
+    _queue_notification(session, actor, decision.body_id, content, decision.case_id, origin, summary)
     session.flush()
     return record.id
 
@@ -248,7 +249,7 @@ def _queue_notification(
     body_id: int,
     heading: str,
     case_id: int | None,
-    source: str,
+    origin: Origin,
     summary: str = "",
 ) -> None:
     agenda_services.enqueue_matter(
@@ -260,7 +261,7 @@ def _queue_notification(
         heading=heading,
         case_id=case_id,
         source_label=summary,
-        source=source,
+        origin=origin,
     )
 
 
@@ -270,15 +271,18 @@ def queue_committee_minutes(session: Session, actor: Actor | None, attested: Att
         return
     day = ui.long_date(attested.meeting_on)
     heading = f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
-    board, source = organisation_queries.get_board(session), f"{_COMMITTEE}{attested.version_id}"
-    _queue_notification(session, actor, board.id, heading, attested.case_id, source)
+    board = organisation_queries.get_board(session)
+    _queue_notification(
+        session, actor, board.id, heading, attested.case_id, Origin(minutes_version_id=attested.version_id)
+    )
 
 
 def on_minutes_attested(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark the decisions that the attested §§ notified; requeue the rest (F17/K16)."""
-    mark_notified(session, actor, attested, _record_audit, domain.SOURCE, queries.get_decision)
-    mark_notified(session, actor, attested, _record_audit, _COMMITTEE, lambda *_: None)
-    mark_notified(session, actor, attested, _record_audit, corrections.SOURCE, lambda *_: None)
+    mark_notified(session, actor, attested, _record_audit, lambda m: m.delegated_decision_id, queries.get_decision)
+    mark_notified(
+        session, actor, attested, _record_audit, lambda m: m.minutes_version_id or m.correction_id, lambda *_: None
+    )
 
 
 def mark_notified(
@@ -286,18 +290,20 @@ def mark_notified(
     actor: Actor | None,
     attested: AttestedMinutes,
     note: audit_log.Recorder,
-    source: str,
+    get_id: Callable[[WaitingMatter], int | None],
     find: Callable[[Session, int], Decided | None],
 ) -> None:
-    """Mark one source's decisions as notified by attested §§, and requeue the untreated.
+    """Mark one kind of decisions as notified by attested §§, and requeue the untreated.
 
-    Rules F17/K16 and PC. ``find`` returns None when there is no row to mark.
+    Rules F17/K16 and PC. ``get_id`` gives a matter's decision if it is of that kind, and ``find``
+    returns None when there is no row to mark.
     """
     paragraphs = minutes.load_minutes(session, attested.meeting_id).paragraphs
     for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):
-        if not (matter.source or "").startswith(source):
+        decision_id = get_id(matter)
+        if decision_id is None:
             continue
-        decision = find(session, int((matter.source or "").removeprefix(source)))
+        decision = find(session, decision_id)
         item_id = matter.agenda_item_id
         paragraph = next((candidate for candidate in paragraphs if candidate.agenda_item_id == item_id), None)
         if paragraph is None or not is_dealt_with(paragraph):

@@ -15,7 +15,6 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
 
-SOURCE = "per_capsulam:"  # what a waiting notification comes from
 REMIND_BEFORE = timedelta(days=2)
 SHORTEST_DAYS = 1  # the day after is the first that may be the last day to answer
 REGULARS = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR})

@@ -88,7 +88,6 @@ class PerCapsulamDecision(Base):
     # the question with the papers' SHA-256, as one text
     frozen: Mapped[str | None] = mapped_column(info=holds.kept("Utskickad fråga per capsulam", Stays.DECISION))
     frozen_sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
-    reminded_at: Mapped[datetime | None]
     ended_because: Mapped[str] = mapped_column(
         default="", info=holds.typed("Skäl till att ett beslut per capsulam avbröts")
     )

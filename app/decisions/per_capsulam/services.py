@@ -32,6 +32,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.mail.templating import Email, render_email
 from app.kernel.text import cleaning
 from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 _record_audit = audit_log.Recorder("per_capsulam")
@@ -353,12 +354,11 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
                     title=question.heading,
                     thing="svaret per capsulam",
                     who=pluralize(len(voters), "en ledamot", "ledamöter"),
-                    since=clock.local_date(question.reminded_at or question.sent_at),
+                    since=clock.local_date(question.sent_at),
                     due_on=question.deadline,
                     days=[max(-domain.REMIND_BEFORE.days, day_after)],
                     place=f"/per-capsulam/{question.id}",
                     build_email=partial(notifications.build_reminder, question, voters),
-                    on_reminded=partial(setattr, question, "reminded_at"),
                 )
             )
     return awaited
@@ -448,7 +448,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     summary = f"beslutat per capsulam den {today.isoformat()}"
     paper_ids = [paper.file_version_id for paper in question.papers]
     record_id = outside.register_and_queue(
-        session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids
+        session, actor, question, today, summary=summary, origin=Origin(per_capsulam_id=question.id), papers=paper_ids
     )
     if ruling is not None and won:
         accepted = sum(answer.form is FormAnswer.YES for answer in answers)
@@ -464,7 +464,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
 
 def on_minutes_attested(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark the decisions that the attested §§ notified; requeue the rest (rule PC)."""
-    outside.mark_notified(session, actor, attested, _record_audit, domain.SOURCE, queries.get_question)
+    outside.mark_notified(session, actor, attested, _record_audit, lambda m: m.per_capsulam_id, queries.get_question)
 
 
 def _build_voter(

@@ -98,7 +98,7 @@ def _get_paragraph_by_heading(session: Session, heading: str, *states: MeetingSt
         .where(Paragraph.heading == heading, Meeting.state.in_(states))
         .order_by(Meeting.held_on, Paragraph.position)
     )
-    return db.or_404(session.execute(rows).first())
+    return db.require(session.execute(rows).first())
 
 
 def _mask_and_republish(player: Player) -> None:

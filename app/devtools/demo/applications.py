@@ -221,14 +221,14 @@ class ApplicationPlayer:
     def record_ruling(self, key: str) -> None:
         """Record the board's ruling on a demo application in its meeting's §."""
         application, plan = self.made[key], self.plans.get(key)
-        kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
+        kind = db.require(plan.decision) if plan else DecisionKind.GRANT
         amounts = self.compute_amounts(application, plan.share if plan else 100)
         requested_ruling = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
         ruling = proposals.validate_proposed_ruling(self.session, application, requested_ruling)
-        (treatment,) = list_open_treatments(self.session, db.or_404(application.case_id))
+        (treatment,) = list_open_treatments(self.session, db.require(application.case_id))
         set_ruling(
             **self.cast.on(treatment.meeting),
-            paragraph_id=db.or_404(treatment.paragraph).id,
+            paragraph_id=db.require(treatment.paragraph).id,
             ruling=proposals.to_matter_ruling(self.session, application, ruling),
         )
 
@@ -322,7 +322,7 @@ class ApplicationPlayer:
         self, application: Application, stance: Stance, day: date, present: Iterable[str], *, share: int = 100
     ) -> None:
         """Record the group's position on the application, and write its report."""
-        round_ = db.or_404(rounds.find_open_round_for_update(self.session, application.id))
+        round_ = db.require(rounds.find_open_round_for_update(self.session, application.id))
         partial_ore = application.applied_ore * share // 100 // 100 * 100
         with frozen_on(day):
             round_services.set_position(

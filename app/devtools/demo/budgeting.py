@@ -81,7 +81,7 @@ class _BudgetPlayer:
 
     @property
     def budget_args(self) -> dict[str, Any]:
-        budget_year = db.or_404(queries.find_budget_year(self.session, self.year))
+        budget_year = db.require(queries.find_budget_year(self.session, self.year))
         return {"actor": self.actor, "version": budget_year.version_id}
 
     @property

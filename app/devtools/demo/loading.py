@@ -83,7 +83,7 @@ def _play_summons(player: Player) -> None:
             **cast.office,
             body_id=cast.board.id,
             convener_id=cast.director.person_id,
-            cases={_VAGEN_VIDARE: db.or_404(application.case_id)},
+            cases={_VAGEN_VIDARE: db.require(application.case_id)},
         )
     with frozen_on(VAGEN_VIDARE_GROUP_MET_ON + timedelta(days=4)):
         player.desk.put_on_agenda("vagen", meeting)

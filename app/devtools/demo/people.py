@@ -76,7 +76,7 @@ class Cast:
 
 def build_actor(person: Person, role: Role, body_id: int | None = None) -> Actor:
     """Build an Actor with one role for a person who has a login."""
-    return Actor(db.or_404(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
+    return Actor(db.require(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
 
 
 def is_empty(session: Session) -> bool:

@@ -205,7 +205,7 @@ class Player:
 
     def version(self, meeting: Meeting) -> MinutesVersion:
         """Return the frozen minutes."""
-        return db.or_404(minutes_queries.find_current_version(self.session, meeting.id))
+        return db.require(minutes_queries.find_current_version(self.session, meeting.id))
 
     def attest(self, meeting: Meeting) -> None:
         """Let every signer sign: on paper for older minutes, otherwise in Klubba."""

@@ -193,9 +193,9 @@ def map_outcomes_by_end_date(session: Session, years: Collection[int]) -> dict[d
     placed_books = _load_books_in_use(session, min(years), max(years) + 1) if years else ()
     lines_by_key = load_lines(session) if placed_books else {}
     outcomes_by_end: dict[date, BookOutcome] = {}
-    years_with_books = {db.or_404(placed_book.book.ends_on).year for placed_book in placed_books}
+    years_with_books = {db.require(placed_book.book.ends_on).year for placed_book in placed_books}
     for before, placed_book in product((False, True), reversed(placed_books)):
-        ends_on = db.or_404(placed_book.book.ends_on)
+        ends_on = db.require(placed_book.book.ends_on)
         if before and (ends_on.year - 1 in years_with_books or not placed_book.book.previous_year_confirmed):
             continue
         day = date(ends_on.year - 1, 12, 31) if before else ends_on
@@ -394,10 +394,10 @@ def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[check
         )
     # The accounts differ (a new bookkeeper), so only the section totals can be compared.
     previous_outcome, current_outcome = (
-        db.or_404(_get_cached_outcome(previous_books[0], lines_by_key)),
-        db.or_404(_get_cached_outcome(placed_book, lines_by_key)),
+        db.require(_get_cached_outcome(previous_books[0], lines_by_key)),
+        db.require(_get_cached_outcome(placed_book, lines_by_key)),
     )
-    return checks.list_opening_gaps_by_section(previous_outcome, db.or_404(current_outcome.opening))
+    return checks.list_opening_gaps_by_section(previous_outcome, db.require(current_outcome.opening))
 
 
 def list_placement_suggestions(session: Session, book: Book) -> list[charts.PlacementSuggestion]:

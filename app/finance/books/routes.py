@@ -236,7 +236,7 @@ def _run_book_service(service: Callable[..., Any], book_id: int) -> Book:
 def use(book_id: int) -> ViewResponse:
     """Put a book into use."""
     book = _run_book_service(services.use_book, book_id)
-    day = db.or_404(book.ends_on)
+    day = db.require(book.ends_on)
     return flash_and_redirect(f"{capfirst(book.display_name)} används nu.", ".year", year=day.year, till=day)
 
 

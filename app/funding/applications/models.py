@@ -124,6 +124,8 @@ class Application(Base):
     applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
     on_paper: Mapped[bool] = mapped_column(default=False)  # the office writes for the applicant
     created_at: Mapped[datetime]
+    # For the limits on drafts. No foreign key: an unused login is deleted with its drafts.
+    begun_by_user_id: Mapped[int | None] = mapped_column(index=True)
     submitted_at: Mapped[datetime | None]
     reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
     # why one party type is enough (F5)
@@ -267,6 +269,16 @@ class Collaborator(Base):
     person: Mapped[Person] = relationship()
 
 
+class FormerCollaborator(Base):
+    """Somebody who left an application or was removed from it, and when that last happened."""
+
+    __tablename__ = "former_collaborator"
+
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+    removed_at: Mapped[datetime]
+
+
 class ApplicationFile(Base):
     """An attachment to the application; the row stays when it is removed."""
 
@@ -344,7 +356,6 @@ class CompletionRequest(Base):
     message_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     sent_at: Mapped[datetime]
     sent_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
-    reminded_at: Mapped[datetime | None]
     answered_at: Mapped[datetime | None]
     read_at: Mapped[datetime | None]  # when the office had looked at what was changed
     before_number: Mapped[int]  # the submission that was asked about

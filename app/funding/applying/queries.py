@@ -9,6 +9,8 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Seat
+from app.association.reminders.domain import Key
+from app.association.reminders.queries import find_last_reminder_time
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.in_force import InForce, check_change_allowed, find_in_force_in_chain
@@ -28,7 +30,6 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
-from app.kernel.database.audit_log import AuditEntry
 from app.meetings.minutes import queries as minutes
 
 
@@ -208,13 +209,7 @@ def compute_draft_version(session: Session, application_id: int) -> int:
 
 def list_drafts_begun_by(session: Session, user_id: int) -> list[tuple[ApplicationState, datetime]]:
     """List the present state and the start of every application that a login has begun."""
-    statement = (
-        select(Application.state, Application.created_at)
-        .join(AuditEntry, AuditEntry.subject_id == Application.id)
-        .where(AuditEntry.subject_type == Application.__tablename__, AuditEntry.user_id == user_id)
-        .where(AuditEntry.action == "application.draft_created")
-        .where(AuditEntry.at >= Application.created_at)  # SQLite may reuse a deleted draft's id
-    )
+    statement = select(Application.state, Application.created_at).filter_by(begun_by_user_id=user_id)
     return [(state, created_at) for state, created_at in session.execute(statement)]
 
 
@@ -266,3 +261,8 @@ def list_recent_inviters(session: Session) -> Sequence[int]:
     """Return the sender's person id of every invitation that counts towards the daily limits."""
     is_recent = ColleagueInvitation.created_at > clock.now() - invitations.WINDOW
     return session.scalars(select(ColleagueInvitation.invited_by_id).where(is_recent)).all()
+
+
+def find_reminder_time(session: Session, completion: models.CompletionRequest) -> datetime | None:
+    """Return when the applicant was last reminded of a request for completion."""
+    return find_last_reminder_time(session, Key(completion.__tablename__, completion.id))

@@ -75,7 +75,7 @@ def _confirm_and_notify(session: Session, actor: Actor | None, candidate: Approv
     """Record a confirmation, expire the login's invitations and e-mail the approvers."""
     _add_confirmation(session, candidate, actor)
     person = get_person_entity(session, candidate.person_id)
-    expire_invitations(session, db.or_404(person.user))  # whoever sent one may have kept it
+    expire_invitations(session, db.require(person.user))  # whoever sent one may have kept it
     _record_audit(session, actor, person, "confirm", f"bekräftade {candidate.name} som attestant")
     notifications.queue_confirmed(session, candidate, approvers, actor.name if actor else _OPERATOR)
 

@@ -8,9 +8,10 @@ was imported gives the same file again, byte for byte.
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime
 from typing import Any, BinaryIO
 
-from sqlalchemy import select
+from sqlalchemy import Column, MetaData, Table, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
@@ -19,6 +20,8 @@ from app.association.register import queries as register_queries
 from app.association.register import services
 from app.association.register.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, deserialize_row
 from app.association.register.models import Case, Record
+from app.association.reminders.domain import Key
+from app.association.reminders.models import Reminder
 from app.documents.files.models import FileVersion
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.applications import models
@@ -27,10 +30,13 @@ from app.funding.applications.domain.changes import AMOUNTS, CHANGE, sum_applied
 from app.funding.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, FieldType, Section
 from app.funding.applications.domain.tailoring import MORE, OWN_NAME, deserialize_form, list_selectable_sections
 from app.funding.applying.models import Question, SectionComment
+from app.funding.applying.queries import find_reminder_time
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, exchange, text_search
+from app.kernel.database.db import UTCDateTime
 from app.kernel.database.exchange import transfer
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import cleaning
@@ -143,6 +149,28 @@ class _RecordReference(exchange.InlineReference):
 _OMITTED_COLUMNS = {"moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")}
 
 
+def _store_reminder(session: Session, completion: models.CompletionRequest, sent_at: datetime) -> None:
+    """Store that the other installation has reminded, so that this one does not do it again."""
+    session.add(
+        Reminder(
+            **Key(completion.__tablename__, completion.id)._asdict(),
+            sent_on=clock.local_date(sent_at),
+            sent_at=sent_at,
+            sent_by=audit_log.SYSTEM_NAME,
+            people="",
+            heading="Påminnelse om komplettering",
+            text="",
+        )
+    )
+
+
+_REMINDED_AT = exchange.Borrowed(
+    Table("completion_request", MetaData(), Column("reminded_at", UTCDateTime)).c.reminded_at,
+    find_reminder_time,
+    _store_reminder,
+)
+
+
 def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FilePart:
     """Build a file part for rows that belong directly to the application."""
     return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **options)
@@ -166,7 +194,9 @@ APPLICATION = exchange.Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=exchange.FilePart(model=models.Application, omitted=_OMITTED_COLUMNS),
+    root=exchange.FilePart(
+        model=models.Application, omitted=_OMITTED_COLUMNS | {"begun_by_user_id": exchange.Omitted("a login here")}
+    ),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
         "recorded_decisions": exchange.FilePart(
@@ -182,6 +212,7 @@ APPLICATION = exchange.Format(
         "completions": _build_child_part(
             models.CompletionRequest,
             "number",
+            borrowed={"reminded_at": _REMINDED_AT},
             parts={"points": exchange.FilePart(model=models.CompletionPoint, parent="request_id", order=("position",))},
         ),
         "questions": _build_child_part(Question),

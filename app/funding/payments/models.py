@@ -162,6 +162,15 @@ class RequestFile(Base):
     file_version: Mapped[FileVersion] = relationship(lazy="joined")
 
 
+class RequestWriter(Base):
+    """Somebody who has saved or sent a request, and so may not approve it (rule PAY)."""
+
+    __tablename__ = "request_writer"
+
+    request_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
+
+
 class PaymentList(Base):
     """Approved payments that went to the accounting firm together; each is on one list only."""
 

@@ -8,7 +8,7 @@ from datetime import date
 from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
-from app.association.accounts.models import Person, User
+from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import SeatRow
 from app.association.register.models import Record, RecordFile
@@ -41,7 +41,6 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import db
-from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text.swedish import format_day
 
 
@@ -316,12 +315,7 @@ def compute_due_now(session: Session, initiative: Initiative, balances: Account)
 
 def get_account_version(session: Session, initiative: Initiative) -> int:
     """Return a counter that grows with each money entry, to detect a double submit."""
-    query = select(func.count()).where(
-        AuditEntry.subject_type == Initiative.__tablename__,
-        AuditEntry.subject_id == initiative.id,
-        AuditEntry.action.startswith("economy."),
-    )
-    return session.scalar(query) or 0
+    return session.scalars(select(Initiative.account_version).filter_by(id=initiative.id)).one()
 
 
 def list_line_changes(session: Session, initiative: Initiative) -> Sequence[LineChange]:
@@ -418,13 +412,8 @@ def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozen
     """Return the ids of everyone who saved or sent a request that awaits the association."""
     if payment_request.state not in domain.WITH_ASSOCIATION:
         return frozenset()
-    query = (
-        select(User.person_id)
-        .join(AuditEntry, AuditEntry.user_id == User.id)
-        .where(AuditEntry.subject_type == payment_request.__tablename__, AuditEntry.subject_id == payment_request.id)
-        .where(AuditEntry.action.in_(["payment_request.saved", "payment_request.send"]))
-    )
-    return frozenset({payment_request.written_by_id, *session.scalars(query)})
+    writers = select(models.RequestWriter.person_id).filter_by(request_id=payment_request.id)
+    return frozenset({payment_request.written_by_id, *session.scalars(writers)})
 
 
 def list_presidium(session: Session) -> list[SeatRow]:

@@ -252,16 +252,6 @@ def list_entries(session: Session, subject: HasIdentity, *, limit: int = 100) ->
     return list_entries_for_row(session, subject.__tablename__, subject.id, limit=limit)
 
 
-def count_entries(session: Session, subject: HasIdentity, action: str) -> int:
-    """Return how many times an action has been recorded for the subject."""
-    statement = select(func.count()).where(
-        AuditEntry.subject_type == subject.__tablename__,
-        AuditEntry.subject_id == subject.id,
-        AuditEntry.action == action,
-    )
-    return session.execute(statement).scalar_one()
-
-
 def list_entries_for_row(session: Session, table: str, row_id: int, *, limit: int = 100) -> Sequence[AuditEntry]:
     """Return the audit log entries for a table row, newest first.
 

@@ -396,9 +396,16 @@ def fetch_first(session: Session, row_type: type[R], statement: Statement | Boun
 
 
 def or_404(value: R | None) -> R:
-    """Return the result of a lookup, or raise ``NotFound`` if it is None."""
+    """Return the result of a lookup from a request, or raise ``NotFound`` if it is None; see also ``require``."""
     if value is None:
         raise NotFound
+    return value
+
+
+def require(value: R | None) -> R:
+    """Return a value that the row's state guarantees. None is a bug, which is logged and answered with 500."""
+    if value is None:
+        raise RuntimeError("a value that must be stored is missing")
     return value
 
 

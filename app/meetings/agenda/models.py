@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime, time
 from typing import Any, cast
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
@@ -69,6 +69,8 @@ class Meeting(Base):
     remind_unopened: Mapped[bool] = mapped_column(default=False)
     calendar_uid: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # the same through updates and cancel
     calendar_sequence: Mapped[int] = mapped_column(default=0)
+    # Read from another installation's file, without the effects of its decisions.
+    is_imported: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     body: Mapped[Body] = relationship()
@@ -85,6 +87,17 @@ class Meeting(Base):
     def hours(self) -> Hours:
         """The planned start and end."""
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+
+class FormerMeetingDay(Base):
+    """The day in a meeting's URLs before it was moved. Those URLs lead to the new day."""
+
+    __tablename__ = "former_meeting_day"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"), index=True)
+    day: Mapped[MeetingDate] = mapped_column(OccasionType, info=holds.NO_TEXT)
+    was_shared: Mapped[bool]  # a summons has the URL, so no other meeting may take it
 
 
 class AgendaItem(Base):
@@ -181,6 +194,14 @@ class WaitingMatter(Base):
         enum_check("kind", ItemKind),
         CheckConstraint("heading <> ''", name="has_heading"),
         UniqueConstraint("source"),
+        # The same thing never waits twice.
+        UniqueConstraint("paragraph_id", "part"),
+        UniqueConstraint("commission_id", "part"),
+        UniqueConstraint("delegated_decision_id"),
+        UniqueConstraint("per_capsulam_id"),
+        UniqueConstraint("correction_id"),
+        UniqueConstraint("minutes_version_id"),
+        UniqueConstraint("wished_for_id", "wished_by_id", "checksum"),
         Index(None, "body_id", "agenda_item_id"),
     )
 
@@ -201,7 +222,19 @@ class WaitingMatter(Base):
     not_before: Mapped[date | None]  # the day that it was tabled until
     # where it comes from: "§ 63, 24 februari 2017"
     told: Mapped[str] = mapped_column(default="", info=holds.typed("Ursprung till ett väntande ärende"))
-    source: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # "paragraph:12": the same thing never waits twice
+    # How releases 1-3 wrote the origin: "paragraph:12". It is neither read nor written.
+    source: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    # The fields of ``Origin``.
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id", ondelete="SET NULL"))
+    commission_id: Mapped[int | None] = mapped_column(ForeignKey("commission.id", ondelete="SET NULL"))
+    delegated_decision_id: Mapped[int | None] = mapped_column(ForeignKey("delegated_decision.id"))
+    per_capsulam_id: Mapped[int | None] = mapped_column(ForeignKey("per_capsulam_decision.id"))
+    correction_id: Mapped[int | None] = mapped_column(ForeignKey("correction.id"))
+    minutes_version_id: Mapped[int | None] = mapped_column(ForeignKey("minutes_version.id"))
+    wished_for_id: Mapped[int | None] = mapped_column(ForeignKey("meeting.id", ondelete="SET NULL"))
+    wished_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    checksum: Mapped[int | None] = mapped_column(BigInteger)
+    part: Mapped[int] = mapped_column(default=1)
     earlier_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))  # put off
     added_at: Mapped[datetime]
     added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
@@ -219,6 +252,15 @@ class WaitingMatter(Base):
     def waits(self) -> bool:
         """Whether the matter is neither on an agenda nor dropped."""
         return self.agenda_item_id is None and self.dropped_at is None
+
+
+class RequeuedMatter(Base):
+    """A matter that left an item when its meeting was cancelled, and returns if that is undone."""
+
+    __tablename__ = "requeued_matter"
+
+    agenda_item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id", ondelete="CASCADE"), primary_key=True)
+    waiting_matter_id: Mapped[int] = mapped_column(ForeignKey("waiting_matter.id"), primary_key=True)
 
 
 class ProposalClause(Base):

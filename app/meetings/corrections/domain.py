@@ -16,7 +16,6 @@ LAW = "36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
 UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
 MAX_TEXT_LENGTH = 500
-SOURCE = "correction:"  # what a waiting notification comes from
 CORRECTOR_WORDS = {
     CorrectorRole.DIRECTOR: "förbundschef",
     CorrectorRole.CHAIR: "ordförande",

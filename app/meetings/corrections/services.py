@@ -28,6 +28,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.corrections import notifications, queries
 from app.meetings.corrections.documents import (
     build_correction_context,
@@ -37,7 +38,6 @@ from app.meetings.corrections.documents import (
 )
 from app.meetings.corrections.domain import (
     CORRECTOR_WORDS,
-    SOURCE,
     CorrectionRequest,
     build_ruling_correction,
     describe_correction,
@@ -348,7 +348,7 @@ def countersign_correction(
         heading=f"{rendered.context['rubrik']}, {rendered.context['paragraf_rubrik']}",
         case_id=prepared.paragraph.case_id,
         source_label=f"gjord den {clock.today().isoformat()} av {made_by}",
-        source=f"{SOURCE}{correction.id}",
+        origin=Origin(correction_id=correction.id),
     )
     return correction
 

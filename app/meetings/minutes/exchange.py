@@ -109,7 +109,10 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        omitted={"day": Omitted("named apart from the day's other meetings here", _derive_meeting_day)},
+        omitted={
+            "day": Omitted("named apart from the day's other meetings here", _derive_meeting_day),
+            "is_imported": Omitted("true wherever the file is read", lambda *_: True),
+        },
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
         parts={"invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id"))},

@@ -81,7 +81,6 @@ class WaitingSigner:
     person_id: int
     name: str
     email: str
-    reminded_on: date | None
     signer_id: int
 
 

@@ -125,7 +125,7 @@ class ReviewReading(Base):
 
 
 class ReviewReminder(Base):
-    """A reminder e-mail to a signer (rule K7): at most one per signer and day."""
+    """A reminder that releases 1-3 sent to a signer. The rows are sealed, so they stay; ``reminder`` has their days."""
 
     __tablename__ = "review_reminder"
     __table_args__ = (

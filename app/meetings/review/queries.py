@@ -156,14 +156,6 @@ def list_waiting_signers(session: Session) -> list[WaitingSigner]:
 
 @db.prepared
 def _select_waiting() -> db.Statement:
-    reminded = (
-        select(func.max(models.ReviewReminder.sent_on))
-        .where(
-            models.ReviewReminder.minutes_version_id == Signer.minutes_version_id,
-            models.ReviewReminder.person_id == Signer.person_id,
-        )
-        .scalar_subquery()
-    )
     return (
         select_current_signers(
             MinutesVersion.id.label("version_id"),
@@ -171,7 +163,6 @@ def _select_waiting() -> db.Statement:
             MinutesVersion.paragraph_id,
             Person.name.label("name"),
             Person.email,
-            reminded.label("reminded_on"),
             Signer.id.label("signer_id"),
         )
         .join(Person, Person.id == Signer.person_id)

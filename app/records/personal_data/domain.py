@@ -152,6 +152,11 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource("meeting", "convener_id", {"held_on": "Sammankallande till"}),
         PersonalDataSource("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
         PersonalDataSource("item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"),
+        PersonalDataSource(
+            "waiting_matter",
+            "wished_by_id",
+            {"heading": "Föreslog ärendet", "background": "Bakgrund", "added_at": "Föreslaget"},
+        ),
         PersonalDataSource("summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING),
         PersonalDataSource("summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING),
         PersonalDataSource(
@@ -225,14 +230,17 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             ("read_by_id", "Läste ett exempel för år"),
         )
     ),
-    "Rekvisitioner": tuple(
-        PersonalDataSource("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
-        for by, day, word in (
-            ("written_by_id", "sent_on", "Inskickad"),
-            ("checked_by_id", "checked_on", "Granskad"),
-            ("account_confirmed_by_id", "checked_on", "Nytt konto avstämt"),
-            ("approved_by_id", "approved_on", "Attesterad"),
-        )
+    "Rekvisitioner": (
+        PersonalDataSource("request_writer", "person_id", {}, ("initiative",), alone="Skrev i en rekvisition för"),
+        *(
+            PersonalDataSource("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
+            for by, day, word in (
+                ("written_by_id", "sent_on", "Inskickad"),
+                ("checked_by_id", "checked_on", "Granskad"),
+                ("account_confirmed_by_id", "checked_on", "Nytt konto avstämt"),
+                ("approved_by_id", "approved_on", "Attesterad"),
+            )
+        ),
     ),
     APPLICATIONS: (
         PersonalDataSource(
@@ -251,6 +259,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "application_collaborator", "person_id", {"part": "Uppgift", "added_at": "Tillagd"}, _APPLICATION
         ),
+        PersonalDataSource("former_collaborator", "person_id", {"removed_at": "Borttagen"}, _APPLICATION),
         PersonalDataSource(
             "section_comment", "person_id", {"text": "Kommentar", "written_at": "Skriven"}, _APPLICATION
         ),

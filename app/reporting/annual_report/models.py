@@ -82,6 +82,7 @@ class YearDocument(Base):
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
+    times_unpublished: Mapped[int] = mapped_column(default=0)
     # The day a correction was started; from then on, this version is only in the register.
     replaced_on: Mapped[date | None]
     replaces: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)  # "§ 7 den 24 mars 2025" of the one before

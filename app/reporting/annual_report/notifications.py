@@ -105,7 +105,7 @@ def _render_discharge_request(session: Session, document: YearDocument) -> str:
     return render_text(
         "reporting/annual_report/email/_discharge_request.txt",
         addresses=(association.email, " ".join(association.postal_address.split())),
-        case_number=db.or_404(document.case).number,
+        case_number=db.require(document.case).number,
     )
 
 

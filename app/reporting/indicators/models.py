@@ -20,6 +20,7 @@ class IndicatorYear(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)
     public: Mapped[list[Any]] = mapped_column(default=list, info=holds.NO_TEXT)  # the keys of the chosen offers
+    times_chosen: Mapped[int] = mapped_column(default=0)  # how often ``public`` has changed
 
 
 class IndicatorFigure(Base):

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.initiatives import queries as initiatives
-from app.kernel.database import audit_log, db
+from app.kernel.database import db
 from app.reporting.indicators.domain import MIN_ANSWERS, KeyFigure
 from app.reporting.indicators.domain.entries import FigureEntry, Source
 from app.reporting.indicators.domain.report import Report
@@ -98,7 +98,7 @@ def list_surveyed_keys(session: Session, year: int) -> set[str]:
 def count_publication_changes(session: Session, year: int) -> int:
     """Return how many times the choice of what is public has been changed for a year."""
     row = find_indicator_year(session, year)
-    return audit_log.count_entries(session, row, "indicators.published") if row else 0
+    return row.times_chosen if row else 0
 
 
 def map_public_keys_by_year(session: Session) -> Mapping[int, list[str]]:

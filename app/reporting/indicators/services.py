@@ -134,6 +134,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
                 surveys.transition_survey(session, actor=actor, survey=survey, event=event)
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]
+        row.times_chosen += 1
         titles = join_words(offered[key].title for key in row.public) if keys else "ingenting"
         _record_audit(session, actor, row, "published", f"valde vad som publiceras om {year}: {titles}")
 

@@ -54,7 +54,7 @@ def list_places(session: Session) -> list[Place]:
     coming = [seat for seat in seats if seat.valid_from > today and (seat.valid_to or date.max) >= first_day]
     places = []
     for holder, successor in terms.pair_successors(outgoing, coming):
-        seat = db.or_404(holder or successor)
+        seat = db.require(holder or successor)
         member = seat.member_organisation_id, seat.member_organisation or ""
         places.append(Place(f"seat{seat.id}", *member, seat.role, holder, successor))
     members = {member.id: member.name for member in queries.list_members(session, today)}

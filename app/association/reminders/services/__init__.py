@@ -28,7 +28,7 @@ reminders must also go out on days off.
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date, datetime
+from datetime import date
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
@@ -79,8 +79,6 @@ class Awaited:
     # The reminder days, as offsets from ``due_on``.
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
     filed_under: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
-    # Stores the time of a reminder, for a package that shows it on its own page.
-    on_reminded: Callable[[datetime], None] | None = None
 
     @property
     def key(self) -> Key:
@@ -236,8 +234,6 @@ def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> in
                 text=email.email.text,
             )
         )
-    if pending.on_reminded:
-        pending.on_reminded(clock.now())
     _record_audit(session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}")
     return len(recipient_names)
 

@@ -10,7 +10,7 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
-from app.kernel.database.audit_log import AuditEntry
+from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
@@ -94,9 +94,4 @@ def list_locked_meetings(session: Session) -> Sequence[int]:
 
 
 def is_imported(session: Session, meeting_id: int) -> bool:
-    return (
-        session.scalar(
-            select(exists().where(AuditEntry.action == "minutes.import", AuditEntry.subject_id == meeting_id))
-        )
-        is True
-    )
+    return session.get_one(Meeting, meeting_id).is_imported

@@ -19,6 +19,7 @@ from app.decisions.matters.services.matter import Matter, find_matter
 from app.decisions.matters.services.recount import Recount, has_same_figures, recount
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain import agenda as agenda_domain
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.endings import RETURNS
 from app.meetings.minutes.domain.facts import MinutesFacts
@@ -221,7 +222,7 @@ def _is_requeued_once(session: Session, facts: MinutesFacts, counted: Recount) -
         return True
     count = counted.count_postponements() if paragraph.outcome in RETURNS else 0
     queued = [
-        agenda_queries.find_matter_by_source(session, returning.name_source(paragraph, number))
+        agenda_queries.find_matter_by_origin(session, agenda_domain.Origin(paragraph_id=paragraph.id, part=number))
         for number in range(1, count + 1)
     ]
     record_id = minutes.get_paragraph(session, paragraph.id).record_id

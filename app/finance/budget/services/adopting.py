@@ -43,7 +43,7 @@ def propose_budget(session: Session, *, actor: Actor, budget: Budget, version: i
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
     case_id = get_or_open_case_id(session, actor, budget_year)
-    board_matter = db.or_404(matters.find_matter(session, case_id))
+    board_matter = db.require(matters.find_matter(session, case_id))
     if budget.state is BudgetState.DRAFT and not matters.list_deciding(board_matter):
         budget.digest_at_upgrade = None  # nothing open names it in the old way
     ruling = board_matter.build_ruling(Verdict.ADOPT, {})

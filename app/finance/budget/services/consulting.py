@@ -208,7 +208,7 @@ def close_consultation(session: Session, *, actor: Actor | None, consultation: C
         year=consultation.year - 1,
         kind=DutyKind.CONSULTATION,
         done_on=consultation.closed_on,
-        reference=f"Ärende {db.or_404(budget_year.case).number}",
+        reference=f"Ärende {db.require(budget_year.case).number}",
     )
 
 

@@ -156,7 +156,7 @@ def _send_request(
         context,
         actor=actor,
         filename=f"{context['rubrik']}, {member.name}.docx",
-        case_id=db.or_404(contribution_year.case_id),
+        case_id=db.require(contribution_year.case_id),
         content=f"{context['rubrik']}: {format_kronor(ore)}",
         is_public=True,
         direction=RecordDirection.OUT,
@@ -194,7 +194,7 @@ def send_reminder(
     _record_change(
         session, actor, contribution_year, "reminded", f"påminde {contribution.member.name} om {format_kronor(ore)}"
     )
-    notifications.queue_contribution_reminder(session, contribution_year, email, db.or_404(entry.file_version), ore)
+    notifications.queue_contribution_reminder(session, contribution_year, email, db.require(entry.file_version), ore)
 
 
 def record_payment(

@@ -9,10 +9,9 @@ from sqlalchemy.orm import Session, joinedload
 from app.funding.applications import domain, models
 from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted
-from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
+from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.database import db
-from app.kernel.database.audit_log import AuditEntry
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
@@ -92,15 +91,7 @@ def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int
 
 
 def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:
-    """Return whether the audit log shows this person being removed as a collaborator."""
-    removals = session.scalars(
-        select(AuditEntry.details).where(
-            AuditEntry.subject_type == Application.__tablename__,
-            AuditEntry.subject_id == application.id,
-            AuditEntry.action == "application.remove_collaborator",
-        )
-    )
-    return any(details.get("person_id") == person_id for details in removals)
+    return session.get(FormerCollaborator, (application.id, person_id)) is not None
 
 
 def list_submissions(session: Session, application_id: int) -> Sequence[Submission]:
@@ -204,8 +195,8 @@ def filter_readable_ids(session: Session, actor: Actor, application_ids: Collect
 
 
 def get_case_id(application: Application) -> int:
-    """Return the id of the application's case; raises NotFound before it has one."""
-    return db.or_404(application.case_id)
+    """Return the id of the application's case, which it has once it is submitted."""
+    return db.require(application.case_id)
 
 
 def list_application_chain(session: Session, application: Application) -> list[Application]:

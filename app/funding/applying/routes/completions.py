@@ -123,6 +123,7 @@ def _render_completion_page(
         application=application,
         section_titles=map_section_titles(application.form),
         completion_request=completion_request,
+        reminded_at=queries.find_reminder_time(session, completion_request),
         is_waiting=is_waiting,
         writes=can_write,
         sends=is_waiting and actor.may(policies.SUBMIT_APPLICATION, access),

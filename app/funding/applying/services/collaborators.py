@@ -11,7 +11,7 @@ from app.association.accounts.services import quotas
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import PART_WORDS, WriterPart
-from app.funding.applications.models import Application, Collaborator
+from app.funding.applications.models import Application, Collaborator, FormerCollaborator
 from app.funding.applications.services import (
     IN_ANSWERS,
     Colleague,
@@ -88,6 +88,7 @@ def remove_collaborator(session: Session, *, actor: Actor, application_id: int, 
     is_self = person_id == actor.person_id
     log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
     session.delete(collaborator)
+    session.merge(FormerCollaborator(application_id=application.id, person_id=person_id, removed_at=clock.now()))
     record_audit(session, actor, application, "remove_collaborator", log_text, person_id=person_id)
 
 

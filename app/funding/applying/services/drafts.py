@@ -92,6 +92,7 @@ def create_draft(
         kind=kind,
         on_paper=on_paper,
         created_at=clock.now(),
+        begun_by_user_id=actor.user_id,
     )
     session.add(draft)
     session.flush()

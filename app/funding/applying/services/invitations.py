@@ -159,7 +159,7 @@ def accept_with_new_login(session: Session, *, token: str, given_name: str, fami
     if person.user is not None and person.user.is_activated:
         raise DomainError("invitation.other_login")  # the link never replaces a password
     link = people.invite(session, actor=None, person_id=person.id, email=invitation.email)
-    user = db.or_404(accounts.find_user_by_email(session, invitation.email))
+    user = db.require(accounts.find_user_by_email(session, invitation.email))
     accept_invitation(session, actor=Actor(user.id, person.id, person.name), invitation=invitation)
     return link
 

@@ -134,7 +134,7 @@ def use_sign_up(session: Session, *, token: str, build_link: Callable[[str], str
     person = services.ensure_applicant_login(
         session, actor=None, colleague=colleague, build_link=build_and_remember_link, self_service=True
     )
-    user = db.or_404(accounts.find_user_by_email(session, sign_up_row.email))
+    user = db.require(accounts.find_user_by_email(session, sign_up_row.email))
     applicant = Actor(user.id, person.id, person.name)
     draft = drafts.create_draft(session, actor=applicant, call_id=sign_up_row.call_id)
     return draft, links[-1] if links else ""

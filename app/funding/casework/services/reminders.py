@@ -75,11 +75,10 @@ def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
             title=_get_display_name(completion.application),
             thing="kompletteringen",
             who=completion.application.organisation,
-            since=clock.local_date(completion.reminded_at or completion.sent_at),
+            since=clock.local_date(completion.sent_at),
             due_on=completion.due_on,
             place=build_application_path(completion.application, f"/komplettering/{completion.number}"),
             build_email=partial(_build_completion_reminder, session, completion),
-            on_reminded=partial(setattr, completion, "reminded_at"),
         )
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
+from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
@@ -20,7 +21,7 @@ from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, db
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -45,6 +46,16 @@ def advance_request(
     """Apply an event to a payment request's state machine, and log it."""
     participants = queries.load_participants(session, payment_request, actor.person_id)
     audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, payment_request, event, log_text, participants)
+
+
+def record_account_change(
+    session: Session, actor: Actor | None, initiative: Initiative, action: str, sentence: str, **details: Any
+) -> None:
+    """Log a change to an initiative's money, and outdate the forms that showed it before."""
+    # Not through the row, whose own version guards the form for the initiative's name and dates.
+    table = db.get_table(type(initiative))
+    session.execute(update(table).filter_by(id=initiative.id).values(account_version=table.c.account_version + 1))
+    audit_log.Recorder("economy")(session, actor, initiative, action, sentence, **details)
 
 
 def add_payment(

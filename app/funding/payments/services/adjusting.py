@@ -22,13 +22,10 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log
 from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
-
-_record_audit = audit_log.Recorder("economy")
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +58,7 @@ def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
 
 
 def _log_adjustment(session: Session, adjustment: Adjustment, action: str, log_text: str) -> None:
-    _record_audit(
+    services.record_account_change(
         session,
         adjustment.actor,
         adjustment.initiative,
@@ -230,7 +227,9 @@ def send_claim(session: Session, actor: Actor | None, initiative: Initiative, cl
     """Save a new claim, register it in the case and mail it to the owner."""
     session.add(claim)
     log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
-    _record_audit(session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note])))
+    services.record_account_change(
+        session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
+    )
     title, text = "Begäran om återbetalning", notifications.format_claim(claim)
     services.register_outgoing_text(session, actor, initiative, title, text)
     email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
@@ -257,7 +256,9 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
         columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
         services.add_payment(session, adjustment.actor, adjustment.initiative, PaymentKind.REBOOKED, parts, **columns)
         offset = f"{format_kronor(min(account.owed, account.left))} som fanns kvar att rekvirera"
-        _record_audit(session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}")
+        services.record_account_change(
+            session, adjustment.actor, adjustment.initiative, "set_off", f"kvittade {offset}"
+        )
         set_off_text = f"{offset} har räknats av från det som inte har använts."
         adjustment, account = (
             replace(adjustment, note=f"{adjustment.note} {set_off_text}".strip()),
@@ -358,7 +359,9 @@ def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement)
         if parts := rules.compute_advance_rebooking(queries.get_account(session, initiative), signed.application_id):
             columns = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
             services.add_payment(session, actor, initiative, PaymentKind.REBOOKED, parts, **columns)
-            _record_audit(session, actor, initiative, "rebooked", "lät förskottet följa styrelsens omfördelning")
+            services.record_account_change(
+                session, actor, initiative, "rebooked", "lät förskottet följa styrelsens omfördelning"
+            )
 
 
 def void_overruled_releases(session: Session, actor: Actor | None, initiative: Initiative) -> None:
@@ -372,4 +375,4 @@ def void_overruled_releases(session: Session, actor: Actor | None, initiative: I
         if line_change.year in years and not (line_change.struck_on or line_change.target):
             line_change.struck_on = clock.today()
             log_text = f"lät styrelsens beslut ersätta {line_change.name.lower()} på {format_kronor(line_change.ore)}"
-            _record_audit(session, actor, initiative, "struck", log_text)
+            services.record_account_change(session, actor, initiative, "struck", log_text)

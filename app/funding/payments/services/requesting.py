@@ -20,7 +20,7 @@ from app.documents.kinds.reports import REKVISITION
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
 from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
-from app.funding.payments.models import Payment, PaymentList, PaymentRequest, RequestFile, RequestLine
+from app.funding.payments.models import Payment, PaymentList, PaymentRequest, RequestFile, RequestLine, RequestWriter
 from app.funding.payments.services import (
     add_payment,
     advance_request,
@@ -92,6 +92,7 @@ def save_request(
     payment_request.files = [attachment for attachment in payment_request.files if attachment.id not in removed]
     session.add(payment_request)
     flag_modified(payment_request, "purpose")  # other lines or files alone are a new version too
+    _add_writer(session, actor, payment_request)
     if detached:
         files.files_detached(session, actor, detached)
     for filename, content in uploads:
@@ -104,6 +105,11 @@ def save_request(
         f"sparade {payment_request.amount_words} till {payment_request.giro.lower()}",
     )
     return payment_request
+
+
+def _add_writer(session: Session, actor: Actor, payment_request: PaymentRequest) -> None:
+    session.flush()  # gives a new request its id
+    session.merge(RequestWriter(request_id=payment_request.id, person_id=actor.person_id))
 
 
 def _attach_evidence(
@@ -139,6 +145,7 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     advance_request(session, actor, row, RequestEvent.SEND, f"{verb} rekvisitionen på {row.amount_words}")
     if not is_on_owner_side and not row.files:
         raise DomainError("payment.no_original")
+    _add_writer(session, actor, row)
     row.sent_on = clock.today()
     sent_text = f"{row.sent_on} av {actor.name}" + ("" if is_on_owner_side else ", kansliet, efter bifogat original")
     _freeze_and_register(session, actor, row, sent_text, RecordDirection.IN)

@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from app.funding.applications.domain.changes import Line
     from app.funding.initiatives.models import Initiative
 
-_record_audit = audit_log.Recorder("economy")
 _transition = audit_log.Transitioner(domain.REQUEST_MACHINE)
 
 
@@ -69,7 +68,7 @@ def _offset_cuts_against_releases(
                 )
             )
         log_text = f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
-        _record_audit(session, actor, initiative, "struck", log_text)
+        services.record_account_change(session, actor, initiative, "struck", log_text)
 
 
 def adjust_money_after_revision(
@@ -80,7 +79,9 @@ def adjust_money_after_revision(
     adjusting.void_overruled_releases(session, actor, initiative)
     _stop_payments(session, actor, initiative, reason)
     _update_claim(session, actor, initiative, owed_before, reason)
-    _record_audit(session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})")
+    services.record_account_change(
+        session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"
+    )
 
 
 def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative, reason: str) -> None:
@@ -116,7 +117,9 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
     for claim in open_claims:
         amount = format_kronor(claim.outstanding)
         claim.struck_on = today
-        _record_audit(session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}")
+        services.record_account_change(
+            session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}"
+        )
         title = "Återkravet är makulerat"
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
         services.register_outgoing_text(session, actor, initiative, title, text)

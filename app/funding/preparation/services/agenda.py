@@ -83,7 +83,7 @@ def put_on_agenda(
     elif delegated:
         application.delegated_body_id = meeting.body_id
     matters.place_on_agenda(
-        db.or_404(matters.find_matter(session, matter.case_id)),
+        db.require(matters.find_matter(session, matter.case_id)),
         actor=actor,
         meeting_id=meeting.meeting_id,
         proposal=matter,

@@ -195,5 +195,5 @@ def _save_queued_import(move_id: int) -> None:
     with db.new_transaction() as session:
         move = queries.get_import(session, move_id, locked=True)
         if move.state is drafts.MoveState.SAVING:
-            actor = build_actor(accounts.get_user(session, db.or_404(move.user_id)))
+            actor = build_actor(accounts.get_user(session, db.require(move.user_id)))
             save_import(session, actor=actor, move=move)

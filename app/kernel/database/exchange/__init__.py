@@ -43,6 +43,17 @@ class Omitted(NamedTuple):
     compute: Callable[[Importer, Json, Any], Any] | None = None
 
 
+class Borrowed(NamedTuple):
+    """A value that the file has in a row, and the database in another table.
+
+    ``column`` only gives its name and type. ``write`` is called once the row exists, unless the value is null.
+    """
+
+    column: Column[Any]
+    read: Callable[[Session, Any], Any]
+    write: Callable[[Session, Any, Any], None]
+
+
 class Field(NamedTuple):
     """A column, its JSON key and, for a foreign key, how the file refers to the target row."""
 
@@ -62,6 +73,7 @@ class FilePart:
     place: str = ""  # the column that holds the 1-based position in the list
     order: tuple[str, ...] = ("id",)
     omitted: Mapping[str, Omitted] = field(default_factory=dict)
+    borrowed: Mapping[str, Borrowed] = field(default_factory=dict)
     instead: Mapping[Any, Any] = field(default_factory=dict)  # values replaced on export
     parts: Parts = field(default_factory=dict)
     least: int = 0
@@ -82,6 +94,8 @@ class FilePart:
         for name, column in inspect(self.model).columns.items():
             if name not in {*_IDENTITY_COLUMNS, self.parent, self.place, *self.omitted}:
                 yield name, column
+        for name, borrowed in self.borrowed.items():
+            yield name, borrowed.column
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

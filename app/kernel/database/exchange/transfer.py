@@ -77,7 +77,8 @@ class Exporter:
         """Serialize a row with its child parts."""
         row_json = {}
         for field in self._format.fields(part):
-            value = getattr(row, field.name)
+            borrowed = part.borrowed.get(field.name)
+            value = borrowed.read(self.session, row) if borrowed else getattr(row, field.name)
             if self.include_column(field.column, value):
                 value = part.instead.get(value, value) if part.instead else value
                 row_json[field.key] = self._convert_value(field, value)
@@ -366,7 +367,7 @@ class Importer:
         from_file = {
             field.name: self._convert_value(field, row_json[field.key], parent)
             for field in self._format.fields(part)
-            if field.name not in part.late
+            if field.name not in part.late and field.name not in part.borrowed
         }
         computed = {
             name: omitted.compute(self, row_json, parent) for name, omitted in part.omitted.items() if omitted.compute
@@ -422,13 +423,17 @@ class Importer:
             self._enqueue(part.parts, row_json, row)
 
     def _set_late_columns(self, part: FilePart, pairs: list[tuple[Any, Json]], parent: Any) -> None:
-        """Set the ``late`` columns, which could not be set when the rows were created."""
+        """Set the ``late`` and ``borrowed`` values, which could not be set when the rows were created."""
         self.session.flush()
         for field in (field for field in self._format.fields(part) if field.name in part.late):
             for row, row_json in pairs:
                 value = self._convert_value(field, row_json[field.key], parent)
                 if getattr(row, field.name) != value:
                     setattr(row, field.name, value)
+        for name, borrowed in part.borrowed.items():
+            for row, row_json in pairs:
+                if row_json[name] is not None:
+                    borrowed.write(self.session, row, exchange.deserialize_value(borrowed.column, row_json[name]))
         self.session.flush()
 
 

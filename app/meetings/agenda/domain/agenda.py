@@ -265,6 +265,22 @@ class WaitingReason(StrEnum):
     COMMISSION = "commission"  # a commission that is due
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Origin:
+    """What a waiting matter comes from: one row, or a member's wish for a meeting."""
+
+    paragraph_id: int | None = None  # it was tabled or referred back there
+    commission_id: int | None = None
+    delegated_decision_id: int | None = None
+    per_capsulam_id: int | None = None
+    correction_id: int | None = None
+    minutes_version_id: int | None = None  # a committee's minutes
+    wished_for_id: int | None = None  # the meeting
+    wished_by_id: int | None = None
+    checksum: int | None = None  # of a wish's text
+    part: int = 1  # counts the matters from one § or commission
+
+
 @dataclass(frozen=True, slots=True)
 class ItemAccess:
     """Who may write an agenda item beside the office, by person id."""

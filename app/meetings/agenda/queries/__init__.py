@@ -3,7 +3,7 @@
 from app.meetings.agenda.queries.agenda import (
     find_annex_of_document,
     find_item_about_case,
-    find_matter_by_source,
+    find_matter_by_origin,
     list_budget_item_ids,
     list_matters_of_item,
     list_matters_on_agenda,

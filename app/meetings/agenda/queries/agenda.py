@@ -1,6 +1,7 @@
 """Agenda queries: items, annexes, cases, co-authors, waiting matters and removed items."""
 
 from collections.abc import Iterable, Sequence
+from dataclasses import asdict
 from datetime import date
 from typing import Any
 
@@ -17,9 +18,17 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
-from app.meetings.agenda.domain.agenda import compute_item_labels
+from app.meetings.agenda.domain.agenda import Origin, compute_item_labels
 from app.meetings.agenda.domain.references import parse_references
-from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, ProposalClause, WaitingMatter
+from app.meetings.agenda.models import (
+    AgendaItem,
+    Annex,
+    ItemAuthor,
+    Meeting,
+    ProposalClause,
+    RequeuedMatter,
+    WaitingMatter,
+)
 from app.meetings.agenda.queries.budget import adopts_budget
 from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, list_meetings_where
 
@@ -317,9 +326,14 @@ def lock_waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
     return db.or_404(session.scalar(statement))
 
 
-def find_matter_by_source(session: Session, source: str) -> WaitingMatter | None:
-    """Return the waiting matter created from a source ("paragraph:12"), or None."""
-    return session.scalar(select(WaitingMatter).where(WaitingMatter.source == source))
+def find_matter_by_origin(session: Session, origin: Origin) -> WaitingMatter | None:
+    return session.scalar(select(WaitingMatter).filter_by(**asdict(origin)))
+
+
+def list_requeued_matters(session: Session, meeting_id: int) -> Sequence[RequeuedMatter]:
+    """List the matters that left a meeting's items when it was cancelled."""
+    statement = select(RequeuedMatter).join(AgendaItem).where(AgendaItem.meeting_id == meeting_id)
+    return session.scalars(statement.order_by(RequeuedMatter.waiting_matter_id)).all()
 
 
 def list_matters_on_agenda(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:

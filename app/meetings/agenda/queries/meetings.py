@@ -18,7 +18,6 @@ from app.documents.word import parse_prose
 from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
-from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive
@@ -28,7 +27,7 @@ from app.meetings.agenda.domain.agenda import describe_election
 from app.meetings.agenda.domain.mentions import Wording, may_mention
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.domain.references import CitingText, Numbering, Reference, Remark
-from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.models import FormerMeetingDay, Meeting
 
 
 class MeetingRow(NamedTuple):
@@ -337,16 +336,8 @@ def list_moved_meetings(session: Session, *, only_summoned: bool = False) -> lis
 
     ``only_summoned`` keeps the moves made after the summons, whose e-mails have the old URL.
     """
-    rows = session.execute(
-        select(AuditEntry.subject_id, AuditEntry.details)
-        .where(AuditEntry.action == "meeting.edited")
-        .order_by(AuditEntry.id.desc())
-    )
-    return [
-        (meeting_id, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
-        for meeting_id, details in rows
-        if "held_on" in details.get("before", {}) and (details.get("told", True) or not only_summoned)
-    ]
+    moves = session.scalars(select(FormerMeetingDay).order_by(FormerMeetingDay.id.desc()))
+    return [(move.meeting_id, move.day) for move in moves if move.was_shared or not only_summoned]
 
 
 def allocate_meeting_date(session: Session, body: Body, held_on: date, own_id: int | None = None) -> MeetingDate:

@@ -21,6 +21,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.meetings.agenda import domain, queries, routes, services
 from app.meetings.agenda.domain import ItemKind, MeetingState, WaitingReason, agenda
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.forms import CancelForm, DropForm, InviteesForm, MeetingForm, WishForm
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
@@ -255,7 +256,7 @@ def wish(day: date) -> ViewResponse:
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
         source_label=f"Föreslaget av {actor.name}",
-        source=f"wish:{meeting.id}:{actor.person_id}:{checksum}",
+        origin=Origin(wished_for_id=meeting.id, wished_by_id=actor.person_id, checksum=checksum),
     ):
         flash("Förslaget är sparat. Kansliet avgör när ärendet tas upp.", "success")
         may_read_agenda = actor.may(READ_AGENDA, meeting)

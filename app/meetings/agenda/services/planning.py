@@ -18,7 +18,7 @@ from app.kernel.database import audit_log, editing
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
-from app.meetings.agenda.models import Invitee, Meeting, WaitingMatter
+from app.meetings.agenda.models import FormerMeetingDay, Invitee, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.replies import list_reply_entities
 from app.meetings.agenda.services.agenda import (
@@ -156,7 +156,7 @@ def edit_meeting(
     audit_details: dict[str, object] = {"after": {name: editing.format_value(changed[name]) for name in changed}}
     if moved_by:
         is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
-        audit_details |= {"address": meeting.day.slug, "told": is_shared}
+        session.add(FormerMeetingDay(meeting_id=meeting.id, day=meeting.day, was_shared=is_shared))
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         audit_details |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
         if moved_by:
@@ -251,11 +251,11 @@ def _reclaim_items(session: Session, actor: Actor | None, meeting: Meeting, move
 
 def _reattach_waiting_matters(session: Session, meeting: Meeting) -> set[int]:
     """Relink matters that still wait to their items; return the ids of items left without."""
-    cancel_action = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
-    cancel_entry = next(entry for entry in audit_log.list_entries(session, meeting) if entry.action == cancel_action)
     reattached_item_ids, lost_item_ids = set(), set()
-    for matter_id, item_id in cancel_entry.details.get("matters", ()):
-        matter = session.get_one(WaitingMatter, matter_id, with_for_update=True)
+    for requeued in agenda.list_requeued_matters(session, meeting.id):
+        item_id = requeued.agenda_item_id
+        matter = session.get_one(WaitingMatter, requeued.waiting_matter_id, with_for_update=True)
+        session.delete(requeued)
         if matter.waits:
             matter.agenda_item_id = item_id
             reattached_item_ids.add(item_id)

@@ -33,7 +33,7 @@ from app.meetings.agenda import documents, domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
 from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
-from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
+from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.queries.meetings import Convenee
@@ -390,11 +390,11 @@ def cancel_meeting(session: Session, *, actor: Actor | None, meeting: Meeting, r
             event=MeetingEvent.CANCEL,
             sentence="ställde in sammanträdet",
             note_text=reason.strip(),
-            matters=[[matter.id, matter.agenda_item_id] for matter in matters],
         )
     meeting.cancelled_because = reason.strip()
     for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    session.add_all(RequeuedMatter(agenda_item_id=m.agenda_item_id, waiting_matter_id=m.id) for m in matters)
     requeue_matters(session, matters)
     newest = sending.find_last_summons(session, meeting.id)
     if newest is None:

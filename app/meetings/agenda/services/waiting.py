@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import date
 from typing import Any
 
@@ -19,6 +19,7 @@ from app.kernel.text import cleaning
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries import agenda as item_queries
@@ -185,22 +186,21 @@ def enqueue_matter(
     presenter: str = "",
     not_before: date | None = None,
     source_label: str = "",
-    source: str | None = None,
+    origin: Origin | None = None,
     earlier_item_id: int | None = None,
 ) -> WaitingMatter:
-    """Queue a matter for a coming meeting of a body; one source is never queued twice.
+    """Queue a matter for a coming meeting of a body; one origin is never queued twice.
 
-    ``source`` identifies its origin ("paragraph:12") and ``source_label`` says the same for readers
-    ("§ 63, 24 februari 2017"). ``not_before`` is the day that it was postponed until. Annexes and
-    election details come from ``earlier_item_id``. ``actor`` is None when Klubba queues it
-    automatically.
+    ``source_label`` names the ``origin`` for readers ("§ 63, 24 februari 2017"). ``not_before`` is
+    the day that it was postponed until. Annexes and election details come from ``earlier_item_id``.
+    ``actor`` is None when Klubba queues it automatically.
 
     Raises:
         DomainError: ``waiting.no_heading`` on ``heading``.
     """
     if not heading.strip():
         raise DomainError("waiting.no_heading", field="heading")
-    existing_matter = queries.find_matter_by_source(session, source) if source else None
+    existing_matter = queries.find_matter_by_origin(session, origin) if origin else None
     if existing_matter is not None:
         return existing_matter
     matter = WaitingMatter(
@@ -214,7 +214,7 @@ def enqueue_matter(
         presenter=presenter.strip(),
         not_before=not_before,
         told=source_label.strip(),
-        source=source,
+        **asdict(origin or Origin()),
         earlier_item_id=earlier_item_id,
         added_at=clock.now(),
         added_by=actor.name if actor else audit_log.SYSTEM_NAME,

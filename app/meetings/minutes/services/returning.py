@@ -6,6 +6,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
@@ -33,13 +34,8 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
             not_before=part.ending.until,
             source_label=f"{paragraph.label}, {format_day(facts.held_on)}",
             earlier_item_id=paragraph.agenda_item_id,
-            source=name_source(paragraph, number),
+            origin=Origin(paragraph_id=paragraph.id, part=number),
         )
-
-
-def name_source(paragraph: ParagraphFacts, number: int) -> str:
-    """Return what identifies a §'s first, second … postponement in the queue."""
-    return f"paragraph:{paragraph.id}" + (f":{number}" if number > 1 else "")
 
 
 def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -15,7 +15,6 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.review import notifications, queries
 from app.meetings.review.domain import WaitingSigner, list_reminder_offsets
-from app.meetings.review.models import ReviewReminder
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
@@ -52,18 +51,10 @@ def _build_awaited(session: Session, signer: WaitingSigner, today: date) -> Awai
         title=notifications.describe_version(version),
         thing="justeringen",
         who=signer.name,
-        since=signer.reminded_on or clock.local_date(version.frozen_at),
+        since=clock.local_date(version.frozen_at),
         due_on=dates.last_day,
         days=list_reminder_offsets(dates, today),
         place=notifications.build_signing_path(version),
         build_email=partial(notifications.build_reminder, version, signer, dates),
         filed_under=version,
-        on_reminded=partial(_record_reminder, session, signer),
     )
-
-
-def _record_reminder(session: Session, signer: WaitingSigner, sent_at: datetime) -> None:
-    """Store the day under the person, whose extract of personal data lists it."""
-    day = clock.local_date(sent_at)
-    if signer.reminded_on != day:
-        session.add(ReviewReminder(minutes_version_id=signer.version_id, person_id=signer.person_id, sent_on=day))

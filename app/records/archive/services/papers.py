@@ -179,7 +179,7 @@ def list_bundles(session: Session, year: int) -> list[Bundle]:
 
 def _build_year_document_bundle(session: Session, document: YearDocument) -> Bundle:
     """Build the bundle of an annual report or similar, with related files as received."""
-    final, frozen = db.or_404(document.final), db.or_404(document.frozen)
+    final, frozen = db.require(document.final), db.require(document.frozen)
     companions = [
         CompanionFile(frozen, "original", "Fastställt original (Word)"),
         CompanionFile(final, "faststalld", "Med beslut och underskrifter (Word)"),
@@ -199,7 +199,7 @@ def _build_year_document_bundle(session: Session, document: YearDocument) -> Bun
         key=f"year_document {document.id}",
         kind=domain.RecordKind.YEAR_DOCUMENT,
         title=document.title,
-        decided_on=db.or_404(document.adopted_on),
+        decided_on=db.require(document.adopted_on),
         source=final,
         sealed=True,
         others=tuple(companions),

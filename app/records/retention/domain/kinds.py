@@ -76,7 +76,7 @@ KINDS = (
         _OFFICIALS,
         "Namn, e-postadress, svar och när kallelsen öppnades",
         "De kallade och kansliet",
-        ("invitee", "item_author", "summons_recipient", "summons_opening", "reply"),
+        ("invitee", "item_author", "waiting_matter", "summons_recipient", "summons_opening", "reply"),
         disposal=Disposal(
             Disposable.SUMMONSES,
             "sammanträdet",
@@ -100,7 +100,10 @@ KINDS = (
         "Sökandens kontaktpersoner och de som yttrar sig",
         "Namn, kontaktuppgifter och det som står i ansökan och yttranden",
         "Kansli, styrelse, revisorer, sökanden och beredande grupper",
-        (*("application_collaborator", "section_comment", "application_question"), *("opinion", "opinion_link")),
+        (
+            *("application_collaborator", "section_comment", "application_question"),
+            *("former_collaborator", "opinion", "opinion_link"),
+        ),
     ),
     RecordKind(
         "Utkast till ansökningar",
@@ -134,7 +137,7 @@ KINDS = (
         "De som rekvirerar, granskar och attesterar, och de som nämns i underlagen",
         "Namn, belopp, konton, fakturor och löneunderlag",
         "Kansli, presidium, revisorer, insatsägaren och redovisningsbyrån",
-        ("payment_request", "payment"),
+        ("payment_request", "request_writer", "payment"),
         disposal=Disposal(
             Disposable.PAYMENTS,
             "handlingen",

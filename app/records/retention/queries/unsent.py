@@ -23,13 +23,13 @@ from app.records.erasure.queries.protection import list_referring_columns
 _OWNED_TABLES: dict[type[Base], Collection[str]] = {
     Application: {
         *("application_section", "applied_year", "application_place", "application_file"),
-        *("application_collaborator", "application_invitation", "section_comment"),
+        *("application_collaborator", "application_invitation", "section_comment", "former_collaborator"),
     },
     User: {
         *("invitation", "login_session", "pending_login", "totp", "passkey"),
         *("passkey_challenge", "recovery_code", "outside_identity", "outside_attempt"),
     },
-    Person: {"user_account", "seat", "entry_link", "calendar_feed", "application_collaborator"},
+    Person: {"user_account", "seat", "entry_link", "calendar_feed", "application_collaborator", "former_collaborator"},
 }
 
 

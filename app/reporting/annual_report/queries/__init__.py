@@ -332,14 +332,13 @@ def find_deciding_meeting(session: Session, document: YearDocument) -> Meeting |
     """Return the meeting that has the proposal on its agenda, or None."""
     if document.meeting_on is None:
         return None
-    meetings = agenda_queries.list_meetings_about_case(session, db.or_404(document.case_id))
+    meetings = agenda_queries.list_meetings_about_case(session, db.require(document.case_id))
     return next((candidate for candidate in meetings if candidate.held_on == document.meeting_on), None)
 
 
-def publication_version(session: Session, document: YearDocument) -> int:
+def publication_version(document: YearDocument) -> int:
     """Return a version that changes with the final file and each time it is unpublished."""
-    withdrawals = audit_log.count_entries(session, document, "year_document.unpublished")
-    return editing.content_version((document.final_id, withdrawals))
+    return editing.content_version((document.final_id, document.times_unpublished))
 
 
 def select_budget_cases() -> Select[*tuple[int | None]]:

@@ -154,7 +154,7 @@ def document(year: int, name: str) -> ViewResponse:
         if year_document.state is DocumentState.PROPOSED
         else (),
         withdrawn=queries.describe_correction(session, year_document),
-        publication_version=queries.publication_version(session, year_document),
+        publication_version=queries.publication_version(year_document),
         steps=_build_stepper(year_document, step.stage),
         entries=audit_log.list_entries(session, year_document),
         **(_build_draft_context if is_draft else _build_frozen_context)(session, year_document),

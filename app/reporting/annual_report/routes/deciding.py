@@ -109,7 +109,7 @@ def sign(year: int, name: str) -> ViewResponse:
     ]
     if not own_entries:
         return web.redirect_to("annual_report.document", year=year, name=name)
-    form = forms.SignForm(data={"sha256": db.or_404(document.frozen).sha256})
+    form = forms.SignForm(data={"sha256": db.require(document.frozen).sha256})
     if form.run_on_submit(signing.sign_document, document_id=document.id):
         return _redirect_after_signing(document, "Du har undertecknat.")
     return form.render(
@@ -274,7 +274,7 @@ def discharge(year: int, name: str, member_id: int) -> ViewResponse:
 def publish(year: int, name: str) -> ViewResponse:
     """Publish or unpublish the document, asking first if it names a secret initiative."""
     document, make_public = (get_document_or_404(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes")
-    form = forms.PublishForm(version=queries.publication_version(db.session(), document))
+    form = forms.PublishForm(version=queries.publication_version(document))
     if make_public and not document.published_on and form.is_stale():
         return web.redirect_to("annual_report.document", year=year, name=name)
     if make_public and (findings := secrecy.list_findings(db.session(), document, secrecy.Outlet.WEB)):

@@ -90,7 +90,7 @@ def register_incoming_file(
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(document.case_id),
+        case_id=db.require(document.case_id),
         content=title,
         direction=RecordDirection.IN,
         counterpart=sender,

@@ -77,7 +77,7 @@ def freeze_document(session: Session, *, actor: Actor, document_id: int, release
 def _update_agenda_items(session: Session, actor: Actor, document: YearDocument) -> None:
     """Replace the annex and ruling of existing agenda items, leaving their text as it is."""
     for meeting in list_open_board_meetings(session):
-        item_filter = {"meeting_id": meeting.meeting_id, "case_id": db.or_404(document.case_id)}
+        item_filter = {"meeting_id": meeting.meeting_id, "case_id": db.require(document.case_id)}
         if item := agenda_queries.find_item_about_case(session, **item_filter):
             _replace_agenda_annex(session, actor, document, item, summoned=meeting.summoned)
             agenda_services.replace_ruling(session, actor, item, build_ruling(document, Verdict.ADOPT))
@@ -88,7 +88,7 @@ def _replace_agenda_annex(
     session: Session, actor: Actor, document: YearDocument, item: AgendaItem, *, summoned: bool
 ) -> None:
     """Replace an item's annex; after the kallelse, retitle it and notify the board."""
-    frozen = db.or_404(document.frozen)
+    frozen = db.require(document.frozen)
     annex = agenda_queries.find_annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
         title = f"{document.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
@@ -135,7 +135,7 @@ def place_on_agenda(session: Session, *, actor: Actor, document_id: int, meeting
     if agenda_queries.find_item_about_case(session, meeting_id=meeting_id, case_id=matter.case_id):
         _update_agenda_items(session, actor, document)
     else:
-        board_matter = db.or_404(matters.find_matter(session, matter.case_id))
+        board_matter = db.require(matters.find_matter(session, matter.case_id))
         matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
     set_meeting_date(document, meeting.held_on)
     message = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
@@ -165,11 +165,11 @@ def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
 def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatter:
     background = domain.build_agenda_background(document.kind, document.year)
     return AgendaMatter(
-        db.or_404(document.case_id),
+        db.require(document.case_id),
         document.title,
         background=f"{queries.describe_correction(session, document)} {background}".strip(),
         ruling=build_ruling(document, Verdict.ADOPT),
-        papers=(MatterPaper(document.title, db.or_404(document.frozen_id)),),
+        papers=(MatterPaper(document.title, db.require(document.frozen_id)),),
     )
 
 

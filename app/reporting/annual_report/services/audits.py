@@ -59,7 +59,7 @@ def register_audit_report(
         raise DomainError("year_document.audit_stays")
     if duplicate and (duplicate.file_id != replaces_id if replaces_id else duplicate.auditor != auditor):
         raise DomainError("year_document.audit_twice", field="file", auditor=duplicate.auditor)
-    require_day_in_range(day, db.or_404(document.adopted_on))
+    require_day_in_range(day, db.require(document.adopted_on))
     title = f"Revisionsberättelse för {document.year}"
     stored = (
         duplicate.file

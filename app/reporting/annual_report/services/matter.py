@@ -48,7 +48,7 @@ class DocumentMatter(Matter):
         return adopting.build_ruling(self.document, verdict)
 
     def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:  # noqa: ARG002
-        return f"{self.title}, enligt styrelsens beslut", db.or_404(self.document.frozen_id)
+        return f"{self.title}, enligt styrelsens beslut", db.require(self.document.frozen_id)
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
         is_adopted = self.document.adopted_on and self.document.record_id == record_id

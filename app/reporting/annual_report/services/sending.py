@@ -105,7 +105,7 @@ def send_document(
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(document.case_id),
+        case_id=db.require(document.case_id),
         content=f"{papers_name}, skickad med e-post",
         direction=RecordDirection.OUT,
         counterpart="; ".join(recipient.name for recipient in new_recipients),
@@ -132,7 +132,7 @@ def _queue_email(
     email = notifications.render_cover_note(
         session,
         document,
-        db.or_404(document.adopted_on),
+        db.require(document.adopted_on),
         member_id=recipient.member_id,
         address=recipient.address,
         message=message,
@@ -173,6 +173,8 @@ def set_published(session: Session, *, actor: Actor, document_id: int, public: b
         _approve_secret_names(session, actor, document, secrecy.Outlet.WEB, release_reason)
     if public != bool(document.published_on):
         document.published_on = clock.today() if public else None
+        if not public:
+            document.times_unpublished += 1
         for report in document.audits:
             is_clear = public and not audits.list_findings(session, report)
             report.published_on = document.published_on if is_clear else None
@@ -222,7 +224,7 @@ def record_discharge(
         NotFound: when it was no member that year.
     """
     document, member_name = _lock_document_and_get_member_name(session, document_id, member_id)
-    require_day_in_range(answer.day, db.or_404(document.adopted_on))
+    require_day_in_range(answer.day, db.require(document.adopted_on))
     if not answer.granted and not answer.remark.strip():
         raise DomainError("year_document.no_remark", field="remark")
     discharge = _find_discharge(document, member_id)

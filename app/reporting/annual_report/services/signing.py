@@ -61,7 +61,7 @@ def _add_signature(
             member=signer.member,
             way=answer,
             how=detail,
-            sha256=db.or_404(document.frozen).sha256,
+            sha256=db.require(document.frozen).sha256,
             signed_on=day,
             noted_at=clock.now(),
             paper_id=paper_id,
@@ -76,7 +76,7 @@ def sign_document(session: Session, /, *, actor: Actor, document_id: int, sha256
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
     """
     document, (signer,) = _lock_with_awaited_signers(session, document_id, [actor.person_id])
-    if sha256 != db.or_404(document.frozen).sha256:
+    if sha256 != db.require(document.frozen).sha256:
         raise DomainError("year_document.other_bytes")
     statement = f"Jag undertecknar årsredovisningen för {document.year}"
     assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=statement, **credentials)
@@ -94,7 +94,7 @@ def sign_on_paper(
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
     """
     document, signers = _lock_with_awaited_signers(session, document_id, person_ids)
-    require_day_in_range(day, db.or_404(document.adopted_on))
+    require_day_in_range(day, db.require(document.adopted_on))
     if validate_upload(file.filename, file.content) not in _SCAN_MEDIA_TYPES:
         raise DomainError("year_document.not_scan", field="file")
     names = join_words(signatory.name for signatory in signers)
@@ -157,7 +157,7 @@ def _finalize_if_fully_signed(session: Session, actor: Actor | None, document: Y
         year=document.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=document.signed_on,
-        reference=domain.format_decision_reference(document.paragraph_label, db.or_404(document.adopted_on)),
+        reference=domain.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
     )
     record_arrival(session, actor=actor, text=f"{document.title} är undertecknad.", path=document.path)
 
@@ -173,14 +173,14 @@ def finish_after_ended_terms(session: Session) -> None:
 
 def make_final(session: Session, actor: Actor | None, document: YearDocument) -> None:
     """Render the final file with decision and signatures, register it, and request its seal."""
-    frozen = db.or_404(document.frozen)
-    adopted_on = db.or_404(document.adopted_on)
+    frozen = db.require(document.frozen)
+    adopted_on = db.require(document.adopted_on)
     paper = documents.build_final_paper(document, queries.load_frozen_paper(document), adopted_on, frozen.sha256)
     document.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(document.case_id),
+        case_id=db.require(document.case_id),
         content=f"{document.title}, {'underskriven' if document.signatures else 'fastställd'}",
         is_public=True,
         file_version_ids=[document.final.id],
@@ -200,7 +200,7 @@ def verify_signatures(session: Session) -> list[Verification]:
 
 
 def _list_integrity_problems(document: YearDocument) -> Iterator[str]:
-    frozen = db.or_404(document.frozen)
+    frozen = db.require(document.frozen)
     if describe_file_damage(frozen.sha256) or any(
         signature.sha256 != frozen.sha256 for signature in document.signatures
     ):
@@ -208,9 +208,9 @@ def _list_integrity_problems(document: YearDocument) -> Iterator[str]:
     if document.final is not None:
         paper = queries.load_frozen_paper(document)
         expected_signers = documents.build_final_paper(
-            document, paper, db.or_404(document.adopted_on), frozen.sha256
+            document, paper, db.require(document.adopted_on), frozen.sha256
         ).signers
-        printed = db.or_404(document.final.data)["underskrifter"]
+        printed = db.require(document.final.data)["underskrifter"]
         if [(signer.name, signer.signed) for signer in expected_signers] != [
             (printed_signer["namn"], printed_signer["undertecknat"]) for printed_signer in printed
         ]:

@@ -199,7 +199,7 @@ def test_report_is_recorded_once_and_queued_for_the_next_meeting(scenario, set_c
     assert (matter.reason, matter.kind) == (WaitingReason.COMMISSION, ItemKind.INFORMATION)
     assert matter.heading == "Redovisning av uppdrag: Ta fram en plan"
     assert matter.background.endswith("Planen är klar.")
-    assert (matter.source, matter.not_before) == (f"commission:{commission.id}", None)
+    assert (matter.commission_id, matter.part, matter.not_before) == (commission.id, 1, None)
     with pytest.raises(DomainError) as refused:
         scenario.report(commission)
     assert refused.value.code == "commission.reported"
@@ -255,7 +255,7 @@ def test_commission_due_soon_is_queued_automatically_once(scenario, set_clock):
         services.queue_due_commissions(scenario.session)
         scenario.session.flush()
     [matter] = list_waiting_matters(scenario.session)
-    assert (matter.source, matter.not_before) == (f"commission:{commission.id}", DUE)
+    assert (matter.commission_id, matter.part, matter.not_before) == (commission.id, 1, DUE)
     assert matter.added_by == audit_log.SYSTEM_NAME
     assert "senast den 31 januari 2017" in matter.background
     assert scenario.row(without_deadline).due_on is None
@@ -269,7 +269,7 @@ def test_report_replaces_the_due_item_in_the_queue(scenario, set_clock):
     scenario.report(commission)
     due_matter, report_matter = list_waiting_matters(scenario.session)
     assert due_matter.dropped_because == "Uppdraget är redovisat."
-    assert (report_matter.source, report_matter.dropped_at) == (f"commission:{commission.id}:report", None)
+    assert (report_matter.commission_id, report_matter.part, report_matter.dropped_at) == (commission.id, 2, None)
     services.queue_due_commissions(scenario.session)
     assert len(list_waiting_matters(scenario.session)) == 2
 

@@ -15,9 +15,10 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.services import waiting as waiting_services
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import add_clause
 from app.meetings.minutes.services.outcomes import set_outcome
 from tests.factories import board
@@ -116,7 +117,7 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 
 def take_up(db_session, director, meeting, decision):
-    matter = agenda_queries.find_matter_by_source(db_session, f"delegated_decision:{decision.id}")
+    matter = agenda_queries.find_matter_by_origin(db_session, Origin(delegated_decision_id=decision.id))
     return waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
 
@@ -163,6 +164,9 @@ def test_untreated_decision_is_queued_again(db_session, world, director, decide,
 
 @pytest.mark.parametrize("outcome", [Outcome.NONE, Outcome.TABLED])
 def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world, director, outcome):
+    earlier = make.create_meeting(db_session, world, held_on=date(2016, 11, 11))
+    board.summon_and_open(db_session, world, earlier)
+    board.close_and_attest(db_session, world, earlier)
     matter = agenda_services.enqueue_matter(
         db_session,
         actor=director,
@@ -170,7 +174,7 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
         reason=WaitingReason.NOTIFICATION,
         kind=ItemKind.NOTIFICATION,
         heading="Arbetsutskottets protokoll den 1 februari 2017, §§ 1–7",
-        source="committee:1",
+        origin=Origin(minutes_version_id=db_session.query(MinutesVersion).one().id),
     )
     meeting = make.create_meeting(db_session, world)
     item = waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)

@@ -154,7 +154,7 @@ def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, 
     assert list_amounts(db_session, application) == [400_000, 400_000]
     correction = db_session.scalars(select(Correction)).one()
     assert correction.made_by == f"{chair.person.name}, ordförande, och {attester.person.name}, justerare"
-    reported = db_session.scalars(select(WaitingMatter).filter_by(source=f"correction:{correction.id}")).one()
+    reported = db_session.scalars(select(WaitingMatter).filter_by(correction_id=correction.id)).one()
     assert (reported.reason, reported.body_id) == (WaitingReason.NOTIFICATION, world.board.id)
     assert public.list_awards(db_session)[0].award.is_corrected
 

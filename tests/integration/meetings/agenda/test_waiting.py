@@ -11,6 +11,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_log import AuditEntry, Recorder
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.agenda import Origin
 from app.meetings.agenda.queries.agenda import list_item_entities, list_removal_entries
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.agenda.services.restoring import restore_removed
@@ -56,9 +57,10 @@ def test_due_matters_come_first_and_later_deferrals_last(wait, waiting):
     assert waiting() == ["Sedan januari", "Till februari", "När som helst", "Om våren"]
 
 
-def test_the_same_source_never_waits_twice(db_session, wait, waiting):
-    first = wait("Budget", source="paragraph:12", actor=None)
-    again = wait("Budget 2018", source="paragraph:12")
+def test_the_same_origin_never_waits_twice(db_session, director, wait, waiting):
+    origin = Origin(wished_by_id=director.person_id, checksum=2**32 - 1)
+    first = wait("Budget", origin=origin, actor=None)
+    again = wait("Budget 2018", origin=origin)
 
     assert again is first
     assert waiting() == ["Budget"]

@@ -212,12 +212,12 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
 
-    waiting = select(WaitingMatter.source)
-    assert list(db_session.scalars(waiting)) == [f"paragraph:{paragraph.id}"]
+    waiting = select(WaitingMatter.paragraph_id)
+    assert list(db_session.scalars(waiting)) == [paragraph.id]
     minutes_version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         immediately.sign(db_session, minutes_version, user)
-    assert list(db_session.scalars(waiting)) == [f"paragraph:{paragraph.id}"]
+    assert list(db_session.scalars(waiting)) == [paragraph.id]
 
 
 def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_session, world):

@@ -110,7 +110,7 @@ def test_tabled_matter_is_queued_once_when_the_minutes_are_attested(held_meeting
     assert matter.kind is ItemKind.DECISION
     assert (matter.heading, matter.case_id) == (paragraph.heading, paragraph.case_id)
     assert tuple(matter.clauses) == paragraph.proposal
-    assert (matter.not_before, matter.source) == (NEXT, f"paragraph:{paragraph.id}")
+    assert (matter.not_before, matter.paragraph_id, matter.part) == (NEXT, paragraph.id, 1)
     assert matter.told == f"{paragraph.label}, 18 november 2016"
 
     returning.queue_postponed(held_meeting.session, held_meeting.facts, paragraph)

@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
+from app.association.reminders.models import Reminder
 from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
@@ -274,7 +275,7 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(db_
     assert "/2016-11-18/justering\n" in list_review_emails(db_session, "Påminnelse")[-1].body
     assert reminded_on(12, 8) == [attester] * 3
     assert reminded_on(12, 9) == [attester] * 4
-    assert {row.sent_on.day for row in db_session.scalars(select(ReviewReminder))} == {28, 2, 3, 9}
+    assert {row.sent_on.day for row in db_session.scalars(select(Reminder))} == {28, 2, 3, 9}
 
 
 # These tests bypass the services to check the database constraints.
