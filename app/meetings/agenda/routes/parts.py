@@ -78,6 +78,20 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> journey.
     )
 
 
+def list_draft_rows(day: date, items: Iterable[ItemRow]) -> list[tuple[str, str, str]]:
+    """Return the rows that the macro ``unsent_drafts`` takes. An item has three forms."""
+    agenda_url = url_for("meetings.agenda", day=day)
+    rows = []
+    for item in items:
+        path, anchor = f"{agenda_url}/{item.id}", f"#arende-{item.id}"
+        rows += [
+            (path, f"Ärende {item.label}, {item.heading}", f"{agenda_url}?oppen={item.id}{anchor}"),
+            (f"{path}/rubrik", f"Rubriken till ärende {item.label}", agenda_url + anchor),
+            (f"{path}/skriv", f"Underlaget till ärende {item.label}", f"{path}/skriv"),
+        ]
+    return rows
+
+
 def item_url(day: date, item_id: int | None) -> str:
     """Return the URL of the agenda with this item open."""
     return append_open_item(url_for("meetings.agenda", day=day), item_id)

@@ -69,7 +69,7 @@ def render_sheet(
     """
     session = db.session()
     whole = sending.load_meeting_whole(session, meeting)
-    items = whole.items
+    items, facts = whole.items, _build_facts(session, whole)
     open_item = next((item for item in items if item.id == open_id), None)
     stored_item = None
     if open_item:
@@ -97,14 +97,14 @@ def render_sheet(
         kinds=KIND_WORDS,
         since=parts.get_changes_since_summons(whole),
         offers=offers,
-        doubtful_ids={item.id for item in items if any(remark.is_warning for remark in item.remarks)},
+        doubtful_ids={item.id for item in facts.items if any(remark.is_warning for remark in item.remarks)},
         waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
         last_day=domain.last_summons_day(meeting.day, charter.summons_days),
         awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         accept=ACCEPT,
         max_upload=settings().max_upload,
-        checks=_list_checks(session, whole),
+        checks=_list_checks(session, whole, facts),
         details=_load_item_details(session, stored_item) if stored_item else None,
     )
     has_errors = any(form and form.summary_errors for form in (item_form, new_form, refused))
@@ -113,7 +113,9 @@ def render_sheet(
 
 def render_regions(meeting: Meeting) -> dict[str, str]:
     """Return by id the parts of the page that an autosave may have changed."""
-    checks = _list_checks(db.session(), sending.load_meeting_whole(db.session(), meeting))
+    session = db.session()
+    whole = sending.load_meeting_whole(session, meeting)
+    checks = _list_checks(session, whole, _build_facts(session, whole))
     return {"kontroller": render_template("meetings/agenda/_checks.html", checks=checks)}
 
 
@@ -130,12 +132,15 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
     }
 
 
-def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
+def _build_facts(session: Session, whole: MeetingWhole) -> journey.AgendaFacts:
+    is_unsent = whole.meeting.state in domain.UNSENT
+    summons_days = organisation_queries.get_charter(session).summons_days if is_unsent else None
+    return parts.build_agenda_facts(whole, summons_days)
+
+
+def _list_checks(session: Session, whole: MeetingWhole, facts: journey.AgendaFacts) -> list[PanelLack]:
     """Return the lines of "Innan du skickar"; the final review has the details."""
     meeting = whole.meeting
-    is_unsent = meeting.state in domain.UNSENT
-    summons_days = organisation_queries.get_charter(session).summons_days if is_unsent else None
-    facts = parts.build_agenda_facts(whole, summons_days)
     if journey.awaits_record(meeting.state, meeting.hours.last_day, facts.today):
         return parts.add_fix_links(meeting, journey.check_before_meeting(facts))
     checks = parts.add_fix_links(meeting, journey.summarize_before_sending(facts))
