@@ -69,7 +69,7 @@ HANDBOOK_PICTURES = (
     Shot("arende", "helena", "/diarium/9"),
     Shot("handlingar", "karin", "/sammantraden/2018-10-26/las-handlingar"),
     Shot("justera", "karin", "/sammantraden/2018-10-05/justering", scroll_to="#justera"),
-    Shot("yttrande", "hakan", "/ansokningar/6/beredning/yttrande", scroll_to="main form"),
+    Shot("yttrande", "hakan", "/ansokningar/6"),
     Shot("sok-medel", "", "/sok-medel/1"),
     Shot("ansokan", "fatima", "/ansokningar/10"),
     Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),

@@ -255,7 +255,7 @@ def give_opinion(member, klubba, name):
     member.goto(klubba.find_link(build_email_address(name), "/svara/yttrande/"))
     choose_radio_by_prefix(member, "Tillstyrker")
     member.press("Skicka yttrandet")
-    member.expect_text("Yttrandet är lämnat.")
+    member.expect_text(f"Yttrandet om {INITIATIVE} är lämnat.")
     return counter.total
 
 

@@ -452,7 +452,10 @@ class Preparation(Base):
     application: Mapped[Application] = relationship()
     body: Mapped[Body] = relationship()
     meeting: Mapped[GroupMeeting | None] = relationship()
-    opinions: Mapped[list[Opinion]] = relationship(order_by="Opinion.position, Opinion.id")
+    opinions: Mapped[list[Opinion]] = relationship(
+        primaryjoin="and_(Preparation.id == Opinion.preparation_id, Opinion.replaced_at.is_(None))",
+        order_by="Opinion.position, Opinion.id",
+    )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
@@ -531,7 +534,14 @@ class Opinion(Base):
         enum_check("state", domain.OpinionState),
         enum_check("stance", domain.Stance),
         enum_check("received_via", opinions.Channel),
-        UniqueConstraint("preparation_id", "member_organisation_id"),
+        Index(
+            "uq_opinion_current",
+            "preparation_id",
+            "member_organisation_id",
+            unique=True,
+            sqlite_where=text("replaced_at IS NULL"),
+            postgresql_where=text("replaced_at IS NULL"),
+        ),
         CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
         CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
         CheckConstraint("state <> 'recused' OR stance IS NULL", name="recused_has_none"),
@@ -558,6 +568,9 @@ class Opinion(Base):
     by_office: Mapped[bool] = mapped_column(default=False)  # then the next two are set
     received_via: Mapped[opinions.Channel | None]
     received_on: Mapped[date | None]
+    # Reopening leaves what was sent as it is, and gives the member a new row that has the office's reason.
+    replaced_at: Mapped[datetime | None]
+    reopened_for: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att ett yttrande öppnades igen"))
     version_id: Mapped[int] = mapped_column()
 
     member_organisation: Mapped[MemberOrganisation] = relationship()

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import wraps
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, Response, flash, url_for
+from flask import Blueprint, Response, flash, make_response, redirect, url_for
 from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
@@ -91,6 +92,21 @@ def redirect_to_page(endpoint: str, application_id: int, message: str = "", **va
     if message:
         flash(message, "success")
     return redirect_to(endpoint, application_id=application_id, **values)
+
+
+AS_REVIEWER = "granska"
+"""In the URL of the application's page: a writer who also prepares it wants the reviewers' page."""
+
+
+def build_reviewers_url(access: Access, anchor: str | None = None, **values: Any) -> str:
+    """Build the URL of the application as those who judge it read it."""
+    if require_actor().person_id in {*access.parts, *access.former}:
+        values[AS_REVIEWER] = "ja"
+    return url_for("applications.workspace", application_id=access.application_id, _anchor=anchor, **values)
+
+
+def redirect_to_reviewers_page(access: Access, anchor: str | None = None, **values: Any) -> Response:
+    return make_response(redirect(build_reviewers_url(access, anchor, **values), HTTPStatus.SEE_OTHER))
 
 
 def message_if_emailed(application: models.Application, message: str) -> str:

@@ -284,6 +284,8 @@ APPLICATION = exchange.Format(
         "completion_point.text_blocks": _BLOCKS_VERSION,
         "completion_request.message_blocks": _BLOCKS_VERSION,
         "group_meeting.other_points_blocks": _BLOCKS_VERSION,
+        "opinion.reopened_for": 4,
+        "opinion.replaced_at": 4,
         "opinion.text_blocks": _BLOCKS_VERSION,
         "preparation.notes_blocks": _BLOCKS_VERSION,
         "preparation.position_text_blocks": _BLOCKS_VERSION,

@@ -77,6 +77,8 @@ SENTENCES = {
     "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
     "opinion.not_yours": ("Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."),
     "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.not_reopenable": "Bara ett yttrande som medlemmen själv har skickat går att öppna igen.",
+    "opinion.reopen_reason_missing": "Skriv varför yttrandet öppnas igen.",
     "opinion.received_in_future": "Datumet ligger i framtiden. Ange när yttrandet kom in.",
     "opinion.not_by_office": "Bara ett yttrande som kansliet har registrerat går att ångra.",
     "preparation.due_without_opinions": (

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import ForeignKey
+from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.database import holds
@@ -11,9 +11,10 @@ from app.kernel.database.holds import Stays
 
 
 class OpinionLink(Base):
-    """The link in one e-mail to one person. A reminder adds a link; the earlier ones still work."""
+    """One round that the link in an e-mail opens to one person. A reminder adds a link; the earlier ones still work."""
 
     __tablename__ = "opinion_link"
+    __table_args__ = (UniqueConstraint("token_hash", "preparation_id"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"), index=True)
@@ -22,5 +23,5 @@ class OpinionLink(Base):
     email: Mapped[str] = mapped_column(
         info=holds.kept("Adress som en begäran om yttrande skickades till", Stays.RECIPIENT, personal=True)
     )
-    token_hash: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
+    token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     created_at: Mapped[datetime]

@@ -113,14 +113,27 @@ def get_opinion(session: Session, opinion_id: int) -> Opinion:
     return db.or_404(session.get(Opinion, opinion_id))
 
 
-def find_link(session: Session, token_hash: str) -> OpinionLink | None:
-    """Return the link with this hash, if its round is open."""
-    return session.scalar(
-        select(OpinionLink)
-        .join(Preparation, Preparation.id == OpinionLink.preparation_id)
-        .join(Application, Application.id == Preparation.application_id)
-        .where(OpinionLink.token_hash == token_hash, _IS_OPEN_ROUND)
-    )
+def list_replaced_opinions(session: Session, round_: Preparation) -> Sequence[Opinion]:
+    """List what members had sent in a round before the office reopened it, oldest first."""
+    if not any(opinion.reopened_for for opinion in round_.opinions):
+        return ()
+    replaced = select(Opinion).where(Opinion.preparation_id == round_.id, Opinion.replaced_at.is_not(None))
+    return session.scalars(replaced.order_by(Opinion.id)).all()
+
+
+def list_links(session: Session, token_hash: str) -> Sequence[OpinionLink]:
+    """List the rows of the link with this hash, one for each round."""
+    return session.scalars(select(OpinionLink).filter_by(token_hash=token_hash).order_by(OpinionLink.id)).all()
+
+
+def list_open_rounds_among(session: Session, round_ids: Collection[int]) -> tuple[Preparation, ...]:
+    return _list_rounds_where(session, _IS_OPEN_ROUND, Preparation.id.in_(round_ids))
+
+
+def list_links_of(session: Session, person_id: int, email: str, round_ids: Collection[int]) -> Sequence[OpinionLink]:
+    """List the links to these rounds that a person has been sent at an address."""
+    own_links = select(OpinionLink).filter_by(person_id=person_id, email=email)
+    return session.scalars(own_links.where(OpinionLink.preparation_id.in_(round_ids))).all()
 
 
 def has_closed_login(session: Session, person_id: int) -> bool:
@@ -133,12 +146,19 @@ _HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_pro
 
 def is_confidential(session: Session, application: Application) -> bool:
     """Return whether its case, a record in it, or an application it extends is secret (O3)."""
-    query = (
-        select(Case.id).outerjoin(Record, Record.case_id == Case.id).where(Case.id == application.case_id, _HAS_MARK)
+    return bool(filter_confidential_ids(session, [application.id]))
+
+
+def filter_confidential_ids(session: Session, application_ids: Collection[int]) -> set[int]:
+    """Return the ids of those applications that are secret, as :func:`is_confidential` says."""
+    marks = (
+        select(Case.id).outerjoin(Record, Record.case_id == Case.id).where(Case.id == Application.case_id, _HAS_MARK)
     )
-    if session.scalar(query.limit(1)) is not None:
-        return True
-    return application.extends is not None and is_confidential(session, application.extends)
+    query = select(Application.id, Application.extends_id, marks.exists().label("is_marked"))
+    rows = session.execute(query.where(Application.id.in_(application_ids))).all()
+    earlier_ids = {row.extends_id for row in rows if row.extends_id}
+    secret_earlier_ids = filter_confidential_ids(session, earlier_ids) if earlier_ids else set()
+    return {row.id for row in rows if row.is_marked or row.extends_id in secret_earlier_ids}
 
 
 def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:
@@ -244,6 +264,8 @@ def list_own_opinions(session: Session, round_: Preparation, person_id: int) -> 
 class RequestedOpinionRow:
     """An opinion that a person may write, with the list's details of its application."""
 
+    preparation_id: int
+    member_id: int
     application_id: int
     name: str
     applicant: str
@@ -281,6 +303,8 @@ def list_requested_opinions(session: Session, person_id: int, day: date) -> list
 
     statement = (
         select(
+            Opinion.preparation_id,
+            Opinion.member_organisation_id.label("member_id"),
             Application.id.label("application_id"),
             Application.name,
             Application.organisation.label("applicant"),
@@ -298,6 +322,7 @@ def list_requested_opinions(session: Session, person_id: int, day: date) -> list
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
+        .where(Opinion.replaced_at.is_(None))
         .where(is_own_opinion, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )

@@ -39,6 +39,8 @@ _MEMBER_VISIBLE_ACTIONS = [
     f"meeting.{event}"
     for event in (MeetingEvent.SUMMON, MeetingEvent.CANCEL, MeetingEvent.FREEZE, MeetingEvent.ATTEST, MeetingEvent.POST)
 ]
+# What a person can do through a link, without being a user.
+_BY_LINK_ACTIONS = ("application.opinion_send", "application.opinion_recuse")
 _HIDDEN_ACTIONS = (
     "accounts.login",
     "accounts.logout",
@@ -253,7 +255,8 @@ def _select_recent_activities(
         _select_activities()
         .where(
             AuditEntry.at > since,
-            AuditEntry.user_id != user_id,  # Also leaves out automatic actions
+            # The first also leaves out automatic actions.
+            or_(AuditEntry.user_id != user_id, AuditEntry.user_id.is_(None) & AuditEntry.action.in_(_BY_LINK_ACTIONS)),
             is_visible,
         )
         # By time, which has an index: by number, the whole log would be gone through.

@@ -219,7 +219,7 @@ def submit_group_opinions(house):
 def open_opinion_form(house, key):
     member = house.visitor(key)
     member.goto("/ansokningar/yttranden", "Att yttra sig om")
-    member.link(NAME, f"Yttrande om {NAME}")
+    member.link(NAME, NAME)
     return member
 
 

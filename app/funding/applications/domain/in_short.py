@@ -6,10 +6,14 @@ from app.funding.applications.domain.changes import CHANGE
 from app.funding.applications.domain.form import IN_SHORT, Content
 
 
+def end_sentence(text: str) -> str:
+    """Add the full stop that a line may lack."""
+    return f"{text}." if text and not text.endswith((".", "!", "?", "…")) else text
+
+
 def get_one_sentence(content: Content) -> str:
-    """Return the applicant's sentence on the initiative, with its full stop; empty if it was not asked for."""
-    sentence: str = (content.get("initiative") or {}).get(IN_SHORT.name) or ""
-    return f"{sentence}." if sentence and not sentence.endswith((".", "!", "?", "…")) else sentence
+    """Return the applicant's sentence on the initiative; empty if it was not asked for."""
+    return end_sentence((content.get("initiative") or {}).get(IN_SHORT.name) or "")
 
 
 def describe_in_short(content: Content) -> str:

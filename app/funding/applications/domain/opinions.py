@@ -65,16 +65,18 @@ class Tally:
 
     @property
     def progress(self) -> str:
-        """The response count without the stances: "5 av 7 har svarat"."""
-        recused = f", {self.recused} med jäv" if self.recused else ""
-        return f"{self.answered} av {self.expected} har svarat{recused}"
+        """The response count without the stances: "5 av 7 har svarat (1 med jäv)".
+
+        A recusal is an answer here, so that the numbers are those of the list of members.
+        """
+        recused = f" ({self.recused} med jäv)" if self.recused else ""
+        return f"{self.answered + self.recused} av {self.expected + self.recused} har svarat{recused}"
 
     @property
     def summary(self) -> str:
         """The response count and unity: "5 av 7 har svarat, delade meningar"."""
-        recused = f", {self.recused} med jäv" if self.recused else ""
         unity = f", {UNITY_WORDS[self.unity]}" if self.unity in UNITY_WORDS else ""
-        return f"{self.answered} av {self.expected} har svarat{unity}{recused}"
+        return f"{self.progress}{unity}"
 
 
 def tally_opinions(counted_opinions: Iterable[CountedOpinion]) -> Tally:

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.funding.applications import domain, models
 from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
 from app.funding.applications.domain.differences import FieldChange, compare_with_granted
+from app.funding.applications.domain.in_short import end_sentence
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.database import db
@@ -112,6 +113,14 @@ def get_effective_answers(session: Session, application_id: int) -> dict[str, An
     query = select(Submission.content).filter_by(application_id=application_id)
     last_content = session.scalar(query.order_by(Submission.number.desc()).limit(1))
     return last_content["sections"] if last_content else get_answers(session, application_id)
+
+
+def map_one_sentences(session: Session, application_ids: Collection[int]) -> dict[int, str]:
+    """Return each application's last submitted sentence on the initiative; empty where there is none."""
+    sentence = Submission.content[("sections", "initiative", form.IN_SHORT.name)].as_string()
+    query = select(Submission.application_id, sentence).where(Submission.application_id.in_(application_ids))
+    rows = session.execute(query.order_by(Submission.number))
+    return dict.fromkeys(application_ids, "") | {key: end_sentence(text or "") for key, text in rows}
 
 
 def list_completion_requests(

@@ -55,6 +55,7 @@ def check(application_id: int) -> ViewResponse:
             for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
         ],
         blockers=len(outcome.blockers),
+        completion=application_queries.find_open_completion_request(session, application.id),
         warnings=any(problem.level == "warning" for problem in outcome.lacks),
         may_submit=require_actor().may(SUBMIT_APPLICATION, access),
         comparison=ruling_queries.build_comparison(

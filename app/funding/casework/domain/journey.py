@@ -93,7 +93,6 @@ class Viewpoint(StrEnum):
     """The role in which somebody views an application."""
 
     OFFICE = "office"
-    GROUP = "group"
     READER = "reader"
 
 
@@ -101,9 +100,9 @@ class Viewpoint(StrEnum):
 class NextStepFacts:
     """What decides the next step.
 
-    ``answer_unread``: a completion has come that the office has not read; ``opinion_waits``: the
-    person's own organisation has not answered; ``board_ahead``: the meeting that treats it is still
-    to come; ``decision_stated``: the decision waits for its § only; ``letter_sent``: the applicant
+    ``answer_unread``: a completion has come that the office has not read; ``board_ahead``: the meeting
+    that treats it is still to come;
+    ``decision_stated``: the decision waits for its § only; ``letter_sent``: the applicant
     has been told; ``agreement``: the state of the living agreement, if there is one;
     ``awaits_group``: opinions are outstanding and their last day has not come;
     ``paragraph_without_ruling``: the label of a signed § whose decision nobody has entered.
@@ -113,7 +112,6 @@ class NextStepFacts:
     completion_open: bool = False
     answer_unread: bool = False
     on_paper: bool = False
-    opinion_waits: bool = False
     round_open: bool = False
     awaits_group: bool = False
     position_taken: bool = False
@@ -134,6 +132,7 @@ class NextStep:
     endpoint: str
     text: str
     post: bool = False
+    anchor: str | None = None
 
 
 _ASK = NextStep("Begär komplettering", "applications.completion_new", "")
@@ -165,7 +164,10 @@ _TAKE_POSITION = NextStep(
     "När gruppen har tagit ställning skriver du förslaget till styrelsen.",
 )
 _READ_OPINIONS = NextStep(
-    "Läs yttrandena", "applications.preparation", "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning."
+    "Läs yttrandena",
+    "applications.workspace",
+    "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning.",
+    anchor="beredning",
 )
 _OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
@@ -205,11 +207,6 @@ _SIGNED = NextStep(
     "applications.sign_agreement",
     "Överenskommelsen väntar på underskrift. Registrera den när båda parter har undertecknat.",
 )
-_OPINE = NextStep(
-    "Skriv er organisations yttrande",
-    "applications.opinion",
-    "Läs ansökan och skriv vad er organisation anser. Vem som helst av er kan lämna yttrandet.",
-)
 
 
 def list_next_steps(facts: NextStepFacts, viewpoint: Viewpoint) -> tuple[NextStep, ...]:
@@ -217,9 +214,6 @@ def list_next_steps(facts: NextStepFacts, viewpoint: Viewpoint) -> tuple[NextSte
 
     While a request for completion is open, nothing else moves on.
     """
-    if viewpoint is Viewpoint.GROUP:
-        awaits_opinion = facts.opinion_waits and facts.state is _S.IN_PREPARATION
-        return (_OPINE,) if awaits_opinion else ()
     if viewpoint is Viewpoint.READER:
         return ()
     if facts.completion_open and facts.state in domain.PENDING:

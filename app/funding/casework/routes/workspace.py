@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from flask import make_response, redirect, render_template, url_for
+from flask import make_response, redirect, render_template, request, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
@@ -17,11 +17,9 @@ from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
 from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
-from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.differences import format_answers
-from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content
+from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.tailoring import FILES, FormPreset
-from app.funding.applications.models import Application, CompletionRequest
+from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
 from app.funding.applying.domain.checks import PARTIES_CODE
 from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
 from app.funding.applying.services import submissions
@@ -42,6 +40,9 @@ from app.funding.casework.routes.applicant_page import (
 )
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.forms import OpinionForm
+from app.funding.preparation.routes import own_opinion
+from app.funding.preparation.routes.reading import build_document
 from app.funding.preparation.services import opinions
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
@@ -57,7 +58,6 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
 from app.kernel.http.web import ViewResponse
 from app.kernel.text.stepper import Step
-from app.kernel.text.stored_text import read_value
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -83,11 +83,11 @@ def _build_step_rows(application: Application, access: Access, progress: Handlin
 
 
 def _build_next_step_links(
-    session: Session,
     application: Application,
     access: Access,
     progress: HandlingProgress,
     completion_requests: Sequence[CompletionRequest],
+    latest: Preparation | None,
 ) -> list[dict[str, object]]:
     """Build links for the next step and its alternatives, as far as the user is allowed."""
     open_completion, unread_completion = (
@@ -97,18 +97,12 @@ def _build_next_step_links(
     viewpoint = _get_viewpoint(require_actor(), access)
     today = clock.today()
     is_in_preparation = application.state is ApplicationState.IN_PREPARATION
-    latest = preparation_queries.find_latest_round(session, application.id) if is_in_preparation else None
-    open_round = latest if latest and latest.open else None
+    open_round = latest if is_in_preparation and latest and latest.open else None
     facts = NextStepFacts(
         state=application.state,
         completion_open=access.completion_open,
         answer_unread=unread_completion is not None,
         on_paper=application.on_paper,
-        opinion_waits=viewpoint is Viewpoint.GROUP
-        and any(
-            row.waits and row.application_id == application.id
-            for row in preparation_queries.list_requested_opinions(session, require_actor().person_id, today)
-        ),
         round_open=open_round is not None,
         awaits_group=open_round is not None and open_round.expects_opinions and open_round.awaits_group(today),
         position_taken=open_round is not None and open_round.position is not None,
@@ -129,6 +123,7 @@ def _build_next_step_links(
         number = numbers.get(step.endpoint)
         href = url_if_allowed(step.endpoint, access, application_id=application.id, number=number)
         if href:
+            href = f"#{step.anchor}" if step.anchor else href
             links.append({"label": step.label, "href": href, "text": step.text, "post": step.post})
     return links
 
@@ -138,7 +133,7 @@ def _get_viewpoint(actor: Actor, access: Access) -> Viewpoint:
         return Viewpoint.OFFICE
     if access.on_paper and actor.may(policies.WRITE_APPLICATION, access):
         return Viewpoint.OFFICE
-    return Viewpoint.GROUP if actor.may(policies.GIVE_OPINION, access) else Viewpoint.READER
+    return Viewpoint.READER
 
 
 def _find_unread_completion(completion_requests: Sequence[CompletionRequest]) -> CompletionRequest | None:
@@ -207,23 +202,28 @@ def build_application_panel(session: Session, case: Case, actor: Actor) -> CaseP
     return CasePanel("Ansökan", (link,))
 
 
-def render_preparation_panel(session: Session, application: Application, access: Access, actor: Actor) -> Markup | None:
-    """Render the latest round's opinions; None if there is none that the user may see."""
+@dataclass(frozen=True, slots=True)
+class _ShownRound:
+    """A round, and what the user may see of it."""
+
+    round: Preparation
+    is_visible: bool  # the opinions and the position, and not only who has answered
+    replaced: Sequence[Opinion]
+    meeting_url: str
+
+
+def _list_shown_rounds(session: Session, access: Access, actor: Actor) -> list[_ShownRound]:
+    """List the application's rounds, the latest first."""
     if not actor.may(policies.READ_PREPARATION, access):
-        return None
-    preparation = preparation_queries.find_latest_round(session, application.id)
-    if preparation is None:
-        return None
-    can_give_opinion = actor.may(policies.GIVE_OPINION, access)
-    return ui.render_partial(
-        "funding/casework/_preparation_panel.html",
-        application=application,
-        round_=preparation,
-        visible=opinions.can_see_round_opinions(session, actor=actor, access=access, round_=preparation),
-        own_opinions=preparation_queries.list_own_opinions(session, preparation, actor.person_id)
-        if can_give_opinion
-        else (),
-    )
+        return []
+    shown = []
+    for round_ in preparation_queries.list_rounds(session, access.application_id):
+        is_visible = opinions.can_see_round_opinions(session, actor=actor, access=access, round_=round_)
+        has_meeting = round_.meeting_id and actor.may(policies.READ_GROUPS, round_.body_id)
+        meeting_url = url_for("applications.group_meeting", meeting_id=round_.meeting_id) if has_meeting else ""
+        replaced = preparation_queries.list_replaced_opinions(session, round_) if is_visible else ()
+        shown.append(_ShownRound(round_, is_visible, replaced, meeting_url))
+    return shown
 
 
 def render_board_panel(session: Session, application: Application, access: Access, actor: Actor) -> Markup | None:
@@ -300,42 +300,52 @@ def workspace(application_id: int) -> ViewResponse:
     if application.moved_in and (link := initiative_routes.build_initiative_link(session, application.id, actor)):
         return make_response(redirect(link.href))
     application, access = routes.get_application_or_404(application_id, policies.READ_APPLICATION)
-    can_handle = actor.may(policies.HANDLE_APPLICATION, access)
-    if actor.person_id in {*access.parts, *access.former} and not can_handle:
+    is_writer = actor.person_id in {*access.parts, *access.former}
+    reviews = routes.AS_REVIEWER in request.args and actor.may(policies.READ_PREPARATION, access)
+    if is_writer and not reviews and not actor.may(policies.HANDLE_APPLICATION, access):
         return render_applicant_page(session, application, access, actor)
+    return render_reviewers_page(application, access)
+
+
+def render_reviewers_page(application: Application, access: Access, posted_opinion: OpinionForm | None = None) -> str:
+    """Render the application as one open document, with the user's task beside it."""
+    session, actor = db.session(), require_actor()
+    can_handle = actor.may(policies.HANDLE_APPLICATION, access)
     content = queries.get_effective_answers(session, application.id)
     completion_requests = queries.list_completion_requests(session, application.id)
-    progress = workspace_queries.load_handling_progress(session, application)
-    budget = read_budget(content.get(BUDGET))
     is_pending = application.state in domain.PENDING
-    panel_args = (session, application, access, actor)
+    rounds = _list_shown_rounds(session, access, actor)
+    latest_round = rounds[0].round if rounds else None
+    task = None
+    if latest_round and actor.may(policies.GIVE_OPINION, access):
+        task = own_opinion.build_task(session, access, latest_round, posted_opinion)
+    # A member who is about to give her opinion needs neither the office's steps nor its proposal.
+    is_writing = task is not None and task.is_writable and not can_handle
+    progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
         application=application,
+        document=build_document(session, application, content, _build_file_rows(session, application, access)),
+        task=task,
+        rounds=rounds,
+        reads_preparation=actor.may(policies.READ_PREPARATION, access),
         office=can_handle,
         pending=is_pending,
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
         undecided=is_pending or application.state is ApplicationState.ON_AGENDA,
         state=_get_status(application, access),
-        steps=_build_step_rows(application, access, progress),
-        next=_build_next_step_links(session, application, access, progress, completion_requests),
+        steps=progress and _build_step_rows(application, access, progress),
+        next=progress and _build_next_step_links(application, access, progress, completion_requests, latest_round),
         missing=list(_iter_attention_items(application, access, content, completion_requests))
         if can_handle and is_pending
         else None,
         initiative=initiative_routes.build_initiative_link(session, application.extends_id or application.id, actor),
-        short=_build_summary_rows(application, content, _find_decision_url(session, application, actor)),
-        comparison=ruling_queries.build_comparison(session, application),
-        reason=read_value(content.get("change", {}), "reason"),
-        years=sorted(budget.applied.items()),
-        applied_ore=budget.total_applied,
-        sections=format_answers(application.form, content),
-        files=_build_file_rows(session, application, access),
+        granted=_format_granted(application, _find_decision_url(session, application, actor)),
         submissions=queries.list_submissions(session, application.id),
-        requests=_build_completion_rows(application, completion_requests),
+        requests=[row for row in _build_completion_rows(application, access, completion_requests) if row["href"]],
         questions=build_question_rows(session, application.id) if can_handle else (),
-        contacts=_build_contact_rows(content),
         writers=build_collaborator_rows(session, application.id),
-        panels=(render_preparation_panel(*panel_args), render_board_panel(*panel_args)),
+        board_panel=None if is_writing else render_board_panel(session, application, access, actor),
         entries=workspace_queries.list_events(session, application.id),
     )
 
@@ -373,23 +383,6 @@ def _find_decision_url(session: Session, application: Application, actor: Actor)
     return map_decision_urls(session, actor, [cited]).get(cited, "")
 
 
-def _build_summary_rows(application: Application, content: Content, decision_url: str) -> list[tuple[str, str]]:
-    """Build (label, text) rows summarising who applies for what."""
-    initiative, parties = content.get("initiative") or {}, content.get("parties") or {}
-    party_rows = parties.get("parties") or ()
-    return [
-        ("Sökande", application.applicant),
-        ("Organisationsnummer", "" if application.topic else application.organisation_number),
-        ("Ansökan gäller", application.kind_words),
-        ("Inriktning", application.direction_words),
-        ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
-        ("Insatsägare", "" if application.topic else parties.get("owner") or ""),
-        ("Samverkande parter", ", ".join(row.get("name") or "" for row in party_rows)),
-        ("Undantag från partskravet", application.parties_override),
-        ("Beviljat", _format_granted(application, decision_url)),
-    ]
-
-
 def _format_granted(application: Application, decision_url: str) -> str:
     """Summarise the granted amount with its §; empty until it is attested (rule DEC)."""
     if application.outcome is None:
@@ -402,11 +395,6 @@ def _format_granted(application: Application, decision_url: str) -> str:
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))
 
 
-def _build_contact_rows(content: Content) -> list[dict[str, Any]]:
-    people = (content.get("contacts") or {}).get("people") or ()
-    return [{**contact, "role": CONTACT_ROLES.get(contact.get("role") or "", "")} for contact in people]
-
-
 _REQUEST_WORDS = {
     CompletionState.OPEN: ("current", "Väntar på svar"),
     CompletionState.ANSWERED: ("done", "Besvarad"),
@@ -415,13 +403,13 @@ _REQUEST_WORDS = {
 
 
 def _build_completion_rows(
-    application: Application, completion_requests: Sequence[CompletionRequest]
+    application: Application, access: Access, completion_requests: Sequence[CompletionRequest]
 ) -> list[dict[str, str]]:
     title_by_key = map_all_section_titles(application.form_version)
     url_args: dict[str, Any] = {"application_id": application.id}
     return [
         {
-            "href": url_for("applications.completion", **url_args, number=row.number),
+            "href": url_if_allowed("applications.completion", access, **url_args, number=row.number),
             "text": f"Begäran {row.number}, svar senast {row.due_on.isoformat()}",
             "note": ", ".join(title_by_key[point.key] for point in row.points),
             "kind": _REQUEST_WORDS[row.state][0],

@@ -13,14 +13,14 @@ from sqlalchemy.orm import Session
 from app.association.reminders.services import Awaited, ReminderEmail
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
-from app.funding.applications.models import Application, CompletionRequest, Preparation
+from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applications.notifications import build_application_path, build_application_url
 from app.funding.applying.services.completions import build_email_content
 from app.funding.casework.queries import reminders
-from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services import links
+from app.funding.preparation.services import requests
 from app.kernel.core import clock
 from app.kernel.mail.templating import Email, render_email
+from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
     from app.funding.agreements.models import Agreement
@@ -94,40 +94,44 @@ def _build_completion_reminder(session: Session, completion: CompletionRequest, 
 
 
 def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
-    """Yield rounds with a deadline, missing opinions and no position yet (rule PREP)."""
-    for preparation in preparation_queries.list_open_rounds(session):
-        due_on = preparation.by_when
-        unanswered_members = {
-            opinion.member_organisation_id: opinion.organisation
-            for opinion in preparation.opinions
-            if opinion.state is OpinionState.OPEN
-        }
-        if due_on and unanswered_members and not preparation.meeting_only and preparation.position is None:
+    """Yield a meeting's rounds as one, when they have a deadline, missing opinions and no position (rule PREP)."""
+    for batch in requests.list_batches(session):
+        for due_on in sorted({round_.by_when for round_ in batch.rounds if round_.by_when}):
+            due_rounds = [round_ for round_ in batch.rounds if round_.by_when == due_on]
+            missing = [
+                (round_, opinion)
+                for round_ in due_rounds
+                for opinion in round_.opinions
+                if opinion.state is OpinionState.OPEN and round_.position is None
+            ]
+            if not missing:
+                continue
+            waiting = replace(batch, rounds=list(dict.fromkeys(round_ for round_, _ in missing)))
             yield Awaited(
-                subject=preparation,
-                title=_get_display_name(preparation.application),
-                thing="yttrandet",
-                who=", ".join(unanswered_members.values()),
-                since=clock.local_date(preparation.assigned_at),
+                subject=due_rounds[0],  # answered or not, so that an answer does not restart the reminders
+                title=join_words(_get_display_name(round_.application) for round_ in waiting.rounds),
+                thing="yttrandena" if len(waiting.rounds) > 1 else "yttrandet",
+                who=", ".join(dict.fromkeys(opinion.organisation for _, opinion in missing)),
+                since=clock.local_date(due_rounds[-1].assigned_at),
                 due_on=due_on,
-                place=build_application_path(preparation.application, "/beredning"),
-                build_email=partial(_build_opinion_reminder, session, preparation, due_on),
+                place=build_application_path(waiting.first.application, "/beredning"),
+                build_email=partial(_build_opinion_reminder, session, waiting, due_on),
             )
 
 
-def _build_opinion_reminder(session: Session, round_: Preparation, due_on: date, today: date) -> ReminderEmail:
-    """Build the reminder to members who have not answered, issuing each a personal link."""
-    application = round_.application
+def _build_opinion_reminder(session: Session, batch: requests.Batch, due_on: date, today: date) -> ReminderEmail:
+    """Build the reminder to members who have not answered, each with her own list and link."""
     email = render_email(
         "funding/casework/email/opinion_reminder.txt",
-        name=_get_display_name(application),
+        names=[_get_display_name(round_.application) for round_ in batch.rounds],
+        group=batch.first.group,
         due_on=due_on,
         is_late=today > due_on,
     )
-    seats = links.list_unanswered_seats(session, round_)
-    reminder = _build_reminder(session, application, email, recipients=[(seat.name, seat.email) for seat in seats])
-    link_by_email = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
-    return replace(reminder, personal=link_by_email)
+    addressees = requests.list_addressees(session, batch)
+    people = [(addressee.seat.name, addressee.seat.email) for addressee in addressees]
+    personal = {a.seat.email.lower(): requests.build_personal_part(session, batch, a) for a in addressees}
+    return replace(_build_reminder(session, batch.first.application, email, recipients=people), personal=personal)
 
 
 def _iter_awaited_drafts(session: Session, today: date) -> Iterator[Awaited]:

@@ -163,6 +163,19 @@ class LinkOpinionForm(StanceForm, forms.ConfirmForm):
         super().add_domain_error(error)
 
 
+class ReopenOpinionForm(NumbersForm):
+    """Why the office lets a member answer again."""
+
+    where = "skälet"
+
+    reason = TextField(
+        "Skäl",
+        "Skriv varför yttrandet öppnas igen.",
+        limit=300,
+        description="Skälet visas för medlemmen och för dem som får läsa yttrandena.",
+    )
+
+
 class RecordOpinionForm(StanceForm, NumbersForm):
     """An opinion that reached the office outside Klubba."""
 

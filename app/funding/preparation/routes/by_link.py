@@ -1,18 +1,20 @@
-"""The application and the form for an opinion behind a member's personal link."""
+"""The applications and the forms for opinions behind a member's personal link."""
 
-from flask import Blueprint, Response, render_template, request, url_for
+from http import HTTPStatus
 
+from flask import Blueprint, Response, flash, make_response, redirect, render_template, request, url_for
+
+from app.documents.files.domain import format_size
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import OpinionState, differences
-from app.funding.applications.models import Opinion
-from app.funding.preparation import queries
+from app.funding.applications.domain import OpinionState
+from app.funding.applications.models import Opinion, Preparation
 from app.funding.preparation.domain import can_see_opinions
 from app.funding.preparation.forms import LinkOpinionForm
+from app.funding.preparation.routes.reading import OpinionTask, Stop, build_document, find_next_stop, is_writable
 from app.funding.preparation.services import links, rounds
-from app.funding.rulings import queries as ruling_queries
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
-from app.kernel.http.web import GET_POST, ViewResponse, download_stored, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse, download_stored
 
 pages = Blueprint("opinion_link", __name__, url_prefix=f"{links.PATH}/<token>")
 
@@ -45,58 +47,104 @@ def _keep_url_private(response: Response) -> Response:
 
 
 def _require_valid_link(token: str) -> links.LinkAccess:
-    """Return a link's access; refuse an invalid link or a confidential application."""
     link = links.resolve_link(db.session(), token)
     if link is None:
         raise _RefusedLinkError
-    application = link.round.application
-    if queries.is_confidential(db.session(), application):
-        raise _RefusedLinkError(url_for("applications.opinion", application_id=application.id))
     return link
 
 
-def _choose_opinion(link: links.LinkAccess) -> Opinion:
+def _choose_round(link: links.LinkAccess) -> Preparation:
+    """Return the round named in the URL; refuse one that is closed or confidential.
+
+    A link from an e-mail names none, and opens the first that waits. Any other request without a name is from a page
+    of an earlier release, whose link had one round.
+    """
+    rounds_by_id = {round_.id: round_ for round_ in (*link.rounds, *link.secret_rounds)}
+    if "omgang" in request.args:
+        round_id = request.args.get("omgang", type=int)
+    elif request.method == "GET" and request.endpoint == "opinion_link.opinion":
+        waiting = (row.preparation_id for row in link.opinions if row.state is OpinionState.OPEN)
+        round_id = next(waiting, next(iter(rounds_by_id)))
+    else:
+        round_id = link.first_round_id
+    if round_id not in rounds_by_id:
+        raise _RefusedLinkError
+    round_ = rounds_by_id[round_id]
+    if round_ in link.secret_rounds:
+        raise _RefusedLinkError(url_for("applications.opinion", application_id=round_.application_id))
+    return round_
+
+
+def _choose_opinion(own_opinions: list[Opinion]) -> Opinion:
     """Return the opinion of the member named in the URL, or else the first open one."""
     if (member_id := request.args.get("medlem", type=int)) is not None:
-        return db.or_404({row.member_organisation_id: row for row in link.opinions}.get(member_id))
-    return min(link.opinions, key=lambda row: row.state is not OpinionState.OPEN)
+        return db.or_404({row.member_organisation_id: row for row in own_opinions}.get(member_id))
+    return min(own_opinions, key=lambda row: row.state is not OpinionState.OPEN)
+
+
+def _build_url(token: str, row: Opinion) -> str:
+    return url_for(".opinion", token=token, omgang=row.preparation_id, medlem=row.member_organisation_id)
+
+
+def _list_stops(token: str, link: links.LinkAccess, chosen: Opinion) -> list[Stop]:
+    return [
+        Stop(
+            name=link.get_round(row).application.title,
+            organisation=row.organisation,
+            href=_build_url(token, row),
+            waits=row.state is OpinionState.OPEN,
+            is_current=row is chosen,
+        )
+        for row in link.opinions
+    ]
 
 
 @pages.route("", methods=GET_POST)
 @requires(PUBLIC)
 def opinion(token: str) -> ViewResponse:
-    """Show the application behind a personal link, and submit the opinion on POST.
+    """Show an application behind a personal link; on POST, submit the opinion and go on to the next.
 
     A GET changes nothing, since mail scanners follow links.
     """
-    session, link = db.session(), _require_valid_link(token)
-    chosen_opinion, application = _choose_opinion(link), link.round.application
-    form = LinkOpinionForm.for_opinion(chosen_opinion)
+    session = db.session()
+    link = _require_valid_link(token)
+    round_ = _choose_round(link)
+    own_opinions = [row for row in link.opinions if row.preparation_id == round_.id]
+    chosen = _choose_opinion(own_opinions)
+    stops = _list_stops(token, link, chosen)
+    form = LinkOpinionForm.for_opinion(chosen)
     if form.validate_on_submit() and form.run_service(
-        links.submit_opinion, holder=link.holder, opinion=chosen_opinion, **form.service_kwargs
+        links.submit_opinion, link=link, opinion=chosen, **form.service_kwargs
     ):
-        return redirect_to(".opinion", token=token, medlem=chosen_opinion.member_organisation_id)
-    answers = application_queries.get_effective_answers(session, application.id)
-    files, withheld = links.list_files(session, link.round)
+        name = round_.application.title
+        what = f"Jävet i {name} är anmält." if chosen.ground else f"Yttrandet om {name} är lämnat."
+        following = find_next_stop(stops)
+        rest = "Här är nästa." if following else "Inget mer väntar på dig här."
+        flash(f"{what} Du får ett kvitto med e-post. {rest}", "success")
+        return make_response(redirect(following.href if following else _build_url(token, chosen), HTTPStatus.SEE_OTHER))
+    application = round_.application
+    access = application_queries.load_access(session, application)
+    files, withheld = links.list_files(session, access)
+    file_rows = [
+        {
+            "href": url_for(".attachment", token=token, file_id=file.id, omgang=round_.id),
+            "text": file.title,
+            "note": format_size(file.file_version.size),
+        }
+        for file in files
+    ]
+    content = application_queries.get_effective_answers(session, application.id)
+    hints: tuple[str, ...] = ()
+    if is_writable(round_, chosen):
+        person_id = link.holder.person_id
+        hints = rounds.list_own_recusal_hints(session, access=access, person_id=person_id, member=chosen.organisation)
     return form.render(
-        "funding/preparation/opinion_by_link.html",
-        token=token,
+        "funding/preparation/by_link.html",
         link=link,
-        chosen=chosen_opinion,
-        application=application,
-        answers=answers,
-        sections=differences.format_answers(application.form, answers),
-        comparison=ruling_queries.build_comparison(session, application),
-        years=queries.list_applied_years(session, application.id),
-        files=files,
+        document=build_document(session, application, content, file_rows),
+        task=OpinionTask(round_, chosen, form, _build_url(token, chosen), stops, hints),
         has_withheld=bool(withheld),
-        visible=can_see_opinions(unbound=False, own_states=[row.state for row in link.opinions], others_open=True),
-        hints=rounds.list_own_recusal_hints(
-            session,
-            access=application_queries.load_access(session, application),
-            person_id=link.holder.person_id,
-            member=chosen_opinion.organisation,
-        ),
+        visible=can_see_opinions(unbound=False, own_states=[row.state for row in own_opinions], others_open=True),
     )
 
 
@@ -104,5 +152,6 @@ def opinion(token: str) -> ViewResponse:
 @requires(PUBLIC)
 def attachment(token: str, file_id: int) -> ViewResponse:
     """Download an attachment through a personal link, unless it is withheld."""
-    files, _ = links.list_files(db.session(), _require_valid_link(token).round)
+    application = _choose_round(_require_valid_link(token)).application
+    files, _ = links.list_files(db.session(), application_queries.load_access(db.session(), application))
     return download_stored(db.or_404({file.id: file.file_version for file in files}.get(file_id)))

@@ -1,12 +1,12 @@
-"""The office enters an opinion that came by e-mail, telephone or letter."""
+"""The office enters an opinion that came by e-mail, telephone or letter, or reopens one that was sent."""
 
 from app.funding.applications import notifications, routes
 from app.funding.applications.domain import Access, ApplicationState, OpinionState
 from app.funding.applications.models import Application, Opinion
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries
-from app.funding.preparation.forms import RecordOpinionForm
-from app.funding.preparation.services import recording
+from app.funding.preparation.forms import RecordOpinionForm, ReopenOpinionForm
+from app.funding.preparation.services import recording, requests
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -32,7 +32,7 @@ def record_opinion(application: Application, _: Access, opinion_id: int) -> View
     record = form.with_number_explanation(notifications.get_screening_place(application), recording.record_opinion)
     if form.run_on_submit(record, opinion_id=opinion.id):
         message = f"Yttrandet från {opinion.organisation} är registrerat. Ingen e-post har skickats."
-        return routes.redirect_to_page("applications.preparation", application.id, message)
+        return routes.redirect_to_page("applications.workspace", application.id, message)
     return form.render(
         "funding/preparation/record_opinion.html",
         application=application,
@@ -47,4 +47,16 @@ def undo_opinion(application: Application, _: Access, opinion_id: int) -> ViewRe
     with db.transaction() as session:
         recording.undo_record(session, actor=require_actor(), opinion_id=opinion.id)
     message = f"Registreringen av yttrandet från {opinion.organisation} är ångrad."
-    return routes.redirect_to_page("applications.preparation", application.id, message)
+    return routes.redirect_to_page("applications.workspace", application.id, message)
+
+
+@routes.application_view(f"{_OPINION}/oppna", HANDLE_APPLICATION, GET_POST)
+def reopen_opinion(application: Application, _: Access, opinion_id: int) -> ViewResponse:
+    """Ask for a reason, then let the member answer again."""
+    opinion = _get_opinion(application, opinion_id)
+    form = ReopenOpinionForm()
+    reopen = form.with_number_explanation(notifications.get_screening_place(application), requests.reopen_opinion)
+    if form.run_on_submit(reopen, opinion_id=opinion.id):
+        message = f"Yttrandet från {opinion.organisation} är öppet igen och behöver skickas på nytt."
+        return routes.redirect_to_page("applications.workspace", application.id, message)
+    return form.render("funding/preparation/reopen_opinion.html", application=application, opinion=opinion)

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from app.funding.applications import routes
-from app.funding.applications.domain import OFFICE_WORDS, Access, ApplicationState
+from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application, Preparation
-from app.funding.applications.policies import HANDLE_APPLICATION, READ_GROUPS, READ_PREPARATION
+from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATION
 from app.funding.preparation import queries
 from app.funding.preparation.forms import AssignForm, PositionForm, ReasonForm, TimesForm
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, make_brief
 from app.funding.preparation.services.links import check_request
 from app.funding.preparation.services.opinions import can_see_round_opinions
-from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -25,30 +24,15 @@ _PAGE = f"{routes.ONE}/beredning"
 _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
 
 
-@routes.pages.get(_PAGE)
-@requires(READ_PREPARATION)
-def preparation(application_id: int) -> ViewResponse:
-    """Show every round: who has answered, their opinions and the group's position."""
-    return _render_preparation_page(*routes.get_application_or_404(application_id, READ_PREPARATION), Form())
+@routes.application_view(_PAGE, READ_PREPARATION)
+def preparation(_: Application, access: Access) -> ViewResponse:
+    """Lead from the preparation's own address to its part of the application's page."""
+    return routes.redirect_to_reviewers_page(access, "beredning")
 
 
-def _render_preparation_page(application: Application, access: Access, form: Form) -> ViewResponse:
-    session, actor = db.session(), require_actor()
-    all_rounds = queries.list_rounds(session, application.id)
-    rounds_with_visibility = [
-        (round_, can_see_round_opinions(session, actor=actor, access=access, round_=round_)) for round_ in all_rounds
-    ]
-    return form.render(
-        "funding/preparation/preparation.html",
-        application=application,
-        state_word=OFFICE_WORDS[application.state],
-        rounds=rounds_with_visibility,
-        meetings=[round_ for round_ in all_rounds if round_.meeting_id and actor.may(READ_GROUPS, round_.body_id)],
-        office=actor.may(HANDLE_APPLICATION, access),
-        has_proposal=ruling_queries.find_proposal(session, application.id) is not None,
-        own_opinions=all_rounds and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
-        brief_shown=all(visible for _, visible in rounds_with_visibility),
-    )
+def _show_refusal(application: Application, form: Form) -> ViewResponse:
+    form.flash_errors()
+    return routes.redirect_to_page("applications.workspace", application.id)
 
 
 def _get_in_state_or_404(application_id: int, *states: ApplicationState) -> Application:
@@ -80,11 +64,11 @@ def prepare(application_id: int) -> ViewResponse:
     ):
         if round_.meeting_only:
             message = f"Ansökan bereds av {round_.group}. Ingen e-post har skickats."
-            return routes.redirect_to_page("applications.preparation", application_id, message)
+            return routes.redirect_to_page("applications.workspace", application_id, message)
         member_count = len(round_.opinions)
         members_text = pluralize(member_count, "en medlem", "medlemmar")
         success_message = f"Ansökan bereds nu, och {members_text} är ombedda att yttra sig."
-        return routes.redirect_to_page("applications.preparation", application_id, success_message)
+        return routes.redirect_to_page("applications.workspace", application_id, success_message)
     session, today = db.session(), clock.today()
     return form.render(
         "funding/preparation/prepare.html",
@@ -103,7 +87,7 @@ def preparation_times(application_id: int) -> ViewResponse:
     application, round_ = _get_open_round_or_404(application_id)
     form = TimesForm(obj=round_)
     if form.run_on_submit(services.reschedule_round, application_id=application_id):
-        return routes.redirect_to_page("applications.preparation", application_id, "Tiden är ändrad.")
+        return routes.redirect_to_page("applications.workspace", application_id, "Tiden är ändrad.")
     template = "funding/preparation/preparation_times.html"
     return form.render(template, application=application, round_=round_)
 
@@ -125,7 +109,7 @@ def position(application_id: int) -> ViewResponse:
     form = PositionForm.for_round(round_)
     if form.save_on_submit(services.set_position, application):
         message = "Gruppens ställningstagande är sparat."
-        return routes.redirect_to_page("applications.preparation", application_id, message)
+        return routes.redirect_to_page("applications.workspace", application_id, message)
     return form.render("funding/preparation/position.html", application=application, round_=round_)
 
 
@@ -142,34 +126,34 @@ def preparation_skip(application_id: int) -> ViewResponse:
 
 
 @routes.application_view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)
-def preparation_close(application: Application, access: Access) -> ViewResponse:
+def preparation_close(application: Application, _: Access) -> ViewResponse:
     """End the preparation: the application is ready for the board."""
     form = Form()
     if form.run_service(services.close_round, actor=require_actor(), application_id=application.id):
         message = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
         return routes.redirect_to_page("applications.workspace", application.id, message)
-    return _render_preparation_page(application, access, form)
+    return _show_refusal(application, form)
 
 
 @routes.application_view(f"{_PAGE}/begar-igen", HANDLE_APPLICATION, routes.POST)
-def preparation_request_again(application: Application, access: Access) -> ViewResponse:
+def preparation_request_again(application: Application, _: Access) -> ViewResponse:
     """Resend the request for opinions to the members who have not answered."""
     form = Form()
     if count := form.run_for_result(
         services.resend_opinion_request, actor=require_actor(), application_id=application.id
     ):
         message = f"Begäran om yttrande skickas till {pluralize(count, 'en person', 'personer')}."
-        return routes.redirect_to_page("applications.preparation", application.id, message)
-    return _render_preparation_page(application, access, form)
+        return routes.redirect_to_page("applications.workspace", application.id, message)
+    return _show_refusal(application, form)
 
 
 @routes.application_view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
-def preparation_take_back(application: Application, access: Access) -> ViewResponse:
+def preparation_take_back(application: Application, _: Access) -> ViewResponse:
     """Return an application that is ready for the board to its preparatory group."""
     form = Form()
     if form.run_service(services.reopen_preparation, actor=require_actor(), application_id=application.id):
-        return routes.redirect_to_page("applications.preparation", application.id, "Ansökan bereds igen.")
-    return _render_preparation_page(application, access, form)
+        return routes.redirect_to_page("applications.workspace", application.id, "Ansökan bereds igen.")
+    return _show_refusal(application, form)
 
 
 @routes.pages.route(f"{_PAGE}/underlag", methods=GET_POST)

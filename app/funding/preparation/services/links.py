@@ -1,4 +1,4 @@
-"""Personal links with which a group's members read an application and give an opinion."""
+"""Personal links with which a group's members read applications and give their opinions."""
 
 from __future__ import annotations
 
@@ -16,16 +16,15 @@ from app.association.accounts.services.send_check import SendCheck, check_before
 from app.association.organisation import queries as organisation
 from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain import Access
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
-from app.funding.applications.notifications import build_application_url
-from app.funding.preparation import queries
+from app.funding.applications.notifications import Recipient
+from app.funding.preparation import notifications, queries
 from app.funding.preparation.domain import Ground, LinkHolder
 from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services import opinions
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail.templating import render_text
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -34,41 +33,34 @@ PATH = "/svara/yttrande"  # the proxy does not log /svara/ (docs/operations/secu
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 
 
-def list_unanswered_seats(session: Session, round_: Preparation) -> list[SeatRow]:
-    """Return one seat per e-mail address of those whose organisation has not answered."""
-    waiting = {row.member_organisation_id for row in round_.opinions if row.state is OpinionState.OPEN}
-    seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
-    by_email = {seat.email.lower(): seat for seat in seats if seat.email and seat.member_organisation_id in waiting}
-    return list(by_email.values())
+def issue_link(session: Session, rounds: Sequence[Preparation], seat: SeatRow) -> str:
+    """Return the URL of a new personal link to the rounds.
 
-
-def issue_link(session: Session, round_: Preparation, seat: SeatRow) -> str:
-    """Return an e-mail paragraph with a new personal link, or with a login link.
-
-    A confidential application or a closed login gets no personal link.
+    The person's earlier links to any of them open them all from now on, so it does not matter which e-mail she uses.
     """
-    application = round_.application
-    if queries.is_confidential(session, application) or queries.has_closed_login(session, seat.person_id):
-        url = build_application_url(application, "/beredning/yttrande")
-        return render_text("funding/preparation/email/_login_link.txt", link=url)
+    email, round_ids = seat.email.lower(), [round_.id for round_ in rounds]
+    earlier = queries.list_links_of(session, seat.person_id, email, round_ids)
+    stored = {(link.token_hash, link.preparation_id) for link in earlier}
     token = secrets.token_urlsafe(_TOKEN_BYTES)
-    session.add(
+    session.add_all(
         OpinionLink(
-            preparation_id=round_.id,
+            preparation_id=round_id,
             person_id=seat.person_id,
-            email=seat.email.lower(),
-            token_hash=hash_token(token),
+            email=email,
+            token_hash=token_hash,
             created_at=clock.now(),
         )
+        for token_hash in {hash_token(token), *(link.token_hash for link in earlier)}
+        for round_id in round_ids
+        if (token_hash, round_id) not in stored
     )
-    url = absolute_url(f"{PATH}/{token}")
-    return render_text("funding/preparation/email/_personal_link.txt", link=url)
+    return absolute_url(f"{PATH}/{token}")
 
 
 def check_request(session: Session, application: Application, body_ids: Sequence[int]) -> SendCheck:
     """Run the pre-send e-mail check for a request for opinions to these groups.
 
-    See ``issue_link`` for who gets a personal link.
+    See ``requests.build_personal_part`` for who gets a personal link.
     """
     person_ids = {
         seat.person_id
@@ -87,30 +79,47 @@ def delete_opinion_links(session: Session, round_: Preparation) -> None:
 
 @dataclass(frozen=True, slots=True)
 class LinkAccess:
-    """What a valid link opens: one round, and in it the opinions of the holder's organisations."""
+    """What a valid link opens: rounds, and in them the opinions of the holder's organisations."""
 
     holder: LinkHolder
-    round: Preparation
+    email: str
+    rounds: list[Preparation]
     opinions: list[Opinion]
+    # The rounds that have been marked as confidential since, and need a login.
+    secret_rounds: list[Preparation]
+    first_round_id: int
+
+    def get_round(self, opinion: Opinion) -> Preparation:
+        return next(round_ for round_ in self.rounds if round_.id == opinion.preparation_id)
 
 
 def resolve_link(session: Session, token: str) -> LinkAccess | None:
-    """Return the round and opinions that a token now gives access to, or None."""
-    link = queries.find_link(session, hash_token(token))
-    if link is None or queries.has_closed_login(session, link.person_id):
+    """Return the rounds and opinions that a token now gives access to, or None."""
+    rows = queries.list_links(session, hash_token(token))
+    open_rounds = queries.list_open_rounds_among(session, [row.preparation_id for row in rows])
+    if not open_rounds or queries.has_closed_login(session, rows[0].person_id):
         return None
-    round_ = queries.get_round(session, link.preparation_id)
-    seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
-    seat = next((row for row in seats if row.person_id == link.person_id), None)
-    own_opinions = queries.list_own_opinions(session, round_, link.person_id)
-    if seat is None or seat.email.lower() != link.email or not own_opinions:
+    link = rows[0]
+    group_seats = organisation.list_seats_on(session, body_id=open_rounds[0].body_id, day=clock.today())
+    seats = [seat for seat in group_seats if seat.person_id == link.person_id and seat.email.lower() == link.email]
+    member_ids = {seat.member_organisation_id for seat in seats}
+    own_rounds = [r for r in open_rounds if any(o.member_organisation_id in member_ids for o in r.opinions)]
+    if not own_rounds:
         return None
-    return LinkAccess(LinkHolder(seat.person_id, seat.name), round_, own_opinions)
+    secret_ids = queries.filter_confidential_ids(session, [round_.application_id for round_ in own_rounds])
+    rounds = [round_ for round_ in own_rounds if round_.application_id not in secret_ids]
+    return LinkAccess(
+        holder=LinkHolder(link.person_id, seats[0].name),
+        email=seats[0].email,
+        rounds=rounds,
+        opinions=[o for round_ in rounds for o in round_.opinions if o.member_organisation_id in member_ids],
+        secret_rounds=[round_ for round_ in own_rounds if round_.application_id in secret_ids],
+        first_round_id=link.preparation_id,
+    )
 
 
-def list_files(session: Session, round_: Preparation) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
+def list_files(session: Session, access: Access) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
     """Return the attachments that a link opens, and those that need a login (rules O3, GDPR)."""
-    access = application_queries.load_access(session, round_.application)
     files = application_queries.list_effective_attachments(session, access)
     names = {file.file_version.sha256: file.title for file in files}
     findings = screening.list_file_findings(session, names)
@@ -124,16 +133,17 @@ def list_files(session: Session, round_: Preparation) -> tuple[list[ApplicationF
 
 
 def submit_opinion(
-    session: Session, /, *, holder: LinkHolder, opinion: Opinion, ground: Ground | None, **values: Any
+    session: Session, /, *, link: LinkAccess, opinion: Opinion, ground: Ground | None, **values: Any
 ) -> None:
-    """Save and lock an opinion, or with ``ground`` a recusal, for a link holder.
+    """Save and lock an opinion, or with ``ground`` a recusal, and e-mail the link's owner a receipt.
 
     It takes the values and raises the errors of ``save_opinion``.
     """
-    common: dict[str, Any] = {"actor": holder, "opinion_id": opinion.id}
+    common: dict[str, Any] = {"actor": link.holder, "opinion_id": opinion.id}
     opinions.save_opinion(session, **common, version=opinion.version_id, ground=ground, **values)
     session.flush()
     if ground:
         opinions.recuse(session, **common, version=opinion.version_id, ground=ground, text=opinion.text)
     else:
         opinions.send_opinion(session, **common, version=opinion.version_id)
+    notifications.queue_receipt(session, link.get_round(opinion), opinion, Recipient(link.holder.name, link.email))

@@ -19,9 +19,7 @@ from app.funding.applications.services import IN_OPINION, advance_application, r
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
 from app.funding.preparation.domain import SeatHolder
-from app.funding.preparation.services import links, meetings, opinions
-from app.funding.rulings.domain import describe_application
-from app.funding.rulings.queries import build_matter
+from app.funding.preparation.services import links, meetings, opinions, requests
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -32,31 +30,6 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
 
 
-def request_opinions(session: Session, round_: Preparation) -> int:
-    """E-mail a personal link to each member who has not answered; return how many."""
-    application = round_.application
-    summary = describe_application(build_matter(application), application.applied_ore)
-    is_extension = application.kind is application_domain.ApplicationKind.EXTENSION
-    email = render_email(
-        "funding/preparation/email/opinion_request.txt",
-        application=application,
-        prefix=domain.TO_GROUP,
-        summary=summary,
-        granted_until=application.extends.ends_on if is_extension and application.extends else None,
-        group=round_.group,
-        due_on=round_.by_when,
-    )
-    return sum(
-        notifications.queue_emails(
-            session,
-            application,
-            email.with_paragraphs(links.issue_link(session, round_, seat)),
-            to=[Recipient(seat.name, seat.email)],
-        )
-        for seat in links.list_unanswered_seats(session, round_)
-    )
-
-
 def resend_opinion_request(session: Session, *, actor: Actor, application_id: int) -> int:
     """Send the request again, for instance after an address was corrected; return to how many.
 
@@ -64,7 +37,7 @@ def resend_opinion_request(session: Session, *, actor: Actor, application_id: in
         DomainError: ``preparation.none_open``, ``preparation.nobody_to_ask``.
     """
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
-    if round_.meeting_only or not (count := request_opinions(session, round_)):
+    if round_.meeting_only or not (count := requests.request_opinions(session, [round_])):
         raise DomainError("preparation.nobody_to_ask")
     record_audit(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
     return count
@@ -132,7 +105,7 @@ def assign_to_group(
     session.add(round_)
     session.flush()
     if notify and not meeting_only:
-        request_opinions(session, round_)
+        requests.request_opinions(session, [round_])
     return round_
 
 

@@ -71,6 +71,7 @@ PAGE_SECTIONS = {
     "applications.put_on_agenda": "ansokningar#skriv-förslag-till-beslut",
     "applications.questions": "sokande#fyll-i-ansökan",
     "applications.receipt": "sokande#skicka-in-ansökan",
+    "applications.reopen_opinion": "ansokningar#följ-yttrandena",
     "applications.record_opinion": "ansokningar#lämna-ansökan-till-beredning",
     "applications.section": "sokande#fyll-i-ansökan",
     "applications.sent_letter": "sokande#läs-beslutet",

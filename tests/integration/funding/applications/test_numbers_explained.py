@@ -40,7 +40,7 @@ def test_member_can_explain_number_in_opinion(client, sign_in, db_session, world
     url = f"/ansokningar/{application.id}/beredning/yttrande"
     text = f"Se {NUMBER}."
 
-    refused = client.post(url, data=client.get(url).form() | {"text": text})
+    refused = client.post(url, data=client.get(url, follow_redirects=True).form() | {"text": text})
     saved = client.post(url, data=refused.form() | {"what_number": EXPLANATION})
 
     assert refused.status_code == 422
@@ -50,7 +50,7 @@ def test_member_can_explain_number_in_opinion(client, sign_in, db_session, world
     assert list_logged_explanations(db_session) == [
         f"angav att det som ser ut som personnummer i yttrandet är något annat: {EXPLANATION}"
     ]
-    again = client.get(url)
+    again = client.get(url, follow_redirects=True)
     assert "Skriv vad det är" not in again.words
     assert client.post(url, data=again.form() | {"text": f"{text} Ja."}).status_code == 303
 
@@ -60,7 +60,7 @@ def test_explanation_may_not_contain_personnummer(client, sign_in, db_session, w
     url = f"/ansokningar/{application.id}/beredning/yttrande"
     form_values = {"text": f"Se {NUMBER}.", "what_number": f"Numret till Ann, {NUMBER}"}
 
-    refused = client.post(url, data=client.get(url).form() | form_values)
+    refused = client.post(url, data=client.get(url, follow_redirects=True).form() | form_values)
 
     assert refused.status_code == 422
     assert "Skriv inget personnummer här" in refused.words

@@ -238,7 +238,7 @@ def test_a_position_and_a_summary_reach_the_brief_and_the_agenda(db_session, wor
         save(office, f"{url}/stallningstagande", written("text", BLOCKS) | {"stance": "Tillstyrker"}).status_code == 303
     )
 
-    assert_shown(office.get(url))
+    assert_shown(office.get(url, follow_redirects=True))
     assert_shown(office.get(f"{url}/underlag"))
     assert build_default_background(db_session, application).blocks[1:-1] == BLOCKS
 
@@ -263,7 +263,7 @@ def test_an_opinion_is_shown_as_it_was_written(db_session, world, office):
 
     preparing_acts.send_opinion_for_member(db_session, world, application, 0, text=TEXT)
 
-    assert_shown(office.get(f"/ansokningar/{application.id}/beredning"))
+    assert_shown(office.get(f"/ansokningar/{application.id}"))
 
 
 def test_the_brief_keeps_an_opinions_cells_apart_and_cuts_no_amount():

@@ -76,3 +76,8 @@ def send_opinion_for_member(
     session.flush()
     opinions.send_opinion(session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id)
     session.flush()
+
+
+def page_url(application: Application) -> str:
+    """Return the address of the application's page, where opinions are written and read."""
+    return f"/ansokningar/{application.id}"

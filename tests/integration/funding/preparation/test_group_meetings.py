@@ -384,7 +384,7 @@ def test_every_link_that_a_member_of_the_group_is_offered_opens(client, sign_in,
             hrefs = page.tree.xpath("//main//a[starts-with(@href, '/')]/@href")
             links |= {href.partition("#")[0] for href in hrefs} - statuses.keys()
 
-    assert f"/ansokningar/{application.id}/beredning" in statuses
+    assert f"/ansokningar/{application.id}" in statuses
     assert {url: status for url, status in statuses.items() if status != 200} == {}
 
 

@@ -50,7 +50,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(client, s
         link = client.get(base).tree.find(".//a[@class='button button-primary']")
         return link.get("href").removeprefix(base)
 
-    assert next_step() == "/beredning"
+    assert next_step() == "#beredning"
     take_position(db_session, world, application)
     assert next_step() == "/forslag"
     propose(db_session, world, application)
@@ -130,9 +130,9 @@ def test_nobody_is_waited_for_once_the_preparation_is_closed(client, sign_in, db
     meeting_url = f"/ansokningar/grupper/{get_latest_round(db_session, application).meeting_id}"
 
     def count_words():
-        pages = (client.get(url) for url in (meeting_url, f"/ansokningar/{application.id}/beredning"))
+        pages = (client.get(url) for url in (meeting_url, f"/ansokningar/{application.id}"))
         return [(page.words.count("Väntar"), page.words.count("Inte lämnat")) for page in pages]
 
-    assert count_words() == [(4, 0), (4, 0)]
+    assert count_words() == [(4, 0), (8, 0)]  # beside the application, and after it
     rounds.close_round(db_session, actor=director_actor(world), application_id=application.id)
-    assert count_words() == [(0, 4), (0, 4)]
+    assert count_words() == [(0, 4), (0, 8)]

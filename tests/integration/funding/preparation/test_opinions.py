@@ -215,7 +215,7 @@ def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(db_sess
 
     recused = snapshot_opinion(db_session, application, 0)
     assert (recused.state, recused.stance, recused.ground) == (OpinionState.RECUSED, None, "party")
-    assert get_latest_round(db_session, application).tally.summary == ("0 av 4 har svarat, 1 med jäv")
+    assert get_latest_round(db_session, application).tally.summary == "1 av 5 har svarat (1 med jäv)"
 
 
 def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(db_session, world, application):

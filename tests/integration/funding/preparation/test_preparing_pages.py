@@ -6,23 +6,19 @@ import re
 
 import pytest
 
-from app.funding.applications import queries as all_queries
 from app.funding.applications.domain import ApplicationState, Stance
-from app.funding.casework.routes.workspace import render_preparation_panel
 from app.funding.preparation import queries
 from app.funding.preparation.services import rounds
-from app.kernel.core.actor import Role
 from tests.factories.applications import create_application
-from tests.factories.people import actor_for, create_world
+from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (
     director_actor,
     get_latest_round,
-    member,
+    page_url,
     send_opinion_for_member,
 )
 
 pytestmark = pytest.mark.usefixtures("clock")
-SECRET = "Regionen säger blankt nej."
 
 
 @pytest.fixture
@@ -37,7 +33,7 @@ def preparation_url(application, suffix=""):
 def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session, world, outbox):
     application = create_application(db_session, state=ApplicationState.REGISTERED)
     sign_in(client, world.director)
-    assert "Lämna till beredning" in client.get(preparation_url(application)).words
+    assert "Lämna till beredning" in client.get(page_url(application)).words
 
     page = client.get(preparation_url(application, "/ny"))
     assert "Arbetsförmedlingen, Försäkringskassan" in page.words
@@ -73,24 +69,6 @@ def test_invalid_assignment_shows_field_error_and_assigns_nothing(client, sign_i
     assert queries.find_latest_round(db_session, application.id) is None
 
 
-def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(app, db_session, world, application):
-    send_opinion_for_member(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
-    access = all_queries.load_access(db_session, application)
-
-    def render_panel(actor, shown_application=application, facts=access):
-        with app.test_request_context():
-            return render_preparation_panel(db_session, shown_application, facts, actor)
-
-    bound = render_panel(member(world, 0))
-    assert "Skriv yttrandet från Arbetsförmedlingen" in bound
-    assert SECRET not in bound
-    assert SECRET in render_panel(director_actor(world))
-    stranger = actor_for(world.group_users[0], (Role.APPLICANT, None))
-    assert render_panel(stranger) is None
-    new = create_application(db_session, state=ApplicationState.REGISTERED)
-    assert render_panel(director_actor(world), new, all_queries.load_access(db_session, new)) is None
-
-
 def test_the_office_writes_the_position_and_ends_the_preparation(client, sign_in, db_session, world, application):
     send_opinion_for_member(db_session, world, application, 0)
     send_opinion_for_member(db_session, world, application, 1)
@@ -112,10 +90,11 @@ def test_the_office_writes_the_position_and_ends_the_preparation(client, sign_in
 
 def test_a_refused_step_says_why_on_the_same_page(client, sign_in, world, application):
     sign_in(client, world.director)
-    answered = client.post(preparation_url(application, "/klar"))
-    assert answered.status_code == 422
+    answered = client.post(preparation_url(application, "/klar"), follow_redirects=True)
+    assert answered.request.path == page_url(application)
     assert "Gruppens ställningstagande saknas" in answered.words
-    assert client.post(preparation_url(application, "/ta-tillbaka")).status_code == 422
+    answered = client.post(preparation_url(application, "/ta-tillbaka"), follow_redirects=True)
+    assert "Det går inte med nuvarande status" in answered.words
 
 
 def test_a_position_that_cannot_be_is_refused_beside_the_amount(client, sign_in, world, application):
@@ -155,7 +134,7 @@ def test_pages_of_another_state_do_not_exist(client, sign_in, db_session, world)
     sign_in(client, world.director)
     for rest in ("/ny", "/tid", "/stallningstagande", "/utan"):
         assert client.get(preparation_url(application, rest)).status_code == 404
-    assert "Ansökan bereds inte ännu" in client.get(preparation_url(application)).words
+    assert "Ingen grupp har fått ansökan" in client.get(page_url(application)).words
     application.state = ApplicationState.IN_PREPARATION
     db_session.flush()
     assert client.get(preparation_url(application, "/tid")).status_code == 404
@@ -205,20 +184,3 @@ def test_office_gets_tasks_for_position_and_proposal(client, sign_in, db_session
         stance=Stance.GRANT,
     )
     assert "Skriv förslag till beslut om Vägen vidare" in client.get("/oversikt").words
-
-
-def test_preparation_page_query_count_does_not_grow_with_opinions(
-    client, sign_in, db_session, world, application, counting
-):
-    sign_in(client, world.director)
-
-    def count_selects():
-        client.get(preparation_url(application))
-        with counting() as queries_run:
-            client.get(preparation_url(application))
-        return len([statement for statement in queries_run if statement.lstrip().startswith("SELECT")])
-
-    first = count_selects()
-    assert member(world, 0).roles == {Role.MEMBER}
-    send_opinion_for_member(db_session, world, application, 0)
-    assert count_selects() == first

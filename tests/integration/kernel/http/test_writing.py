@@ -115,9 +115,9 @@ def write_budget(session, world, as_user):
 
 def write_opinion(session, world, as_user):
     application = create_application_in_preparation(session, world)
-    url = f"/ansokningar/{application.id}/beredning/yttrande"
+    url = f"/ansokningar/{application.id}"
     opinion = get_latest_round(session, application).opinions[0]
-    return Writing(as_user(world.group_users[0]), url, (f"{url}/{opinion.id}/skicka",))
+    return Writing(as_user(world.group_users[0]), url, (f"{url}/beredning/yttrande/{opinion.id}/skicka",))
 
 
 def write_report(session, world, as_user):
@@ -142,7 +142,7 @@ CASES = {
     write_note: ("meetings/reader/_parts.html", NoteForm),
     write_application: ("funding/applying/section.html", SectionForm),
     write_budget: ("funding/applying/budget.html", BudgetForm),
-    write_opinion: ("funding/preparation/opinion.html", OpinionForm),
+    write_opinion: ("funding/preparation/_own_opinion.html", OpinionForm),
     write_report: ("funding/reports/write.html", ReportForm),
     write_annual_report: ("reporting/annual_report/section.html", annual_report.SectionForm),
 }

@@ -182,13 +182,9 @@ def test_a_signed_paragraph_without_a_ruling_asks_for_one(stated):
     assert labels == ["Ange beslutet i § 5"]
 
 
-@pytest.mark.parametrize("waits", [True, False])
 @pytest.mark.parametrize("state", list(S))
-def test_the_group_writes_its_opinion_while_it_prepares(state, waits):
-    is_asked = state is S.IN_PREPARATION and waits
-    expected_labels = ["Skriv er organisations yttrande"] if is_asked else []
-    assert list_next_step_labels(Viewpoint.GROUP, state=state, opinion_waits=waits) == expected_labels
-    assert list_next_step_labels(Viewpoint.READER, state=state, opinion_waits=waits) == []
+def test_only_the_office_has_a_next_step(state):
+    assert list_next_step_labels(Viewpoint.READER, state=state) == []
 
 
 @pytest.mark.parametrize(

@@ -97,10 +97,10 @@ def test_five_of_seven_that_differ_are_divided():
     [
         ([], Unity.INCOMPLETE, "0 av 0 har svarat"),
         ([OPEN, OPEN], Unity.INCOMPLETE, "0 av 2 har svarat"),
-        ([RECUSED], Unity.INCOMPLETE, "0 av 0 har svarat, 1 med jäv"),
+        ([RECUSED], Unity.INCOMPLETE, "1 av 1 har svarat (1 med jäv)"),
         ([sent_voice(Stance.GRANT), OPEN], Unity.INCOMPLETE, "1 av 2 har svarat"),
         ([sent_voice(Stance.GRANT)] * 2, Unity.AGREED, "2 av 2 har svarat, eniga"),
-        ([sent_voice(Stance.GRANT), RECUSED], Unity.AGREED, "1 av 1 har svarat, eniga, 1 med jäv"),
+        ([sent_voice(Stance.GRANT), RECUSED], Unity.AGREED, "2 av 2 har svarat (1 med jäv), eniga"),
         ([partial_grant_voice(100), partial_grant_voice(100)], Unity.AGREED, "2 av 2 har svarat, eniga"),
         ([partial_grant_voice(100), partial_grant_voice(200)], Unity.DIVIDED, "2 av 2 har svarat, delade meningar"),
         (

@@ -240,3 +240,14 @@ class TestCompletion:
         assert late in as_user(fatima).get(f"{application_url(application)}/komplettering/1").words
         words = as_user(world.administrator).get(application_url(application)).words
         assert "Kompletteringen skulle ha kommit senast 2017-03-01" in words
+
+
+def test_an_application_is_not_called_complete_while_a_completion_is_awaited(office, applicant, make, ask):
+    application = make()
+    ask(application)
+
+    check = applicant.get(f"/ansokningar/{application.id}/kontroll").words
+    assert "Kompletteringen är inte skickad" in check
+    for words in (check, office.get(f"/ansokningar/{application.id}").words):
+        assert "är komplett" not in words
+        assert "Inget saknas" not in words

@@ -1,0 +1,117 @@
+"""What the application's page shows both after login and behind a personal link."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import INHERITING, UNDECIDED, ApplicationState, OpinionState
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content, DisplayTable
+from app.funding.applications.domain.in_short import get_one_sentence
+from app.funding.applications.domain.reading import Reading, arrange_for_reading
+from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.preparation.forms import StanceForm
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import describe_application
+from app.funding.rulings.queries.frame import load_frame_years
+from app.kernel.core import clock
+
+
+@dataclass(frozen=True, slots=True)
+class Document:
+    """An application as one open text."""
+
+    application: Application
+    # Who asks for what, when that is something other than money for a new initiative.
+    request: str
+    sentence: str
+    reading: Reading
+    comparison: DisplayTable | None
+    applied: dict[int, int]
+    # Öre that the frame has left for this application, by year, while a group prepares it.
+    left: dict[int, int]
+    contacts: list[dict[str, Any]]
+    files: Sequence[dict[str, str]]
+
+    @property
+    def is_pending(self) -> bool:
+        return self.application.state in {*UNDECIDED, ApplicationState.DRAFT}
+
+
+def build_document(
+    session: Session, application: Application, content: Content, files: Sequence[dict[str, str]]
+) -> Document:
+    """Build the document from the answers that its reader may see; ``files`` are rows of a ``link_list``."""
+    applied = dict(sorted(read_budget(content.get(BUDGET)).applied.items()))
+    request = ""
+    if application.kind in INHERITING:
+        request = describe_application(ruling_queries.build_matter(application), application.applied_ore)
+    people = (content.get("contacts") or {}).get("people") or ()
+    return Document(
+        application=application,
+        request=request,
+        sentence=get_one_sentence(content),
+        reading=arrange_for_reading(application.form, content),
+        comparison=ruling_queries.build_comparison(session, application),
+        applied=applied,
+        left=_map_money_left(session, application, applied),
+        contacts=[{**person, "role": CONTACT_ROLES.get(person.get("role") or "", "")} for person in people],
+        files=files,
+    )
+
+
+def _map_money_left(session: Session, application: Application, applied: dict[int, int]) -> dict[int, int]:
+    if application.state is not ApplicationState.IN_PREPARATION or not applied:
+        return {}
+    years = load_frame_years(session, application=application, extra_years=applied)
+    return {year.year: year.if_here for year in years if year.year in applied and year.if_here is not None}
+
+
+@dataclass(frozen=True, slots=True)
+class Stop:
+    """One opinion on a member's way through a meeting's applications."""
+
+    name: str
+    organisation: str
+    href: str
+    waits: bool
+    is_current: bool
+
+
+def find_next_stop(stops: Sequence[Stop]) -> Stop | None:
+    """Return the next opinion that waits, starting over after the last one."""
+    here = next((index for index, stop in enumerate(stops) if stop.is_current), 0)
+    return next((stop for stop in (*stops[here:], *stops[:here]) if stop.waits and not stop.is_current), None)
+
+
+@dataclass(frozen=True, slots=True)
+class OpinionTask:
+    """A member's own opinion, which stands beside the application."""
+
+    round: Preparation
+    opinion: Opinion
+    form: StanceForm
+    action: str
+    stops: Sequence[Stop]
+    recusal_hints: Sequence[str]
+
+    @property
+    def is_writable(self) -> bool:
+        return is_writable(self.round, self.opinion)
+
+    @property
+    def is_late(self) -> bool:
+        return self.is_writable and self.round.by_when is not None and self.round.by_when < clock.today()
+
+    @property
+    def next_stop(self) -> Stop | None:
+        return find_next_stop(self.stops)
+
+
+def is_writable(round_: Preparation, opinion: Opinion) -> bool:
+    is_in_preparation = round_.application.state is ApplicationState.IN_PREPARATION
+    return round_.open and is_in_preparation and opinion.state is OpinionState.OPEN

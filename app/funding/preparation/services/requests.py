@@ -1,0 +1,202 @@
+"""Asking a group's members for opinions: one e-mail and one link for all that a meeting will treat."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import date
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import ApplicationKind, OpinionState
+from app.funding.applications.models import Opinion, Preparation
+from app.funding.applications.notifications import Recipient, build_application_url, get_screening_place
+from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
+from app.funding.preparation import domain, notifications, queries
+from app.funding.preparation.services import links, opinions
+from app.funding.rulings.domain import describe_application
+from app.funding.rulings.queries import build_matter
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.mail.templating import render_email, render_text
+
+if TYPE_CHECKING:
+    from app.association.organisation.queries import SeatRow
+
+
+@dataclass(frozen=True, slots=True)
+class Batch:
+    """The open rounds that one e-mail asks about: those of one meeting, or a confidential one alone."""
+
+    rounds: list[Preparation]
+    is_secret: bool
+
+    @property
+    def first(self) -> Preparation:
+        return self.rounds[0]
+
+    def list_waiting(self, member_ids: set[int | None]) -> list[Preparation]:
+        """List the rounds in which any of these organisations has not answered."""
+        return [
+            round_
+            for round_ in self.rounds
+            if any(o.state is OpinionState.OPEN and o.member_organisation_id in member_ids for o in round_.opinions)
+        ]
+
+
+@dataclass(frozen=True, slots=True)
+class Addressee:
+    """A person who owes opinions, and the rounds that she owes them in."""
+
+    seat: SeatRow
+    waiting: list[Preparation]
+
+    @property
+    def recipient(self) -> Recipient:
+        return Recipient(self.seat.name, self.seat.email)
+
+    @property
+    def due_on(self) -> date | None:
+        """The earliest day by which one of the opinions is wanted."""
+        return min((round_.by_when for round_ in self.waiting if round_.by_when), default=None)
+
+
+def list_batches(session: Session) -> list[Batch]:
+    """Group the open rounds that ask for written opinions."""
+    rounds = [round_ for round_ in queries.list_open_rounds(session) if not round_.meeting_only]
+    secret_ids = queries.filter_confidential_ids(session, [r.application_id for r in rounds]) if rounds else set()
+    batches: dict[tuple[int, int | None, int | None], Batch] = {}
+    for round_ in rounds:
+        is_secret = round_.application_id in secret_ids
+        key = (round_.body_id, round_.meeting_id, round_.id if is_secret else None)
+        batches.setdefault(key, Batch([], is_secret)).rounds.append(round_)
+    return list(batches.values())
+
+
+def list_addressees(session: Session, batch: Batch) -> list[Addressee]:
+    """List, once for each e-mail address, those whose organisations have not answered everything."""
+    seats_by_email: dict[str, list[SeatRow]] = {}
+    for seat in organisation.list_seats_on(session, body_id=batch.first.body_id, day=clock.today()):
+        if seat.email and seat.member_organisation_id:
+            seats_by_email.setdefault(seat.email.lower(), []).append(seat)
+    addressees = []
+    for seats in seats_by_email.values():
+        # Two people may share a mailbox. The link is then for one who still owes an opinion.
+        owing = [seat for seat in seats if batch.list_waiting({seat.member_organisation_id})]
+        if owing:
+            member_ids = {seat.member_organisation_id for seat in owing if seat.person_id == owing[-1].person_id}
+            addressees.append(Addressee(owing[-1], batch.list_waiting(member_ids)))
+    return addressees
+
+
+def build_personal_part(session: Session, batch: Batch, addressee: Addressee) -> str:
+    """Return the paragraphs on what waits for a person, with a new personal link.
+
+    A confidential application or a closed login gets a link to the login instead.
+    """
+    waiting = addressee.waiting
+    needs_login = batch.is_secret or queries.has_closed_login(session, addressee.seat.person_id)
+    if needs_login:
+        link = build_application_url(waiting[0].application, "/beredning/yttrande")
+    else:
+        link = links.issue_link(session, batch.rounds, addressee.seat)
+    ids = [] if batch.is_secret else [round_.application_id for round_ in waiting]
+    sentences = application_queries.map_one_sentences(session, ids)
+    return render_text(
+        "funding/preparation/email/_personal_part.txt",
+        descriptions=[_describe(round_, sentences.get(round_.application_id, "")) for round_ in waiting],
+        group=batch.first.group,
+        meeting=batch.first.meeting,
+        needs_login=needs_login,
+        link=link,
+    )
+
+
+def _describe(round_: Preparation, sentence: str) -> str:
+    application = round_.application
+    is_extension = application.kind is ApplicationKind.EXTENSION
+    return render_text(
+        "funding/preparation/email/_application.txt",
+        summary=describe_application(build_matter(application), application.applied_ore),
+        granted_until=application.extends.ends_on if is_extension and application.extends else None,
+        sentence=sentence,
+    )
+
+
+def request_opinions(session: Session, rounds: Iterable[Preparation]) -> int:
+    """E-mail those who have not answered in these rounds, and return the number of e-mails.
+
+    Each person gets one e-mail for a meeting. It lists all that she owes for that meeting.
+    """
+    session.flush()
+    asked = set(rounds)
+    count = 0
+    for batch in (batch for batch in list_batches(session) if asked.intersection(batch.rounds)):
+        for addressee in (a for a in list_addressees(session, batch) if asked.intersection(a.waiting)):
+            email = render_email(
+                "funding/preparation/email/opinion_request.txt",
+                names=[round_.application.name for round_ in addressee.waiting],
+                prefix=domain.TO_GROUP,
+                group=batch.first.group,
+                due_on=addressee.due_on,
+            )
+            email = email.with_paragraphs(build_personal_part(session, batch, addressee))
+            notifications.queue_to_member(session, addressee.waiting[0], email, addressee.recipient)
+            count += 1
+    return count
+
+
+def reopen_opinion(session: Session, *, actor: Actor, opinion_id: int, reason: str) -> Opinion:
+    """Let a member answer again, starting from what it sent, and tell its people why. Return the new opinion.
+
+    What was sent stays locked (rule PREP), but no longer counts.
+
+    Raises:
+        DomainError: ``opinion.not_reopenable``, ``preparation.none_open``, or on ``reason``.
+    """
+    sent = queries.get_opinion(session, opinion_id)
+    round_ = opinions.require_open_round(queries.get_round(session, sent.preparation_id))
+    if sent.state is OpinionState.OPEN or sent.by_office or sent.replaced_at:
+        raise DomainError("opinion.not_reopenable")
+    if not (reason := reason.strip()):
+        raise DomainError("opinion.reopen_reason_missing", field="reason")
+    require_no_personal_numbers(session, get_screening_place(round_.application), IN_OPINION, reason=reason)
+    sent.replaced_at = clock.now()
+    session.flush()
+    reopened = Opinion(
+        preparation_id=round_.id,
+        member_organisation=sent.member_organisation,
+        position=sent.position,
+        stance=sent.stance,
+        ore=sent.ore,
+        ground=sent.ground,
+        reopened_for=reason,
+    )
+    reopened.text = sent.text
+    session.add(reopened)
+    session.flush()
+    session.expire(round_, ["opinions"])
+    record_audit(
+        session, actor, round_.application, "opinion_reopened", f"öppnade yttrandet från {sent.organisation} igen"
+    )
+    _notify_of_reopening(session, round_, reopened)
+    return reopened
+
+
+def _notify_of_reopening(session: Session, round_: Preparation, reopened: Opinion) -> None:
+    batch = Batch([round_], queries.is_confidential(session, round_.application))
+    email = render_email(
+        "funding/preparation/email/opinion_reopened.txt",
+        name=round_.application.title,
+        member=reopened.organisation,
+        why="" if batch.is_secret else reopened.reopened_for,
+        due_on=round_.by_when if round_.by_when and round_.by_when >= clock.today() else None,
+    )
+    for addressee in list_addressees(session, batch):
+        if addressee.seat.member_organisation_id == reopened.member_organisation_id:
+            personal = email.with_paragraphs(build_personal_part(session, batch, addressee))
+            notifications.queue_to_member(session, round_, personal, addressee.recipient)
