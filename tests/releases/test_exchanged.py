@@ -12,6 +12,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.organisation.models import Body, MemberOrganisation
+from app.association.reminders.models import Reminder
 from app.funding.casework import exchange as applications
 from app.funding.casework.exchange import APPLICATION as APPLICATION_FILE
 from app.kernel.database.db import Base
@@ -75,9 +76,10 @@ def counted(session, expected: dict[str, int]) -> dict[str, int]:
 def test_a_meeting_of_release_1_is_stored_and_written_as_it_was(session):
     content = written("meeting-2016-11-18.json")
 
-    minutes.import_meeting(session, actor=None, content=content)
+    meeting = minutes.import_meeting(session, actor=None, content=content)
     session.commit()
 
+    assert meeting.is_imported
     assert counted(session, MEETING) == MEETING
     assert minutes.export_meeting(session, date(2016, 11, 18)) == content
     assert set(session.scalars(select(Paragraph.series))) == {f"{board(session)}:2016"}
@@ -96,6 +98,20 @@ def test_an_application_of_release_1_is_stored_and_written_as_it_was(session):
 
     assert counted(session, APPLICATION) == APPLICATION
     assert applications.export_application(session, application.case.number) == content
+
+
+def test_a_reminder_in_a_file_becomes_a_sent_reminder_and_is_written_again(session):
+    document = json.loads(written("application.json"))
+    sent_at = document["application"]["submitted_at"]
+    completion = {"number": 1, "state": "withdrawn", "due_on": "2017-01-10", "before_number": 1, "points": []}
+    document["completions"] = [completion | {"sent_at": sent_at, "sent_by": "Kansliet", "reminded_at": sent_at}]
+
+    application = applications.import_application(session, actor=None, content=json.dumps(document).encode())
+
+    reminder = session.scalars(select(Reminder)).one()
+    assert (reminder.subject_type, reminder.sent_at) == ("completion_request", application.submitted_at)
+    (exported,) = json.loads(applications.export_application(session, application.case.number))["completions"]
+    assert exported["reminded_at"] == sent_at
 
 
 def test_file_without_a_version_is_read_as_version_1(session):
