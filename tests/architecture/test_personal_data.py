@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from sqlalchemy import Column
 
+from app.kernel.database import holds
 from app.kernel.database.db import Base
-from app.records.personal_data.domain import ABOUT, EXCLUDED_TABLES, PARTS
-from app.records.personal_data.queries import find_join_path, find_referenced_key
+from app.records.personal_data.domain import ABOUT, EXCLUDED_COLUMNS, EXCLUDED_TABLES, PARTS
+from app.records.personal_data.queries import find_join_path, find_referenced_key, get_column
 from app.records.retention.domain.kinds import KINDS
+from app.records.retention.queries.holdings import find_kind
 
 # Rows that stand for a person: what points at them names somebody too.
 IN_SOMEBODYS_PLACE = {"person", "user_account", "attendance", "per_capsulam_voter"}
@@ -48,9 +50,9 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
 def test_personal_data_copy_refers_to_existing_tables_and_columns(app):
     tables = Base.metadata.tables
     for personal_table in HELD:
-        assert {personal_table.by, *personal_table.fields} <= set(tables[personal_table.table].columns.keys()), (
-            personal_table
-        )
+        for name in (personal_table.by, *personal_table.fields):
+            owner, table = get_column(personal_table, name).table, tables[personal_table.table]
+            assert owner is table or find_join_path(table, owner)
         for name in personal_table.about:
             assert find_join_path(tables[personal_table.table], tables[name])
             assert ABOUT[name][0] in tables[name].columns
@@ -63,3 +65,46 @@ def test_every_table_about_a_person_belongs_to_one_kind_of_record(app):
     assert {personal_table.table for personal_table in HELD} - set(tables) == set(), "add it to retention's KINDS"
     assert len(tables) == len(set(tables))
     assert set(tables) <= set(Base.metadata.tables)
+
+
+def test_every_column_that_is_declared_personal_is_in_the_copy_or_has_a_reason(app):
+    copied = {str(get_column(source, name)) for source in HELD for name in (source.by, *source.fields)}
+    declared = {
+        str(column)
+        for column, holding in holds.list_holdings(Base.metadata)
+        if holding.personal and holding.stays is not holds.Stays.ACTOR and column.table.name not in EXCLUDED_TABLES
+    }
+
+    assert declared - copied == set(EXCLUDED_COLUMNS)
+
+
+def test_what_is_declared_private_is_only_in_the_persons_own_copy(app):
+    private = {column.table.name for column, holding in holds.list_holdings(Base.metadata) if holding.private}
+
+    assert private
+    assert private <= {source.table for source in HELD if source.private}
+    assert private.isdisjoint(source.table for source in HELD if not source.private)
+
+
+def test_every_table_with_typed_text_or_personal_data_has_a_kind_of_record(app):
+    """The retention plan, the record of processing and the privacy notice are made from the kinds."""
+    unplaced = {
+        column.table.name
+        for column, holding in holds.list_holdings(Base.metadata)
+        if (holding.is_typed or holding.personal) and holding.erased is not holds.Erased.WITH_SOURCE
+        if find_kind(column.table) is None
+    }
+
+    assert unplaced == set(), "add it to retention's KINDS"
+
+
+def test_no_term_is_promised_for_text_that_is_declared_to_stay_for_good(app):
+    for_good = {holds.Stays.MINUTES, holds.Stays.NOTICE, holds.Stays.AGREEMENT, holds.Stays.ANNUAL_REPORT}
+    kinds = {
+        str(column): find_kind(column.table)
+        for column, holding in holds.list_holdings(Base.metadata)
+        if holding.stays in for_good
+    }
+
+    assert kinds
+    assert [name for name, kind in kinds.items() if kind.disposal or kind.fixed_term != "Bevaras"] == []

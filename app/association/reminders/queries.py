@@ -7,7 +7,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.association.reminders.domain import Key
-from app.association.reminders.models import Arrival, Reminder, StoppedReminder
+from app.association.reminders.models import Arrival, Reminder, ReminderMessage, StoppedReminder
 
 
 def map_last_reminder_days(session: Session) -> dict[Key, date]:
@@ -22,8 +22,12 @@ def find_last_reminder_time(session: Session, key: Key) -> datetime | None:
     return session.scalar(select(func.max(Reminder.sent_at)).filter_by(**key._asdict()))
 
 
-def was_reminded_on(session: Session, key: Key, day: date) -> bool:
-    return session.scalar(select(Reminder.id).filter_by(**key._asdict(), sent_on=day)) is not None
+def find_reminder(session: Session, key: Key, day: date) -> Reminder | None:
+    return session.scalar(select(Reminder).filter_by(**key._asdict(), sent_on=day))
+
+
+def find_reminder_sent_as(session: Session, message_id: int) -> Reminder | None:
+    return session.scalar(select(Reminder).join(ReminderMessage).where(ReminderMessage.message_id == message_id))
 
 
 def get_stopped_keys(session: Session) -> frozenset[Key]:

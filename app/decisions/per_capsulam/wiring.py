@@ -5,17 +5,19 @@ from flask import Flask
 from app.association.organisation.services import number_series
 from app.association.register.services import case_panels
 from app.association.reminders.services import urgently_awaited
-from app.decisions.per_capsulam import domain, routes, services
+from app.decisions.per_capsulam import domain, queries, routes, services
 from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
+from app.kernel.mail.templating import secret_cases
 from app.meetings.minutes.services import attested
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
+    secret_cases.subscribe(queries.find_secret_case)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.on_minutes_attested)
     number_series.subscribe(services.list_decision_series)

@@ -28,6 +28,8 @@ from app.meetings.minutes.domain.terms import ATTESTED, Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 case_names: Hook[[Session, str | None], list[MarkedName]] = Hook()
+# Subscribers return the numbers of the cases that are about the same thing as the case with this number.
+related_cases: Hook[[Session, str], list[str]] = Hook()
 """Answers with the names of a case (its number), or without a number of all marked cases."""
 
 MOST_HITS = 100
@@ -182,21 +184,32 @@ def list_published_minutes(
     return db.fetch_all(session, NewestRow, statement)
 
 
-def list_marked_names(session: Session) -> list[MarkedName]:
-    """List the names by which confidential cases may be mentioned."""
-    return [name for names in case_names(session, None) for name in names]
+def list_marked_names(session: Session, held_on: date) -> list[MarkedName]:
+    """List the names by which the minutes of a day may mention confidential cases."""
+    return [name for names in case_names(session, None) for name in names if name.since <= held_on]
 
 
 def list_paragraphs_mentioning(session: Session, case_number: str, today: date) -> list[tuple[NewestRow, str]]:
-    """List (minutes, label) of published §§ about or naming a case, unless fully masked."""
+    """List (minutes, label) of the published §§ that concern a case, unless fully masked.
+
+    They belong to the case or to a related one. Nothing links a § of another case to an initiative that it lists,
+    so there the name counts too, but only with its capital letter and from the day that it came into use.
+    """
+    numbers = {case_number, *(number for related in related_cases(session, case_number) for number in related)}
     names = [name for names in case_names(session, case_number) for name in names]
     mentions = []
     for minutes in list_published_minutes(session, today):
-        places = {finding.passage.place for finding in find_names(minutes.data, names)}
+        places = {
+            finding.passage.place
+            for name in names
+            if name.since <= minutes.meeting_on
+            for finding in find_names(minutes.data, [name])
+            if name.name.islower() or not finding.text.islower()
+        }
         mentions += [
             (minutes, paragraph["nummer"])
             for place, paragraph in enumerate(minutes.data["paragrafer"])
-            if place in places or paragraph["dnr"] == case_number
+            if place in places or paragraph["dnr"] in numbers
             if not MASK.fullmatch(paragraph["rubrik"])  # the whole § is masked already
         ]
     return mentions

@@ -90,7 +90,7 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
         DomainError: ``disclosure.not_attested`` before that (rule O5).
     """
     version = minutes.find_current_version(session, meeting_id)
-    if version is None or agenda_queries.get_meeting(session, meeting_id).state not in ATTESTED:
+    if version is None or (meeting := agenda_queries.get_meeting(session, meeting_id)).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
     snapshot = domain.build_public_snapshot(
@@ -101,7 +101,10 @@ def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
     )
     decisions = masking.map_decisions_in_force(queries.list_masking_decisions(session, version.id))
     return MaskingReview(
-        version, snapshot, masking.list_findings(snapshot, marks, queries.list_marked_names(session)), decisions
+        version,
+        snapshot,
+        masking.list_findings(snapshot, marks, queries.list_marked_names(session, meeting.held_on)),
+        decisions,
     )
 
 

@@ -126,7 +126,9 @@ def store_text_file(session: Session, actor: Actor | None, title: str, text: str
 
 def notify_office(session: Session, actor: Actor | None, application: Application, text: str, path: str = "") -> None:
     """E-mail the office about an arrival; ``path`` extends the application's URL."""
-    arrivals.record_arrival(session, actor=actor, text=text, path=build_application_path(application, path))
+    arrivals.record_arrival(
+        session, actor=actor, about=application, text=text, path=build_application_path(application, path)
+    )
 
 
 def store_scan(

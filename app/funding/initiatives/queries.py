@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, Subquery, case, func, select, union
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
@@ -30,6 +30,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
+from app.kernel.mail.templating import SecretCase
 
 
 def get_initiative(session: Session, initiative_id: int) -> Initiative:
@@ -281,24 +282,74 @@ def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
     )
 
 
+def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
+    """Return the case of an initiative or an application, if a mark on it or on a related case covers it (rule O3)."""
+    application, signed = models.Application, select_signed_applications()
+    if table == Initiative.__tablename__:
+        statement = (
+            select(Case.number)
+            .select_from(Initiative)
+            .join(Initiative.case)
+            .where(Initiative.id == row_id, is_marked_case())
+        )
+    elif table == application.__tablename__:
+        marked = aliased(application)
+        secret_ids = union(
+            select(marked.id).where(marked.case.has(Case.confidentiality_provision != "")),
+            select(signed.c.application_id)
+            .join(Initiative, Initiative.id == signed.c.initiative_id)
+            .where(is_marked_case()),
+        )
+        own_case = aliased(Case)
+        statement = (
+            select(func.coalesce(own_case.number, ""))
+            .select_from(application)
+            .outerjoin(own_case, own_case.id == application.case_id)
+            .where(application.id == row_id, application.id.in_(secret_ids) | application.extends_id.in_(secret_ids))
+        )
+    else:
+        return None
+    number = session.scalar(statement)
+    return None if number is None else SecretCase(number)
+
+
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
     """List the grant and initiative names of one case, or of all confidential cases."""
     application, signed = models.Application, select_signed_applications()
+    first = aliased(application)
     rows = session.execute(
         select(application.name, Initiative.name.label("initiative_name"))
-        .add_columns(Case.number, Case.confidentiality_provision)
+        .add_columns(Case.number, Case.confidentiality_provision, Case.opened_on)
+        .add_columns(first.created_at, first.moved_in, first.extends_id)
+        .select_from(application)
         .join(Case, Case.id == application.case_id)
         .outerjoin(signed, signed.c.application_id == application.id)
         .outerjoin(Initiative, Initiative.id == signed.c.initiative_id)
+        .join(first, first.id == func.coalesce(Initiative.application_id, application.id))
         .where(Case.number == case_number if case_number else Case.confidentiality_provision != "")
         .order_by(application.id)
     )
     return [
-        MarkedName(name, row.number, row.confidentiality_provision)
+        MarkedName(name, row.number, row.confidentiality_provision, _get_first_day(row))
         for row in rows
         for name in dict.fromkeys([row.name, row.initiative_name])
         if name and name.strip()
     ]
+
+
+def _get_first_day(row: Any) -> date:
+    """Return the day when the name came into use. For one that is older than the row, that is not known."""
+    return date.min if row.moved_in or row.extends_id else min(row.opened_on, clock.local_date(row.created_at))
+
+
+def list_related_cases(session: Session, case_number: str) -> list[str]:
+    """List the numbers of the cases of the same initiative: its application, extensions and changes."""
+    application, own, every = models.Application, select_signed_applications(), select_signed_applications()
+    own_id = select(application.id).join(Case).where(Case.number == case_number).correlate(None)
+    initiative_ids = select(own.c.initiative_id).where(own.c.application_id.in_(own_id))
+    ids = union(own_id, select(every.c.application_id).where(every.c.initiative_id.in_(initiative_ids)))
+    related = select(Case.number).join(application).where(application.id.in_(ids) | application.extends_id.in_(ids))
+    return list(session.scalars(related))
 
 
 def load_access(session: Session, initiative: Initiative) -> InitiativeAccess:

@@ -3,11 +3,12 @@
 from flask import Flask
 
 from app.association.register.services import case_panels
-from app.decisions.public_minutes.queries import case_names
+from app.decisions.public_minutes.queries import case_names, related_cases
 from app.funding.agreements.services import agreement_signed
 from app.funding.initiatives import domain, queries, routes, services
 from app.kernel.core import errors
 from app.kernel.http import menu
+from app.kernel.mail.templating import secret_cases
 
 
 def init_app(app: Flask) -> None:
@@ -17,6 +18,8 @@ def init_app(app: Flask) -> None:
     agreement_signed.subscribe(services.on_agreement_signed)
     case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
+    related_cases.subscribe(queries.list_related_cases)
+    secret_cases.subscribe(queries.find_secret_case)
     menu.add_item(
         app,
         "Ansökningar",

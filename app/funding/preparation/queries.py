@@ -30,6 +30,7 @@ from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.mail.templating import SecretCase
 
 BRIEF = "beredningsunderlag"
 
@@ -159,6 +160,13 @@ def filter_confidential_ids(session: Session, application_ids: Collection[int]) 
     earlier_ids = {row.extends_id for row in rows if row.extends_id}
     secret_earlier_ids = filter_confidential_ids(session, earlier_ids) if earlier_ids else set()
     return {row.id for row in rows if row.is_marked or row.extends_id in secret_earlier_ids}
+
+
+def find_secret_case(session: Session, table: str, row_id: int) -> SecretCase | None:
+    """Return the case of a round's application if it is confidential (rule O3)."""
+    round_ = session.get(Preparation, row_id) if table == Preparation.__tablename__ else None
+    is_secret = round_ is not None and is_confidential(session, round_.application)
+    return SecretCase(round_.application.case_number) if round_ and is_secret else None
 
 
 def list_confidential_files(session: Session, checksums: Collection[str]) -> set[str]:

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.register import services as register
 from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
-from app.funding.preparation import domain
+from app.funding.preparation import domain, queries
 from app.funding.preparation.queries import list_marked_reports, select_attached_file_ids
 from app.funding.preparation.routes import agenda, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
@@ -13,10 +13,12 @@ from app.funding.preparation.services import rounds as round_services
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
+from app.kernel.mail.templating import secret_cases
 from app.meetings.agenda.services import annex_offers, marked_documents
 
 
 def init_app(app: Flask) -> None:
+    secret_cases.subscribe(queries.find_secret_case)
     errors.register_messages(domain.SENTENCES)
     app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=domain.GROUND_WORDS)
     app.register_blueprint(by_link.pages)

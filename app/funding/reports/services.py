@@ -156,7 +156,9 @@ def send_report(session: Session, *, actor: Actor, initiative: Initiative, numbe
     row.versions.append(ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document))
     _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     text = f"{initiative.name}: {title.lower()} har kommit in"
-    record_arrival(session, actor=actor, text=text, path=notifications.build_report_path(initiative, number))
+    record_arrival(
+        session, actor=actor, about=initiative, text=text, path=notifications.build_report_path(initiative, number)
+    )
 
 
 def accept_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:

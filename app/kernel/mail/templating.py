@@ -2,17 +2,22 @@
 
 A template sets ``subject`` and ``reason``, and what it prints is the text of the message.
 ``layouts/email.txt`` adds the greeting, the sign-off and the footer.
+
+An e-mail about a confidential case keeps only its links and what the template sets as ``open_subject`` and
+``open_text``: amounts, dates and fixed words (rule O3).
 """
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial
-from typing import Self
+from typing import NamedTuple, Self
 
-from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
 from sqlalchemy.orm import Session
 
 from app.config import ROOT
+from app.kernel.core.hooks import Hook
 from app.kernel.core.money import format_kronor
 from app.kernel.core.settings import absolute_url
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
@@ -28,10 +33,22 @@ class Email:
     text: str
     reason: str  # completes the footer: "Du får det här meddelandet eftersom …"
     greeting: str = ""  # replaces "Hej" and the recipient's name
+    open_subject: str = ""
+    open_text: str = ""
+    added: tuple[str, ...] = ()  # the last paragraphs of ``text``; they are sent in a confidential case too
 
     def with_paragraphs(self, *paragraphs: str) -> Self:
-        """Return a copy whose text ends with those of the paragraphs that are not empty."""
-        return replace(self, text="\n\n".join(filter(None, (self.text, *paragraphs))))
+        """Return a copy whose text ends with those of the paragraphs that are not empty. Nobody may have typed them."""
+        text = "\n\n".join(filter(None, (self.text, *paragraphs)))
+        return replace(self, text=text, added=(*self.added, *filter(None, paragraphs)))
+
+
+class SecretCase(NamedTuple):
+    number: str  # empty for a draft that continues a confidential case
+
+
+secret_cases: Hook[[Session, str, int], SecretCase | None] = Hook()
+"""Subscribers are given a table and an id, and answer if that row belongs to a confidential case."""
 
 
 @cache
@@ -60,13 +77,19 @@ def _environment() -> Environment:
 
 
 def render_email(template: str, /, **context: object) -> Email:
-    module = _environment().get_template(template).make_module(context)
+    return _render_module(_environment().get_template(template), context)
+
+
+def _render_module(template: Template, context: dict[str, object]) -> Email:
+    module = template.make_module(context)
     variables = vars(module)
     return Email(
         subject=_clean_subject(variables["subject"]),
         text=str(module).strip(),
         reason=variables["reason"].strip(),
         greeting=variables.get("greeting", ""),
+        open_subject=_clean_subject(variables.get("open_subject", "")),
+        open_text=variables.get("open_text", "").strip(),
     )
 
 
@@ -89,6 +112,18 @@ def format_body(email: Email, *, sender: str, name: str = "") -> str:
     return layout.render(email=email, sender=sender, name=name)
 
 
+def find_secret_case(session: Session, subject_type: str, subject_id: int) -> SecretCase | None:
+    return next(filter(None, secret_cases(session, subject_type, subject_id)), None)
+
+
+def withhold(email: Email, case: SecretCase) -> Email:
+    """Return what may be sent of an e-mail about a confidential case."""
+    links = re.findall(rf"{re.escape(absolute_url('/'))}\S*", email.text)
+    links = [link for link in dict.fromkeys(links) if link not in " ".join(email.added).split()]
+    layout = _environment().get_template("layouts/withheld_email.txt")
+    return _render_module(layout, {"email": email, "case": case, "links": links}).with_paragraphs(*email.added)
+
+
 def queue_rendered(
     session: Session,
     email: Email,
@@ -100,7 +135,12 @@ def queue_rendered(
     subject_id: int,
     attachments: Sequence[dict[str, str]] = (),
 ) -> OutboxMessage:
-    """Queue the e-mail for one recipient, filed under the row that it is about."""
+    """Queue the e-mail for one recipient, filed under the row that it is about.
+
+    If that row belongs to a confidential case, the name, the typed text and the attachments are withheld (rule O3).
+    """
+    if case := find_secret_case(session, subject_type, subject_id):
+        email, attachments = withhold(email, case), ()
     return queue_mail(
         session,
         recipient=address,

@@ -18,8 +18,9 @@ from app.meetings.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGN
 class PersonalDataSource:
     """A table with personal data: the column that identifies the person, and the fields.
 
-    ``fields`` gives columns their Swedish labels. ``about`` names the tables that say what a row
-    belongs to. ``private`` rows may be read by nobody else, not even the office.
+    ``fields`` gives columns their Swedish labels; there and in ``by``, "table.column" is a column of a
+    row that this one points at. ``about`` names the tables that say what a row belongs to.
+    ``private`` rows may be read by nobody else, not even the office.
     """
 
     table: str
@@ -53,6 +54,7 @@ ABOUT = {  # By table: the column that names a row, and its label
     "year_document": ("year", "Årets dokument för"),
 }
 APPLICATIONS = "Ansökningar"
+ACCOUNT = "Användarkonto"
 CONTACT = ("contacts", "role")
 CONTACT_FIELDS = {  # of the answers about a contact person in an application
     "role": "Uppgift",
@@ -93,12 +95,14 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
             },
         ),
     ),
-    "Användarkonto": (
+    ACCOUNT: (
         PersonalDataSource(
             "user_account", "person_id", {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"}
         ),
         PersonalDataSource("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
-        PersonalDataSource("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
+        PersonalDataSource(
+            "entry_link", "person_id", {"created_at": "Länk för att skapa konto", "email": "Skickad till"}
+        ),
         PersonalDataSource("approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}),
         PersonalDataSource("approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}),
         PersonalDataSource("totp", "user_id", {"created_at": "Autentiseringsapp tillagd"}),
@@ -144,7 +148,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "commission",
             "person_id",
-            {"what": "Uppdrag från styrelsen", "due_on": "Redovisas", "report": "Redovisning"},
+            {"what": "Uppdrag från styrelsen", "to_words": "Till", "due_on": "Redovisas", "report": "Redovisning"},
             _AT_PARAGRAPH,
         ),
     ),
@@ -173,7 +177,13 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "attendance",
             "person_id",
-            {"capacity": "Deltog som", "title": "Titel", "organisation": "Organisation", "present": "Närvarande"},
+            {
+                "capacity": "Deltog som",
+                "title": "Titel",
+                "organisation": "Organisation",
+                "present": "Närvarande",
+                "mode_reason": "Skäl till sättet att delta",
+            },
             _MEETING,
         ),
         PersonalDataSource("attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING),
@@ -215,7 +225,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "year_signature",
             "person_id",
-            {"function": "Undertecknade som", "signed_on": "Datum", "how": "Sätt, vittne eller skäl"},
+            {"name": "Namn", "function": "Undertecknade som", "signed_on": "Datum", "how": "Sätt, vittne eller skäl"},
             ("year_document",),
         ),
     ),
@@ -246,7 +256,7 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
         PersonalDataSource(
             "application_sign_up",
             "email",
-            {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Började"},
+            {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Började", "address": "Nätadress"},
             ("application_call",),
         ),
         PersonalDataSource(
@@ -282,19 +292,26 @@ PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
     "E-post och handlingar": (
         PersonalDataSource("opinion_link", "person_id", {"email": "Länk för yttrande till", "created_at": "Skickad"}),
         PersonalDataSource("outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}),
+        PersonalDataSource(
+            "reminder_message",
+            "outbox_message.recipient",
+            {"reminder.heading": "Påminnelse", "reminder.sent_on": "Skickad", "reminder.text": "Text"},
+        ),
         PersonalDataSource("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
         PersonalDataSource("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
         PersonalDataSource(
             "record_request", "email", {"subject": "Begärde ut", "received_on": "Inkom", "reply_note": "Svar till"}
         ),
-        PersonalDataSource("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
+        PersonalDataSource(
+            "notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post", "place": "Nätadress"}
+        ),
     ),
     "Egna anteckningar och val": (
         PersonalDataSource(
             "private_note", "person_id", {"heading": "Anteckning om", "text": "Text"}, _MEETING, private=True
         ),
         PersonalDataSource("read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True),
-        PersonalDataSource("application_view", "person_id", {"name": "Sparat urval"}, private=True),
+        PersonalDataSource("application_view", "person_id", {"name": "Sparat urval", "query": "Villkor"}, private=True),
         PersonalDataSource("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
         # Not the words: they may be a colleague's, and are read only by those who may still write the text.
         PersonalDataSource(
@@ -318,6 +335,29 @@ EXCLUDED_TABLES: Mapping[str, str] = {
     "state_change": "the log tells the same with a sentence",
 }
 """Tables that name somebody and are not in the copy, and why."""
+
+_CREDENTIAL = "it would let a reader of the copy log in, or guess how to; the copy says that it exists"
+_CONTACTS = "its entries on the person are found by address or name, in the answers as they read now"
+EXCLUDED_COLUMNS: Mapping[str, str] = {
+    "application_section.content": _CONTACTS,
+    "application_submission.content": _CONTACTS,
+    "audit_text.sentence": "it is in the copy as the sentence of its entry",
+    "decision_letter.sent_to": "it names the other recipients too; the copy has the person's own e-mail",
+    "outbox_message.body": "it may hold a link that logs in; the copy has the subject",
+    "outside_attempt.continuation": "encrypted, and kept for the minutes that a login takes",
+    "outside_attempt.pending_evidence": "the same; once it is used, the copy has what the evidence says",
+    "passkey.credential_id": _CREDENTIAL,
+    "passkey.public_key": _CREDENTIAL,
+    "person.sort_key": "made from the name",
+    "reminder.people": "it names the other recipients too",
+    "signing_request.links": "they would let a reader of the copy open the signing",
+    "totp.secret": _CREDENTIAL,
+    "user_account.password_hash": _CREDENTIAL,
+}
+"""Columns that are declared as personal and are not in the copy, and why.
+
+The name of whoever acted (``holds.ACTOR_NAME``) needs no line: the copy has the log's entry on that act.
+"""
 
 
 READ_OWN_DATA = permission("personal_data.read_own", is_signed_in)

@@ -1,23 +1,28 @@
 """All that is stored about one person, from every table that names people (rule GDPR)."""
 
+import json
+from base64 import urlsafe_b64decode
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Column, ColumnElement, FromClause, Select, String, Table, and_, func, or_, select
+from sqlalchemy import Column, ColumnElement, FromClause, Label, Select, String, Table, and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.models import Person, User
+from app.association.accounts.models import OutsideAttempt, Person, User
+from app.documents.files.models import FileVersion
 from app.funding.casework.queries.lists import find_contact_entries
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, get_table
+from app.kernel.database.storage import get_storage
 from app.kernel.database.text_search import contains
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.cleaning import fold_for_search
+from app.kernel.text.sensitive import mask_personal_numbers
 from app.records.personal_data import domain
 from app.records.personal_data.domain import ExportRow, PersonalDataSource
 
@@ -40,10 +45,34 @@ def list_person_data(session: Session, person: Person, *, is_own_request: bool) 
         if is_own_request or not source.private
     }
     if former_email_conditions := list(_build_former_email_conditions(session, person)):
-        outbox_source = next(source for source in statements if source.table == OutboxMessage.__tablename__)
-        names_person = _build_person_condition(_get_person_column(outbox_source), person.id, email)
-        statements[outbox_source] = _select_rows(outbox_source).where(or_(names_person, *former_email_conditions))
-    return list(_list_export_rows(session, statements, contacts))
+        recipient = get_table(OutboxMessage).c.recipient
+        was_recipient = or_(_build_person_condition(recipient, person.id, email), *former_email_conditions)
+        for source in statements:
+            if _get_person_column(source) is recipient:
+                statements[source] = _select_rows(source).where(was_recipient)
+    more = {domain.APPLICATIONS: contacts, domain.ACCOUNT: _list_eid_facts(session, person)}
+    return list(_list_export_rows(session, statements, more))
+
+
+def _list_eid_facts(session: Session, person: Person) -> Iterator[Facts]:
+    """Yield what the provider's token says in each stored evidence of a confirmation with e-ID."""
+    files = session.scalars(
+        select(FileVersion)
+        .join(OutsideAttempt, OutsideAttempt.evidence_id == FileVersion.id)
+        .join(User, User.id == OutsideAttempt.user_id)
+        .where(User.person_id == person.id)
+        .order_by(FileVersion.id)
+    )
+    for file in files:
+        facts: Facts = (("Bevis från e-legitimation", file.filename), ("Sparat", file.created_at))
+        try:
+            _, payload, _ = json.loads(get_storage().get(file.sha256))["id_token"].split(".")
+            claims = json.loads(urlsafe_b64decode(f"{payload}=="))
+        except (FileNotFoundError, KeyError, ValueError):  # ``klubba audit verify`` reports it
+            yield (*facts, ("Uppgifter i beviset", "går inte att läsa"))
+            continue
+        words = ", ".join(f"{name}: {value}" for name, value in claims.items())
+        yield (*facts, ("Uppgifter i beviset", mask_personal_numbers(words)))
 
 
 @db.prepared
@@ -75,20 +104,20 @@ def list_unregistered_person_data(session: Session, *, name: str, email: str) ->
         source: _select_rows(source).where(func.lower(_get_person_column(source)) == lowered_email)
         for source in email_sources
     }
-    return list(_list_export_rows(session, statements, _list_contact_facts(session, {lowered_email} - {""}, name)))
+    contacts = _list_contact_facts(session, {lowered_email} - {""}, name)
+    return list(_list_export_rows(session, statements, {domain.APPLICATIONS: contacts}))
 
 
 def _list_export_rows(
     session: Session,
     statements: Mapping[PersonalDataSource, db.Statement | db.BoundStatement],
-    contacts: Iterable[Facts],
+    more: Mapping[str, Iterable[Facts]],
 ) -> Iterator[ExportRow]:
-    """Yield the export rows section by section; contacts go with the applications."""
+    """Yield the export rows section by section; ``more`` has further rows by heading."""
     for heading, sources in domain.PARTS.items():
         for source in (source for source in sources if source in statements):
             yield from (ExportRow(heading, facts) for facts in _fetch_facts(session, source, statements[source]))
-        if heading == domain.APPLICATIONS:
-            yield from (ExportRow(heading, facts) for facts in contacts)
+        yield from (ExportRow(heading, facts) for facts in more.get(heading, ()))
 
 
 def search_people(session: Session, *, name: str, email: str) -> Sequence[Person]:
@@ -102,8 +131,13 @@ def search_people(session: Session, *, name: str, email: str) -> Sequence[Person
     return session.scalars(statement.order_by(Person.family_name, Person.given_name, Person.id)).all()
 
 
+def get_column(source: PersonalDataSource, name: str) -> Column[Any]:
+    table, _, column = name.rpartition(".")
+    return Base.metadata.tables[table or source.table].c[column]
+
+
 def _get_person_column(source: PersonalDataSource) -> Column[Any]:
-    return Base.metadata.tables[source.table].c[source.by]
+    return get_column(source, source.by)
 
 
 def _is_email_column(column: Column[Any]) -> bool:
@@ -115,9 +149,11 @@ def _select_rows(source: PersonalDataSource) -> Select[*tuple[Any, ...]]:
     """Select each row's exported columns, followed by its subject if the table has one."""
     table = Base.metadata.tables[source.table]
     subject = [table.c[name] for name in _SUBJECT if name in table.c]
+    targets = [Base.metadata.tables[name] for name in source.about]
+    targets += [get_column(source, name).table for name in (source.by, *source.fields)]
     return (
         select(*(column for _, column in _list_export_columns(source)), *subject)
-        .select_from(_join_tables(table, *(Base.metadata.tables[name] for name in source.about)))
+        .select_from(_join_tables(table, *targets))
         .order_by(*table.primary_key)
     )
 
@@ -144,7 +180,7 @@ def _fetch_facts(
             yield (*facts, *subjects.get(row[len(columns) :], ()))
 
 
-def _format_value(column: Column[Any], value: Any) -> Any:
+def _format_value(column: Column[Any] | Label[Any], value: Any) -> Any:
     labels = domain.WORDS.get((column.table.name, column.name), {}) if isinstance(column, Column) else {}
     return format_kronor(value) if column.name == "ore" else labels.get(value, value)
 
@@ -218,8 +254,9 @@ def _list_export_columns(source: PersonalDataSource) -> list[tuple[str, Column[A
     tables = Base.metadata.tables
     parent_columns = [(domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about]
     # The log's sentences are in a table of their own, and the model reads them from there.
-    columns: Any = AuditEntry.__mapper__.columns if source.table == AuditEntry.__tablename__ else tables[source.table].c
-    return parent_columns + [(label, columns[name]) for name, label in source.fields.items()]
+    if source.table == AuditEntry.__tablename__:
+        return parent_columns + [(label, AuditEntry.__mapper__.columns[name]) for name, label in source.fields.items()]
+    return parent_columns + [(label, get_column(source, name)) for name, label in source.fields.items()]
 
 
 def _build_person_condition(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:

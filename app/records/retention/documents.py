@@ -8,7 +8,8 @@ from app.association.organisation import queries as organisation
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, WholeDocument
 from app.kernel.core import clock
 from app.records.retention import domain, queries
-from app.records.retention.domain.kinds import KINDS
+from app.records.retention.domain.kinds import KINDS, RecordKind
+from app.records.retention.queries.holdings import list_personal_labels
 
 _MISSING = "[saknas: fyll i under Inställningar]"
 
@@ -117,6 +118,11 @@ def build_description(session: Session) -> WholeDocument:
     )
 
 
+def _describe_personal_data(kind: RecordKind) -> str:
+    labels = "; ".join(label[0].lower() + label[1:] for label in list_personal_labels(kind))
+    return f"{kind.data}. Egna fält: {labels}" if labels else kind.data
+
+
 def build_processing_record(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), organisation.get_charter(session)
     columns = ("Uppgift", "Beskrivning")
@@ -141,7 +147,7 @@ def build_processing_record(session: Session) -> WholeDocument:
                 ("Ändamål", kind.purpose),
                 ("Rättslig grund", kind.legal_ground),
                 ("Registrerade", kind.subjects),
-                ("Personuppgifter", kind.data),
+                ("Personuppgifter", _describe_personal_data(kind)),
                 ("Mottagare", kind.readers),
                 ("Lagringstid", domain.describe_term(kind, terms)),
             ),

@@ -38,7 +38,7 @@ from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.organisation.queries import get_hidden_features
 from app.association.reminders import queries
 from app.association.reminders.domain import DEFAULT_DAY_OFFSETS, Key, ReminderPlan
-from app.association.reminders.models import Reminder, StoppedReminder
+from app.association.reminders.models import Reminder, ReminderMessage, StoppedReminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import is_office_hours, is_too_early_to_remind
@@ -47,7 +47,8 @@ from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import HasIdentity
-from app.kernel.mail.templating import Email, queue_rendered
+from app.kernel.mail.outbox import OutboxMessage
+from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, withhold
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,17 +190,18 @@ def queue_reminder_email(
     attachments: Sequence[dict[str, str]] = (),
     *,
     actor: Actor | None = None,
-) -> list[str]:
-    """Queue an e-mail once per address, with any link to ``page``; return the names.
+) -> list[tuple[str, OutboxMessage]]:
+    """Queue an e-mail once per address, with any link to ``page``; return each name with its message.
 
     A link that creates a login is logged as ``actor``'s invitation.
     """
     names_by_email = {email.lower(): name for name, email in reminder.people if email}
     sender = get_sender_name(session)
+    queued = []
     for address, name in names_by_email.items():
         link = reminder.page and issue_link_by_address(session, actor=actor, email=address, target=reminder.page)
         email = reminder.email.with_paragraphs(reminder.personal.get(address, ""), link)
-        queue_rendered(
+        message = queue_rendered(
             session,
             email,
             sender=sender,
@@ -209,7 +211,8 @@ def queue_reminder_email(
             subject_id=subject.id,
             attachments=attachments,
         )
-    return list(names_by_email.values())
+        queued.append((name, message))
+    return queued
 
 
 def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
@@ -218,24 +221,29 @@ def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> in
     Only the day's first reminder about an item is listed on the page of reminders.
     """
     today = clock.today()
-    email = pending.build_email(today)
-    recipient_names = queue_reminder_email(session, email, pending.filed_under or pending.subject, actor=actor)
-    if not recipient_names:
+    reminder = pending.build_email(today)
+    about = pending.filed_under or pending.subject
+    queued = queue_reminder_email(session, reminder, about, actor=actor)
+    if not queued:
         return 0
-    if not queries.was_reminded_on(session, pending.key, today):
-        session.add(
-            Reminder(
-                **pending.key._asdict(),
-                sent_on=today,
-                sent_at=clock.now(),
-                sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
-                people=", ".join(recipient_names),
-                heading=email.email.subject,
-                text=email.email.text,
-            )
+    row = queries.find_reminder(session, pending.key, today)
+    if row is None:
+        case = find_secret_case(session, about.__tablename__, about.id)
+        email = withhold(reminder.email, case) if case else reminder.email
+        row = Reminder(
+            **pending.key._asdict(),
+            sent_on=today,
+            sent_at=clock.now(),
+            sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
+            people=", ".join(name for name, _ in queued),
+            heading=email.subject,
+            text=email.text,
         )
+        session.add(row)
+    session.flush()
+    session.add_all(ReminderMessage(message_id=message.id, reminder_id=row.id) for _, message in queued)
     _record_audit(session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}")
-    return len(recipient_names)
+    return len(queued)
 
 
 _record_audit = audit_log.Recorder("reminder")

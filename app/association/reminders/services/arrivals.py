@@ -12,15 +12,19 @@ from app.association.reminders.models import Arrival
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.days import is_office_hours
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.database.audit_log import HasIdentity
+from app.kernel.mail.templating import find_secret_case, queue_rendered, render_email
 
 
-def record_arrival(session: Session, *, actor: Actor | None, text: str, path: str) -> None:
+def record_arrival(session: Session, *, actor: Actor | None, about: HasIdentity, text: str, path: str) -> None:
     """Record an incoming item for the office's digest, unless the office itself acted.
 
-    ``text`` is its line in the e-mail, and ``path`` the page where it is handled.
+    ``text`` is its line in the e-mail, and ``path`` the page where it is handled. If the row that it is ``about``
+    belongs to a confidential case, the line gives only the case's number (rule O3).
     """
     if actor is None or not is_office(actor, None):
+        if case := find_secret_case(session, about.__tablename__, about.id):
+            text = f"Nytt i ärende {case.number}" if case.number else "Nytt i ett ärende med sekretessmarkering"
         session.add(Arrival(came_at=clock.now(), text=text, place=path))
 
 

@@ -158,6 +158,7 @@ class MarkedName(NamedTuple):
     name: str
     case_number: str
     provision: str
+    since: date = date.min  # earlier minutes cannot mean the case by these words
 
 
 def format_mask(kind: Kind, provision: str = "") -> str:

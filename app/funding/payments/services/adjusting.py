@@ -106,7 +106,11 @@ def move_between_lines(session: Session, entry: Adjustment, *, source: Key, targ
     move_text = f"{format_kronor(ore)} från {source} till {target}"
     _log_adjustment(session, entry, "moved", f"flyttade {move_text}")
     email = render_email(
-        "funding/payments/email/budget_moved.txt", initiative=entry.initiative, transfer=move_text, note=entry.note
+        "funding/payments/email/budget_moved.txt",
+        initiative=entry.initiative,
+        transfer=move_text,
+        ore=ore,
+        note=entry.note,
     )
     notifications.queue_to_owner(session, entry.initiative, email)
 

@@ -150,7 +150,9 @@ def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, versi
     sent_text = f"{row.sent_on} av {actor.name}" + ("" if is_on_owner_side else ", kansliet, efter bifogat original")
     _freeze_and_register(session, actor, row, sent_text, RecordDirection.IN)
     name = mask_personal_numbers(initiative.name)
-    record_arrival(session, actor=actor, text=f"Rekvisition {row.number} för {name}", path=row.place)
+    record_arrival(
+        session, actor=actor, about=row.initiative, text=f"Rekvisition {row.number} för {name}", path=row.place
+    )
     email = render_email(
         "funding/payments/email/request_received.txt",
         initiative=row.initiative,
@@ -288,7 +290,7 @@ def approve_request(
     parts = account.allocate_to_grants(queries.get_account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
     text = f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
-    record_arrival(session, actor=actor, text=text, path="/utbetalningar")
+    record_arrival(session, actor=actor, about=row.initiative, text=text, path="/utbetalningar")
 
 
 def approve_strongly(

@@ -104,11 +104,11 @@ def build_personal_part(session: Session, batch: Batch, addressee: Addressee) ->
         link = build_application_url(waiting[0].application, "/beredning/yttrande")
     else:
         link = links.issue_link(session, batch.rounds, addressee.seat)
-    ids = [] if batch.is_secret else [round_.application_id for round_ in waiting]
-    sentences = application_queries.map_one_sentences(session, ids)
+    described = [] if batch.is_secret else waiting  # this part is sent as it is
+    sentences = application_queries.map_one_sentences(session, [round_.application_id for round_ in described])
     return render_text(
         "funding/preparation/email/_personal_part.txt",
-        descriptions=[_describe(round_, sentences.get(round_.application_id, "")) for round_ in waiting],
+        descriptions=[_describe(round_, sentences.get(round_.application_id, "")) for round_ in described],
         group=batch.first.group,
         meeting=batch.first.meeting,
         needs_login=needs_login,

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.reminders.queries import find_reminder_sent_as
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.mail import outbox, statuses
@@ -39,7 +40,7 @@ def stop_email(message: outbox.OutboxMessage) -> None:
 
 
 def blank_email(session: Session, act: Erasure, message: outbox.OutboxMessage) -> None:
-    """Blank an e-mail and its log entries, release its attachments, cancel it if unsent.
+    """Blank an e-mail, its reminder and its log entries, release its attachments, cancel it if unsent.
 
     The row stays, as summonses and extracts refer to it.
     """
@@ -47,6 +48,9 @@ def blank_email(session: Session, act: Erasure, message: outbox.OutboxMessage) -
         erasure.release_file(session, attachment["sha256"])
     message.recipient = message.heading = ERASED_TEXT
     message.body, message.attachments, message.calendar = "", [], None
+    if reminder := find_reminder_sent_as(session, message.id):
+        reminder.people = reminder.heading = ERASED_TEXT
+        reminder.text = ""
     if message.sent_at is None:  # a server's refusal quotes the address
         message.failed_at = message.failed_at or act.erased_at
         message.last_error = statuses.DISMISSED_PREFIX + ERASED_TEXT

@@ -31,7 +31,10 @@ class Disposal:
 
 @dataclass(frozen=True, slots=True)
 class RecordKind:
-    """A kind of record that Klubba keeps; ``fixed_term`` applies until a term is entered."""
+    """A kind of record that Klubba keeps; ``fixed_term`` applies until a term is entered.
+
+    A table that no kind lists goes with the row that its rows belong to (``queries.holdings.find_kind``).
+    """
 
     name: str
     purpose: str
@@ -67,6 +70,7 @@ KINDS = (
             *("review_refusal", "review_reminder", "correction", "signed_ruling", "commission"),
             *("correction_proposal", "correction_signature"),
             *("delegated_decision", "per_capsulam_voter", "per_capsulam_answer", "dispatch"),
+            *("per_capsulam_decision", "earlier_minutes", "recorded_decision", "decision_finding", "waiting_matter"),
         ),
     ),
     RecordKind(
@@ -76,7 +80,7 @@ KINDS = (
         _OFFICIALS,
         "Namn, e-postadress, svar och när kallelsen öppnades",
         "De kallade och kansliet",
-        ("invitee", "item_author", "waiting_matter", "summons_recipient", "summons_opening", "reply"),
+        ("invitee", "item_author", "summons", "packet", "summons_recipient", "summons_opening", "reply"),
         disposal=Disposal(
             Disposable.SUMMONSES,
             "sammanträdet",
@@ -91,7 +95,7 @@ KINDS = (
         "Den som anslår",
         "Namn",
         "Alla",
-        ("posting",),
+        ("posting", "meeting_announcement"),
     ),
     RecordKind(
         "Ansökningar, yttranden och överenskommelser",
@@ -101,6 +105,7 @@ KINDS = (
         "Namn, kontaktuppgifter och det som står i ansökan och yttranden",
         "Kansli, styrelse, revisorer, sökanden och beredande grupper",
         (
+            *("application", "application_call", "group_meeting"),
             *("application_collaborator", "section_comment", "application_question"),
             *("former_collaborator", "opinion", "opinion_link"),
         ),
@@ -128,7 +133,10 @@ KINDS = (
         "De som rapporterar. Deltagare räknas bara i grupp",
         "Namn på den som rapporterar, antal och enkätsvar utan namn",
         "Kansli, styrelse, revisorer och insatsägaren. Sammanställningar kan publiceras",
-        ("report_version", "good_example"),
+        (
+            *("initiative", "progress_report", "report_version", "figure_batch", "breakdown", "good_example", "survey"),
+            *("goal_year", "equivalents_file", "indicator_comment", "export_value"),
+        ),
     ),
     RecordKind(
         "Rekvisitioner och begäran om medlemsbidrag",
@@ -137,7 +145,15 @@ KINDS = (
         "De som rekvirerar, granskar och attesterar, och de som nämns i underlagen",
         "Namn, belopp, konton, fakturor och löneunderlag",
         "Kansli, presidium, revisorer, insatsägaren och redovisningsbyrån",
-        ("payment_request", "request_writer", "payment"),
+        (
+            "payment_request",
+            "request_writer",
+            "payment",
+            "payment_list",
+            "line_change",
+            "repayment_claim",
+            "contribution_year",
+        ),
         disposal=Disposal(
             Disposable.PAYMENTS,
             "handlingen",
@@ -153,7 +169,10 @@ KINDS = (
         "De som undertecknar eller tar emot handlingarna, och de som nämns i bokföringen",
         "Namn, uppdrag, e-postadress, underskrifter och verifikationstexter",
         "Kansli, styrelse, revisorer och medlemmarna. Årsredovisningen kan publiceras",
-        ("year_signature", "year_sending"),
+        (
+            *("year_document", "year_signature", "year_sending", "year_goal", "budget", "consultation"),
+            *("book", "book_line", "activity", "own_forecast", "fund_frame"),
+        ),
     ),
     RecordKind(
         "Diariet",
@@ -162,7 +181,7 @@ KINDS = (
         "Avsändare, mottagare och handläggare",
         "Nummer, datum, namn och vad handlingen gäller",
         f"{_REGISTRY}. Ett urval kan publiceras, utan avsändare som är personer",
-        ("case_file", "record"),
+        ("case_file", "record", "document", "release"),
     ),
     RecordKind(
         "Handlingar i övriga ärenden",
@@ -199,14 +218,14 @@ KINDS = (
         "Skicka meddelanden och visa om de kom fram",
         _PUBLIC_TASK,
         "Mottagarna",
-        "E-postadress, ämne, text och bilagor",
+        "E-postadress, ämne, text och bilagor, och vilka påminnelser som har skickats",
         "Mottagaren och kansliet",
-        ("outbox_message",),
+        ("outbox_message", "reminder", "reminder_message", "arrival"),
         disposal=Disposal(
             Disposable.EMAILS,
             "meddelandet",
-            "Adress, ämne, text och bilagor gallras ur Klubbas kopia. När meddelandet skickades, "
-            "och det som är diariefört, bevaras.",
+            "Adress, ämne, text och bilagor gallras ur Klubbas kopia, också ur listan över påminnelser. "
+            "När meddelandet skickades, och det som är diariefört, bevaras.",
             proposed_years=2,
         ),
     ),
@@ -229,11 +248,44 @@ KINDS = (
         (
             *("user_account", "invitation", "entry_link", "totp", "passkey", "recovery_code"),
             *("login_session", "calendar_feed", "application_sign_up", "application_invitation"),
-            *("outside_identity", "outside_attempt"),
+            *("outside_identity", "login_attempt"),
         ),
         f"Sparas tills vidare. Ett konto som en sökande har skapat men inte skrivit något med "
         f"tas bort efter {UNUSED_LOGIN_MONTHS} månader utan inloggning, och en adress som aldrig "
         "bekräftas efter 30 dagar",
+    ),
+    RecordKind(
+        "Bevis från e-legitimation",
+        "Visa vem som har undertecknat eller attesterat en handling",
+        _DUTY,
+        "De som bekräftar med e-legitimation",
+        "Tjänstens svar med namn, identitet och tid. Svaret kan innehålla personnummer",
+        "Personen själv, kansliet och revisorerna",
+        ("outside_attempt",),
+        "Bevaras. En legitimering som inte har bekräftat någon handling tas bort automatiskt",
+    ),
+    RecordKind(
+        "Förbundets uppgifter och planering",
+        "Beskriva förbundet och dess medlemmar, och planera året",
+        _PUBLIC_TASK,
+        "Kontaktpersoner hos förbundet och medlemmarna",
+        "Namn och kontaktuppgifter",
+        _BOARD,
+        (
+            *("association", "setting", "body", "member_organisation", "notice_board"),
+            *("planned_meeting", "duty_done", "paragraph_pattern", "retention_term"),
+        ),
+        "Sparas tills vidare",
+    ),
+    RecordKind(
+        "Underlag för import",
+        "Föra över förbundets tidigare uppgifter till Klubba",
+        _PUBLIC_TASK,
+        "De som nämns i de inlästa filerna",
+        "Det som står i filerna",
+        "Kansliet",
+        ("move",),
+        "Sparas tills vidare. En import som aldrig sparas tas bort efter 14 dagar",
     ),
     RecordKind(
         "Egna anteckningar och val",
@@ -272,7 +324,7 @@ KINDS = (
         "Användarna",
         "Namn, tid och åtgärd",
         f"{_REGISTRY}. Andra ser händelserna i det som de får läsa",
-        ("audit_entry", "audit_text"),
+        ("audit_entry", "audit_text", "state_change", "audit_check", "erasure"),
     ),
 )
 

@@ -78,7 +78,7 @@ def register_audit_report(
         transition(session, actor, document, DocumentEvent.AUDIT, message)
     else:
         record_audit(session, actor, document, action, message)
-    record_arrival(session, actor=actor, text=f"{title} har kommit från {auditor}.", path=document.path)
+    record_arrival(session, actor=actor, about=document, text=f"{title} har kommit från {auditor}.", path=document.path)
 
 
 def _get_report(document: YearDocument, file_id: int) -> AuditReport:

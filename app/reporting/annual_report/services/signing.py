@@ -159,7 +159,7 @@ def _finalize_if_fully_signed(session: Session, actor: Actor | None, document: Y
         done_on=document.signed_on,
         reference=domain.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
     )
-    record_arrival(session, actor=actor, text=f"{document.title} är undertecknad.", path=document.path)
+    record_arrival(session, actor=actor, about=document, text=f"{document.title} är undertecknad.", path=document.path)
 
 
 def finish_after_ended_terms(session: Session) -> None:

@@ -146,6 +146,9 @@ def test_a_marked_application_gets_no_new_link(db_session, world, application):
     mark_case(db_session, world, application)
     assert rounds.resend_opinion_request(db_session, actor=director_actor(world), application_id=application.id)
     assert len(list_links(db_session)) == 1
+    last = db_session.scalars(select(OutboxMessage).order_by(OutboxMessage.id.desc())).first()
+    assert application.name not in last.heading + last.body
+    assert f"/ansokningar/{application.id}/beredning/yttrande" in last.body
 
 
 def test_only_its_own_attachments_without_findings_open(client, db_session, world, application):

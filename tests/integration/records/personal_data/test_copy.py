@@ -2,18 +2,33 @@
 
 from __future__ import annotations
 
+import json
+from base64 import urlsafe_b64encode
 from io import BytesIO
 
 import openpyxl
 import pytest
 
+from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import PersonFacts, edit_person
+from app.association.reminders.models import Reminder
+from app.association.reminders.services import Awaited, ReminderEmail, send_reminder
+from app.documents.files import services as files
 from app.funding.applications.models import ApplicationSection
+from app.funding.figures.domain.exhibits import iter_words
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import audit_log
-from app.kernel.mail.outbox import queue_mail
+from app.kernel.database import audit_log, holds
+from app.kernel.database.db import Base
+from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.mail.outbox import OutboxMessage, queue_mail
+from app.kernel.mail.templating import Email
 from app.meetings.reader.models import PrivateNote
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.services import record_act
+from app.records.erasure.services.emails import blank_email
+from app.records.personal_data.queries import list_person_data
+from app.records.retention.documents import build_processing_record
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.factories.applications import create_application
@@ -169,3 +184,51 @@ def test_the_office_finds_somebody_who_is_only_a_contact_in_an_application(clien
     assert log_sentence in [row.sentence for row in audit_log.list_entries(db_session, world.association)]
     full_export = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"})
     assert "annan@kommun.example" in full_export.words
+
+
+def test_the_copy_has_what_an_eid_token_says_but_not_the_personnummer(client, sign_in, db_session, world, member):
+    claims = json.dumps({"name": "Märta Berg", "personal_number": "191212121212"}).encode()
+    evidence = {"id_token": f"head.{urlsafe_b64encode(claims).decode().rstrip('=')}.signature"}
+    about = {"kind": "underskrift", "title": "Bevis", "filename": "bevis.json", "media_type": "application/json"}
+    file = files.store(db_session, actor=None, content=json.dumps(evidence).encode(), **about)
+    texts = dict.fromkeys(("reference_hash", "provider", "statement", "salt", "verifier", "continuation"), "")
+    signed = {"purpose": "sign", "bound_to": "0" * 64, "created_at": clock.now()}
+    db_session.add(OutsideAttempt(user_id=member.id, evidence_id=file.id, **signed, **texts))
+    sign_in(client, world.director)
+
+    theirs = client.post(f"/personuppgifter/om/{member.person_id}", data={"som": "sida"}).words
+
+    assert "name: Märta Berg, personal_number: " in theirs
+    assert "1212121212" not in theirs
+    assert "Märta Berg" not in client.get("/personuppgifter/mina").words
+
+
+@pytest.mark.both_databases
+def test_a_reminder_is_in_its_recipients_copy_until_the_email_is_erased(db_session, world, member):
+    email = ReminderEmail([(member.person.name, member.person.email)], Email("Svara nu", "Vi väntar.", ""))
+    today = clock.today()
+    send_reminder(db_session, None, Awaited(world.board, "Svar", "svaret", "Berg", today, today, lambda _: email))
+    db_session.flush()
+
+    def list_reminders(user):
+        rows = list_person_data(db_session, user.person, is_own_request=False)
+        return [dict(row.facts) for row in rows if row.facts[0][0] == "Påminnelse"]
+
+    assert list_reminders(member) == [{"Påminnelse": "Svara nu", "Skickad": today, "Text": "Vi väntar."}]
+    assert list_reminders(world.director) == []
+
+    act = record_act(db_session, None, "e-post", Ground(GroundKind.NEVER_SENT, ""))
+    blank_email(db_session, act, db_session.query(OutboxMessage).filter_by(heading="Svara nu").one())
+
+    reminder = db_session.query(Reminder).one()
+    assert (reminder.sent_on, reminder.people, reminder.heading, reminder.text) == (today, ERASED_TEXT, ERASED_TEXT, "")
+    assert list_reminders(member) == []
+
+
+def test_the_record_of_processing_names_every_field_that_is_declared_personal(db_session, world):
+    paper = build_processing_record(db_session)
+
+    words = " ".join(text for chapter in paper.chapters for part in chapter.parts for text in iter_words(part)).lower()
+    labels = {h.label.lower() for _, h in holds.list_holdings(Base.metadata) if h.personal and h.label}
+    assert len(labels) > 30
+    assert [label for label in labels if label not in words] == []

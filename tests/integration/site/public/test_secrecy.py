@@ -20,9 +20,11 @@ from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import hash_finding_key
+from app.decisions.public_minutes.queries import list_paragraphs_mentioning, list_published_minutes
 from app.funding.calls import services as calls
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.initiatives.models import Initiative
+from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
@@ -269,3 +271,26 @@ def test_surveys_and_calls_stop_naming_a_confidential_initiative(office, new_cli
     assert list_naming() == []
     assert [count_hits(visitor, word) for word in ("stegen", "efterfrågar")] == [0, 1]
     assert count_hits(office, "stegen") == 1
+
+
+def test_marking_a_case_leaves_the_minutes_that_only_use_the_words_of_its_name(demonstrated):
+    with demonstrated.app_context(), db.transaction() as session:
+        initiative = session.scalars(select(Initiative).filter_by(name=NAME)).one()
+        application, case = initiative.application, initiative.case
+
+        def list_days(name):
+            initiative.name = application.name = name
+            session.flush()
+            mentions = list_paragraphs_mentioning(session, case.number, clock.today())
+            return {minutes.meeting_on for minutes, _ in mentions}
+
+        linked, published = list_days("Nämns ingenstans"), list_published_minutes(session, clock.today())
+        begun = min(case.opened_on, application.created_at.date())
+        later = {minutes.meeting_on for minutes in published if minutes.meeting_on >= begun}
+        assert application.decided_on in linked
+        assert linked < later < {minutes.meeting_on for minutes in published}
+
+        assert all(" dagordningen" in str(minutes.data) for minutes in published)
+        assert list_days("Godkänna dagordningen") == linked  # the minutes have them in lower case
+        assert list_days("Val av justerare") == later  # a heading of every meeting
+        assert date(2018, 7, 13) in list_days(NAME) - linked  # a table in another case names it

@@ -167,7 +167,7 @@ def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, 
 
 def test_arrivals_are_batched_into_one_email_to_office(db_session, world, clock, outbox):
     for text in ("Ny ansökan: Barnbron", "Fråga om Barnbron"):
-        arrivals.record_arrival(db_session, actor=None, text=text, path="/ansokningar/1")
+        arrivals.record_arrival(db_session, actor=None, about=world.board, text=text, path="/ansokningar/1")
     arrivals.send_arrival_digest(db_session)
     assert outbox() == []
 
@@ -184,7 +184,7 @@ def test_arrivals_are_batched_into_one_email_to_office(db_session, world, clock,
 
 
 def test_office_is_not_notified_of_own_acts_or_when_opted_out(browser, db_session, world, clock, outbox, office_actor):
-    arrivals.record_arrival(db_session, actor=office_actor, text="Ny ansökan", path="/")
+    arrivals.record_arrival(db_session, actor=office_actor, about=world.board, text="Ny ansökan", path="/")
     clock.move(minutes=11)
     arrivals.send_arrival_digest(db_session)
     assert outbox() == []
@@ -193,7 +193,7 @@ def test_office_is_not_notified_of_own_acts_or_when_opted_out(browser, db_sessio
     form = browser.get("/forbundet/installningar").form()
     form.pop("arrivals_by_mail")
     browser.post("/forbundet/installningar", data=form)
-    arrivals.record_arrival(db_session, actor=None, text="Ny ansökan", path="/")
+    arrivals.record_arrival(db_session, actor=None, about=world.board, text="Ny ansökan", path="/")
     clock.move(minutes=11)
     arrivals.send_arrival_digest(db_session)
     assert outbox() == []
