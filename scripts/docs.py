@@ -21,6 +21,7 @@ from app.kernel.core.state_machine import StateMachine
 from app.kernel.database import exchange
 from app.meetings.minutes.exchange import MEETING
 from scripts.permission_matrix import render_permission_matrix
+from scripts.typed_text import render_typed_text
 
 _STATE = """# {name}
 
@@ -75,6 +76,7 @@ def generate_documents(app: Flask) -> dict[Path, str]:
     """Return the content of every generated document, by its path in the repository."""
     documents = {
         Path("docs/reference/rules.md"): rules.render_markdown(),
+        Path("docs/reference/typed-text.md"): render_typed_text(),
         Path("docs/reference/statutes.md"): statutes.render_markdown(),
         Path("docs/reference/permissions.csv"): render_permission_matrix(app),
         _GUIDE: _render_template_guide((ROOT / _GUIDE).read_text()),

@@ -1,8 +1,12 @@
 """Every column that can hold text declares what it holds, so that typed text can be found and erased."""
 
+import re
+from collections import defaultdict
+
 from sqlalchemy import JSON, Column, Enum, Integer, MetaData, Table, Text
 
 from app.kernel.database import holds
+from app.kernel.database.append_only import ddl_from_models
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
 
@@ -44,3 +48,19 @@ def test_declarations_refer_to_columns_that_exist(app):
         if holding.once not in {"", holds.LOCKED_MINUTES}:
             table, name = holding.once.split(".")
             assert Base.metadata.tables[table].c[name].nullable, column
+
+
+def test_no_trigger_stops_an_erasure_of_text_that_is_declared_erasable(app):
+    guards = defaultdict(list)
+    for ddl in ddl_from_models(Base.metadata, "sqlite").values():
+        if (update := re.search(r"UPDATE OF (.+?) ON (\w+)", ddl)) and "erased_row" not in ddl:
+            for name in update[1].split(", "):
+                guards[f"{update[2]}.{name}"].append(ddl)
+    blanked = {
+        str(column)
+        for column, holding in holds.list_holdings(Base.metadata)
+        if holding.erased is holds.Erased.BLANKED and not holding.once
+    }
+
+    assert "audit_entry.action" in guards
+    assert blanked & guards.keys() == set()

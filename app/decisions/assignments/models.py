@@ -44,4 +44,6 @@ class Commission(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey(Record.id))
 
 
-freeze_once_set(Commission, *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"))
+freeze_once_set(
+    Commission, "reported_on", "reported_by", "what", "to_words", "due_on", "paragraph_id", erasable=["report"]
+)

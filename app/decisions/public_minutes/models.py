@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds
-from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
+from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.meetings.minutes.models import MinutesVersion
@@ -101,9 +101,9 @@ class PublishedParagraph(Base):
 
 
 _UNPUBLISH_COLUMNS = ("unpublished_at", "unpublished_by", "unpublish_reason")
-append_only(Masking)
+append_only(Masking, erasable={"reason": REDACTED})
 append_only(PublishedVersion, mutable=_UNPUBLISH_COLUMNS)
-freeze_once_set(PublishedVersion, *_UNPUBLISH_COLUMNS)
+freeze_once_set(PublishedVersion, "unpublished_at", "unpublished_by", erasable=["unpublish_reason"])
 append_only(PublishedParagraph)
 # Rule O5: only what everybody has signed and nobody has voided becomes public.
 reject_unless(

@@ -113,10 +113,15 @@ def create_large_meeting(
     return cast.director
 
 
+def read_csrf_token(client: FlaskClient, path: str) -> str:
+    token: str = _TOKEN.findall(client.get(path).text)[0]
+    return token
+
+
 def log_in_as_director(app: Flask) -> FlaskClient:
     """Return a test client logged in as the director through the login page."""
     client = app.test_client()
-    [token] = _TOKEN.findall(client.get("/logga-in").text)[:1]
+    token = read_csrf_token(client, "/logga-in")
     credentials = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}
     response = client.post("/logga-in", data={"csrf_token": token, **credentials})
     if response.status_code != 303:

@@ -4,13 +4,15 @@ The pages are invented: 250 words each, drawn by Zipf's law from some 6 000 word
 """
 
 import random
+import time
 from collections.abc import Iterator
+from functools import partial
 from itertools import product
 from pathlib import Path
 
 from flask import Flask
 from flask.testing import FlaskClient
-from sqlalchemy import insert
+from sqlalchemy import Text, cast, func, insert, select
 from sqlalchemy.orm import Session
 
 from app.association.register.models import RecordFile
@@ -19,11 +21,15 @@ from app.devtools.bench import BenchRow, pages
 from app.documents.files.domain import PDF
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
+from app.kernel.database import db
+from app.records.erasure.queries.scanning import map_typed_columns
 from app.site.search.domain import FileState
-from app.site.search.models import SearchFile
+from app.site.search.models import SearchFile, SearchPassage
 from app.site.search.services.files import IndexedText, add_text, prepare_text
 
-BUDGET = 100  # ms
+BUDGET, EVERYWHERE_BUDGET = 100, 2000  # ms
+_ROUNDS = 3
+_PASSAGES = (("a name that is nowhere", "Åsa Påhittsdotter"), ("a word in most things", "planering"))
 _YEARS, _FILES_A_YEAR, _PAGES_A_FILE, _WORDS_A_PAGE, _DISTINCT_PAGES = 20, 250, 10, 250, 500
 _FIRST_ID = 200_000
 _STEMS = (
@@ -52,6 +58,28 @@ def measure(folder: Path) -> Iterator[BenchRow]:
             round(BUDGET / whole.floor_ms, 1),
             f"{whole.note}; {growth:.2f} of its time with a tenth; budget {BUDGET} ms",
         )
+    yield from _measure_finding_everywhere(*installations[-1])
+
+
+def _measure_finding_everywhere(app: Flask, client: FlaskClient) -> Iterator[BenchRow]:
+    """Time the page that finds a text to erase. Its floor reads the same columns with one LIKE each."""
+    columns = [column for found in map_typed_columns().values() for column in found] + [SearchPassage.text]
+
+    def read_all() -> None:
+        with app.app_context(), db.new_session(read_only=True) as session:
+            for column in columns:
+                session.execute(select(func.count()).where(cast(column, Text).like("%saknas överallt%"))).one()
+
+    def find(text: str) -> None:
+        if (status := client.post("/diarium/text", data={"csrf_token": token, "text": text}).status_code) != 200:
+            raise RuntimeError(f"the search answered {status}")
+
+    token = bench.read_csrf_token(client, "/diarium/text")
+    floor_ms = bench.median_ms(read_all, _ROUNDS, time.process_time)
+    for name, text in _PASSAGES:
+        own_ms = bench.median_ms(partial(find, text), _ROUNDS, time.process_time)
+        label = f"finding a word everywhere, 20 years and 50 000 pages: {name}"
+        yield BenchRow(label, floor_ms, own_ms, round(EVERYWHERE_BUDGET / floor_ms, 1), "budget 2 s")
 
 
 def _build_installation(folder: Path, years: int) -> tuple[Flask, FlaskClient]:

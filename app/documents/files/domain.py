@@ -353,6 +353,7 @@ def format_size(size: int) -> str:
 
 
 # The placeholder for every erased file, so that references still find a file (ADR 58).
+MESSAGE_KIND = "meddelande"  # a typed message that Klubba has stored as a text file
 ERASED_TITLE = "Gallrad fil"
 ERASED_FILENAME = f"{ERASED_TITLE}.txt"
 ERASED_CONTENT = "Filen är gallrad och finns inte längre.\n".encode()

@@ -3,10 +3,10 @@
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, TXT
+from app.documents.files.domain import ERASED_SHA256, TXT
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base
@@ -57,8 +57,21 @@ class FileVersion(Base):
 # A generated document that names an erased file gets new bytes and data without the name.
 append_only(
     FileVersion,
-    erasable={"filename": ERASED_FILENAME, "media_type": TXT, "sha256": REDACTED, "size": REDACTED, "data": REDACTED},
+    erasable={"filename": REDACTED, "media_type": TXT, "sha256": REDACTED, "size": REDACTED, "data": REDACTED},
 )
+
+
+class FileSource(Base):
+    """A cell that a text file was written from, so that erasing the file finds it."""
+
+    __tablename__ = "file_source"
+    __table_args__ = (Index(None, "table_name", "row_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), index=True)
+    table_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)
+    row_id: Mapped[int]
+    column_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # empty if only the row's log and e-mail quote it
 
 
 class Stationery(Base):

@@ -327,7 +327,7 @@ class Submission(Base):
         return tailoring.deserialize_form(self.form_version, self.own_form)
 
 
-append_only(Submission, erasable={"content": REDACTED})  # the name of an erased attachment
+append_only(Submission, erasable={"own_form": REDACTED, "content": REDACTED})
 
 
 class CompletionRequest(Base):
@@ -599,10 +599,8 @@ freeze_once_set(
     "state",
     "stance",
     "ore",
-    "text",
-    "text_blocks",
-    "ground",
     "given_by_id",
     "given_by",
     unless="by_office",
+    erasable=("text", "text_blocks", "ground"),
 )

@@ -108,19 +108,17 @@ def register_in_case(
     )
 
 
-def store_text_file(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
-    """Store a written message as a text file, so that its record can be read.
-
-    A caller that also keeps the text in a row must add it to ``erasure/queries/copies.py``.
-    """
-    return files.store(
+def store_text_file(
+    session: Session, actor: Actor | None, title: str, text: str, sources: Sequence[files.Source]
+) -> FileVersion:
+    """Store a written message as a text file, so that its record can be read. ``sources`` have the same text."""
+    return files.store_message(
         session,
         actor=actor,
-        kind="meddelande",
         title=title,
         filename=f"{title} {clock.today().isoformat()}.txt",
-        media_type="text/plain",
         content=f"{text}\n".encode(),
+        sources=sources,
     )
 
 

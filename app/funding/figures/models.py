@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from app.funding.figures.domain import Common, Gender, Listing, Measure
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.database import holds
-from app.kernel.database.append_only import append_only
+from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
 
@@ -97,4 +97,8 @@ class Goal(Base):
 
 append_only(FigureBatch, erasable={"reason": ERASED_TEXT})
 append_only(Figure)
-append_only(Goal, erasable={"result": ERASED_TEXT, "comment": ERASED_TEXT})
+append_only(
+    Goal,
+    erasable={"result": ERASED_TEXT, "comment": ERASED_TEXT}
+    | dict.fromkeys(("text", "indicator", "target", "measure"), REDACTED),
+)

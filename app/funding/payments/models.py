@@ -322,7 +322,9 @@ class Settlement(Base):
 
 
 freeze_once_set(PaymentRequest, "approved_by_id", "checked_by_id", "payee", "giro", "reference", "vat_ore")
-append_only(Payment, mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"))
+append_only(
+    Payment, mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"), erasable={"note": ERASED_TEXT}
+)
 freeze_once_set(Payment, "list_id")
 append_only(PaymentPart)
 append_only(PaymentList)

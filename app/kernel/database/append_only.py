@@ -6,7 +6,7 @@ triggers are defined by the migrations up to it, not by the current models.
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from sqlalchemy import DDL, JSON, Connection, Executable, MetaData, Table, create_mock_engine, event, text
 
@@ -32,6 +32,15 @@ ERASABLE_COLUMNS: dict[str, Mapping[str, str | None]] = {}
 
 REDACTED = None
 """In place of a blank: the column keeps other facts too, so its new value is not fixed."""
+
+
+ERASABLE_ONCE_SET: dict[str, set[str]] = {}
+"""By table, the unsealed columns that are frozen at some point, and that an erasure may still change."""
+
+
+def list_fixed_blanks(table_name: str) -> dict[str, str]:
+    """Return the table's sealed columns that an erasure can only blank whole, each with its blank."""
+    return {name: blank for name, blank in ERASABLE_COLUMNS.get(table_name, {}).items() if blank is not REDACTED}
 
 
 def append_only(
@@ -68,8 +77,7 @@ def append_only(
 
 def _erasure_condition(table: Table, blanks: Mapping[str, str | None]) -> str:
     """Build the SQL condition that an erasure names the row and only writes blanks."""
-    is_named = f"table_name = '{table.name}' AND row_id = OLD.id"
-    conditions = [f"EXISTS (SELECT 1 FROM erased_row WHERE {is_named})"]  # noqa: S608 -- no input
+    conditions = [_is_named_by_erasure(table)]
     conditions += [
         f"CAST(NEW.{name} AS TEXT) IN (CAST(OLD.{name} AS TEXT), '{blank}')"
         for name, blank in blanks.items()
@@ -78,10 +86,23 @@ def _erasure_condition(table: Table, blanks: Mapping[str, str | None]) -> str:
     return " AND ".join(conditions)
 
 
-def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
+def _is_named_by_erasure(table: Table) -> str:
+    is_named = f"table_name = '{table.name}' AND row_id = OLD.id"
+    return f"EXISTS (SELECT 1 FROM erased_row WHERE {is_named})"  # noqa: S608 -- no input
+
+
+def allow_erasure(model: type[Base], *columns: str) -> str:
+    """Register frozen columns as erasable, and return the SQL condition under which their trigger must let go."""
+    table = get_table(model)
+    ERASABLE_ONCE_SET.setdefault(table.name, set()).update(columns)
+    return _is_named_by_erasure(table)
+
+
+def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "", erasable: Sequence[str] = ()) -> None:
     """Once ``key`` is set, forbid deleting the row or changing ``key`` or ``others`` (rule NUM).
 
-    ``unless`` names a boolean column that exempts a row. It cannot be set on a frozen row.
+    ``unless`` names a boolean column that exempts a row. It cannot be set on a frozen row. The ``erasable``
+    columns are frozen too, except in a row that an erasure names.
     """
     table, columns, is_set = get_table(model), [key, *others], f"OLD.{key} IS NOT NULL"
     if unless:
@@ -92,6 +113,14 @@ def freeze_once_set(model: type[Base], key: str, *others: str, unless: str = "")
         changed = " OR ".join(f"NEW.{value} {differs} OLD.{value}" for value in values)
         _add_rejecting_trigger(table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", message=message)
         _add_rejecting_trigger(table, dialect, f"{key}_stays", "DELETE", is_set, message=message)
+    if erasable:
+        is_same = " AND ".join(
+            f"COALESCE(CAST(NEW.{name} AS TEXT), '') = COALESCE(CAST(OLD.{name} AS TEXT), '')" for name in erasable
+        )
+        condition = f"NOT ({is_set}) OR ({is_same}) OR {allow_erasure(model, *erasable)}"
+        reject_unless(
+            model, f"{key}_only_erased", condition, operation=f"UPDATE OF {', '.join(erasable)}", message=message
+        )
 
 
 def _as_comparable(table: Table, column: str, dialect: str) -> str:

@@ -16,7 +16,7 @@ _KEY_LENGTH = 32  # bytes
 _EMAIL_PURPOSE = b"klubba: links in letters, 1"
 # An access token at the end of a URL: 32 random bytes in base64url.
 _TOKEN = re.compile(r"(?<=/)[A-Za-z0-9_-]{43}(?![A-Za-z0-9_-])")
-_ENCRYPTED_TOKEN = re.compile(r"⟦(gAAAA[A-Za-z0-9_=-]+)⟧")
+ENCRYPTED_TOKEN = re.compile(r"⟦(gAAAA[A-Za-z0-9_=-]+)⟧")
 UNREADABLE_LINK = "(länken går inte att läsa, för installationens hemliga nyckel är bytt)"
 
 
@@ -38,7 +38,7 @@ class EmailBody(TypeDecorator[str]):
         return value and _TOKEN.sub(_encrypt_token, value)
 
     def process_result_value(self, value: str | None, dialect: Dialect) -> str | None:  # noqa: ARG002
-        return value and _ENCRYPTED_TOKEN.sub(_decrypt_token, value)
+        return value and ENCRYPTED_TOKEN.sub(_decrypt_token, value)
 
 
 def _encrypt_token(match: re.Match[str]) -> str:

@@ -8,12 +8,13 @@ from typing import Any
 from sqlalchemy import JSON, Table, select
 from sqlalchemy.orm import Session, object_mapper
 
+from app.kernel.core import clock
 from app.kernel.database import audit_chain, db
-from app.kernel.database.append_only import SEALED_TABLES
+from app.kernel.database.append_only import ERASABLE_COLUMNS, ERASABLE_ONCE_SET, SEALED_TABLES, list_fixed_blanks
 from app.kernel.database.audit_chain import AuditSeal
 from app.kernel.database.audit_log import AuditEntry, HasIdentity, StateChange
 from app.kernel.database.audit_text import AuditText, SaltedText, change_words, prepare_text, store_texts
-from app.kernel.database.erasure_log import ERASED_TEXT, ErasedRow, Erasure, PendingCleanup
+from app.kernel.database.erasure_log import ERASED_TEXT, NO_GROUND, ErasedRow, Erasure, PendingCleanup
 from app.kernel.text.sensitive import MASKED, mask_personal_numbers
 
 
@@ -40,10 +41,49 @@ def overwrite(session: Session, erasure: Erasure, row: HasIdentity, **values: An
     )
     session.flush()  # the trigger looks for this row
     for name, value in values.items():
-        setattr(row, object_mapper(row).get_property_by_column(table.c[name]).key, value)
+        setattr(row, _get_attribute(row, name), value)
     session.flush()
     if _read_sealed_values(session, table, row.id) != after:
         raise RuntimeError(f"{table.name} {row.id} was not stored as its erasure says")
+
+
+def _get_attribute(row: HasIdentity, column: str) -> str:
+    mapper = object_mapper(row)
+    return mapper.get_property_by_column(mapper.local_table.c[column]).key
+
+
+def read_cell(row: HasIdentity, column: str) -> Any:
+    """Return a row's value by the column's name, which may differ from the attribute's."""
+    return getattr(row, _get_attribute(row, column))
+
+
+def change_texts(session: Session, erasure: Erasure, row: HasIdentity, **values: Any) -> None:
+    """Write erased texts into any row, by column name, past the triggers that freeze it.
+
+    A sealed column with a fixed blank gets that blank. If all of a table's erasable columns have one, all are blanked,
+    as verification expects.
+    """
+    name = row.__tablename__
+    erasable, fixed = ERASABLE_COLUMNS.get(name, {}), list_fixed_blanks(name)
+    sealed = {column: fixed.get(column, value) for column, value in values.items() if column in erasable}
+    if sealed and fixed == erasable:
+        sealed = {column: blank for column, blank in fixed.items() if read_cell(row, column)}
+    if sealed:
+        overwrite(session, erasure, row, **sealed)
+    if ERASABLE_ONCE_SET.get(name, set()) & values.keys():
+        session.add(ErasedRow(erasure_id=erasure.id, table_name=name, row_id=row.id, sha256_before="", sha256_after=""))
+        session.flush()  # the trigger looks for this row
+    for column in values.keys() - sealed.keys():
+        setattr(row, _get_attribute(row, column), values[column])
+    session.flush()
+
+
+def record_withdrawal(session: Session, name: str, subject: str) -> Erasure:
+    """Record that a writer removes her own working text from a sealed row. That takes no ground."""
+    act = Erasure(erased_at=clock.now(), erased_by=name, subject=subject, ground=NO_GROUND, reference="")
+    session.add(act)
+    session.flush()
+    return act
 
 
 def _read_sealed_values(session: Session, table: Table, row_id: int) -> dict[str, Any]:

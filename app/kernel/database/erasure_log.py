@@ -12,6 +12,7 @@ from app.kernel.database.holds import Stays
 
 ERASED_TEXT = "(texten är gallrad)"
 ERASED_NAME = "(namnet är gallrat)"
+NO_GROUND = "never_sent"  # of what never was a public record, and goes without the office
 
 
 class Erasure(Base):

@@ -126,6 +126,11 @@ def find_holding(column: Column[Any]) -> Holding | None:
     return holding
 
 
+def get_holding(column: Column[Any]) -> Holding:
+    holding: Holding = column.info[_KEY]
+    return holding
+
+
 def list_holdings(metadata: MetaData) -> Iterator[tuple[Column[Any], Holding]]:
     """Yield every declared column, by table name and then in the table's order."""
     for _, table in sorted(metadata.tables.items()):

@@ -23,7 +23,7 @@ from app.association.organisation.models import MemberOrganisation
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import holds
-from app.kernel.database.append_only import append_only, freeze_once_set, reject_unless
+from app.kernel.database.append_only import allow_erasure, append_only, freeze_once_set, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
@@ -589,7 +589,8 @@ reject_unless(
     SELECT 1 FROM signer AS s LEFT JOIN attestation AS a
     ON a.minutes_version_id = s.minutes_version_id AND a.person_id = s.person_id
     WHERE s.minutes_version_id = OLD.id AND a.id IS NULL
-)""",
+) OR OLD.voided_at IS NOT NULL AND NEW.voided_at IS NOT NULL AND NEW.voided_at = OLD.voided_at AND """  # noqa: S608 -- no input
+    + allow_erasure(MinutesVersion, "void_reason"),
     operation="UPDATE OF voided_at, void_reason",
 )
 append_only(Signer)

@@ -8,9 +8,11 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.kernel.database import holds
-from app.kernel.database.append_only import append_only
+from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base
 from app.meetings.minutes.models import MinutesVersion, Paragraph
+
+REMOVED_COMMENT = "(kommentaren är borttagen)"
 
 
 def _signer_foreign_key(name: str, person: str = "person_id") -> ForeignKeyConstraint:
@@ -57,6 +59,10 @@ class ReviewComment(Base):
     @property
     def version_label(self) -> str:
         return f"version {self.version.number}" if self.version else "utkast"
+
+    def is_removable_by(self, person_id: int) -> bool:
+        """Whether the person may take the comment back: her own, on the draft."""
+        return self.person_id == person_id and self.minutes_version_id is None and self.text != REMOVED_COMMENT
 
     @property
     def open(self) -> bool:
@@ -139,7 +145,11 @@ class ReviewReminder(Base):
     sent_on: Mapped[date]
 
 
-append_only(ReviewComment, mutable=("resolved_at", "resolved_by", "paragraph_id"))
-append_only(ReviewRefusal)
+append_only(
+    ReviewComment,
+    mutable=("resolved_at", "resolved_by", "paragraph_id"),
+    erasable={"paragraph_heading": REDACTED, "text": REDACTED},
+)
+append_only(ReviewRefusal, erasable={"reason": REDACTED})
 append_only(ReviewReading)
 append_only(ReviewReminder)

@@ -1,21 +1,31 @@
-"""The page that erases a record, a file or a case's earlier wording, and the list of erasures."""
+"""The pages that erase a record, a file, a case's earlier wording or a passage, and the list of erasures."""
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template, request, url_for
 
 from app.association.accounts import queries as accounts
 from app.association.register import queries as register
 from app.association.register.domain import READ_REGISTER
 from app.kernel.database import db
-from app.kernel.http.authz import require_actor, requires
+from app.kernel.database.erasure_log import ERASED_TEXT
+from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.records.erasure import notifications, queries, services
-from app.records.erasure.domain import ERASE_RECORDS, GROUND_LABELS
-from app.records.erasure.forms import ErasureForm
-from app.records.erasure.queries import preview
+from app.records.erasure.domain import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
+from app.records.erasure.forms import BlankForm, ErasureForm, FindForm
+from app.records.erasure.queries import hits, preview, scanning
+from app.records.erasure.queries.links import Ref
+from app.records.erasure.services import passages
 
 pages = Blueprint("erasure", __name__, url_prefix="/diarium")
 
 _PAGE_SIZE, _LAST_PAGE = 100, 10_000
+_MAX_GROUPS = 50
+_PLACE_PAGES = {
+    "case_file": ("registry.case", "case_id"),
+    "meeting": ("meetings.workspace", "day"),
+    "application": ("applications.workspace", "application_id"),
+    "initiative": ("followup.initiative", "initiative_id"),
+}
 
 
 @pages.get("/gallrat")
@@ -60,6 +70,80 @@ def file(case_id: int, file_version_id: int) -> ViewResponse:
 def wording(case_id: int) -> ViewResponse:
     """Erase a case's earlier headings and counterparts from the log."""
     return _handle_erasure_form(queries.plan_wording_erasure(register.get_case(db.session(), case_id)))
+
+
+@pages.route("/text", methods=GET_POST)
+@requires(FIND_TEXT)
+def find() -> ViewResponse:
+    """Find a text in everything that is stored. It is posted, so that no address or log has it."""
+    form = FindForm()
+    return _render_findings(form, _search(form) if form.validate_on_submit() else None)
+
+
+@pages.post("/text/gallra")
+@requires(ERASE_RECORDS)
+def blank() -> ViewResponse:
+    """Show where a text would be blanked; with a ground and a confirmation, blank it and search again."""
+    authorize(FIND_TEXT, None)
+    actor, search = require_actor(), FindForm()
+    if not search.validate_on_submit():
+        return _render_findings(search, None)
+    found = _search(search)
+    findings = found.only(request.form.get("place", ""))
+    if not findings.blankable:
+        return _render_findings(search, found)
+    if "shown" not in request.form:
+        form = BlankForm(formdata=None, text=search.text.data, place=request.form.get("place", ""))
+    elif (form := BlankForm()).validate_on_submit() and form.run_service(
+        passages.confirm_and_blank,
+        actor=actor,
+        passage=findings.passage,
+        place=form.place.data or "",
+        shown=form.shown.data or "",
+        ground=form.to_ground(),
+        credentials=form.credentials,
+    ):
+        return _render_findings(search, _find_hits(search), blanked_count=len(findings.blankable))
+    form.shown.data, session = findings.sha256, db.session()
+    return form.render(
+        "records/erasure/blank.html",
+        findings=findings,
+        urls=_map_place_urls(findings),
+        blank=ERASED_TEXT,
+        recipients=list(notifications.list_recipients(session).values()),
+        factors=accounts.load_second_factors(session, actor.user_id),
+    )
+
+
+def _search(form: FindForm) -> hits.Findings:
+    """Log the search and commit, so that no writer waits while everything is read."""
+    with db.transaction() as session:
+        passages.record_search(session, actor=require_actor())
+    return _find_hits(form)
+
+
+def _find_hits(form: FindForm) -> hits.Findings:
+    with db.new_session(read_only=True) as session:
+        return hits.find_passage(session, require_actor(), form.to_passage())
+
+
+def _render_findings(form: FindForm, findings: hits.Findings | None, *, blanked_count: int = 0) -> ViewResponse:
+    return form.render(
+        "records/erasure/find.html",
+        findings=findings,
+        urls=_map_place_urls(findings) if findings else {},
+        blanked_count=blanked_count,
+        max_groups=_MAX_GROUPS,
+        unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
+    )
+
+
+def _map_place_urls(findings: hits.Findings) -> dict[Ref, str]:
+    urls = {}
+    for place in (place for group in findings.groups for place in group.places if place.key):
+        endpoint, name = _PLACE_PAGES[place.ref.table]
+        urls[place.ref] = url_for(endpoint, **{name: place.key})
+    return urls
 
 
 def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:

@@ -11,7 +11,7 @@ from app.documents.files.services.branding import (
     upload_branding,
     upload_template,
 )
-from app.documents.files.services.erasing import blank_file, redact_document
+from app.documents.files.services.erasing import blank_file, redact_document, redact_message
 from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
     RenderedFile,
@@ -36,10 +36,12 @@ from app.documents.files.services.templates import (
     read_disk_template,
 )
 from app.documents.files.services.versions import (
+    Source,
     describe_file_damage,
     files_detached,
     open_content,
     read_content,
     store,
+    store_message,
     verify_files,
 )

@@ -37,6 +37,12 @@ def redact_document(session: Session, act: Erasure, version: FileVersion, data: 
     log_stored(session, None, version, kind.name)
 
 
+def redact_message(session: Session, act: Erasure, version: FileVersion, text: str) -> None:
+    """Replace the text of a stored message."""
+    _replace_content(session, act, version, text.encode())
+    log_stored(session, None, version, domain.MESSAGE_KIND)
+
+
 def _replace_content(session: Session, act: Erasure, version: FileVersion, content: bytes, **values: Any) -> None:
     """Overwrite a version's file, queue the old one for removal, and blank its log."""
     erasure.release_file(session, version.sha256)

@@ -1,13 +1,13 @@
 """Store, read and verify file versions."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from io import SEEK_END, BytesIO
 from typing import Any, BinaryIO, Protocol
 
 from sqlalchemy.orm import Session
 
 from app.documents.files import domain, queries
-from app.documents.files.models import Document, FileVersion
+from app.documents.files.models import Document, FileSource, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
@@ -16,6 +16,12 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
 
 _record_audit = audit_log.Recorder("documents")
+
+Source = tuple[audit_log.HasIdentity, str]
+"""A row and its column with a message's text, or "" if only the row's log and e-mail quote it.
+
+A row's further columns, such as a name under the text, come after the first.
+"""
 
 files_detached: Hook[[Session, Actor | None, Collection[int]], None] = Hook()
 """Called with uploads (their ids) that were taken off a draft. Those never sent are erased."""
@@ -63,6 +69,19 @@ def store(
     session.flush()  # first, or the cleanup after an erasure could remove the same bytes again
     get_storage().put_file(file)
     log_stored(session, actor, version, kind)
+    return version
+
+
+def store_message(
+    session: Session, *, actor: Actor | None, title: str, filename: str, content: bytes, sources: Sequence[Source]
+) -> FileVersion:
+    """Store a typed message as a text file, linked to the cells that hold the same words."""
+    names = {"kind": domain.MESSAGE_KIND, "title": title, "filename": filename, "media_type": domain.TXT}
+    version = store(session, actor=actor, content=content, data=None, after=None, **names)
+    session.add_all(
+        FileSource(file_version_id=version.id, table_name=row.__tablename__, row_id=row.id, column_name=column)
+        for row, column in sources
+    )
     return version
 
 

@@ -177,7 +177,9 @@ def save_answer(session: Session, *, actor: Actor | None, view: MemberView, vers
         direction=RecordDirection.IN,
         dated=answer.answered_on,
         counterpart=view.member.name,
-        file_version_ids=[store_text_file(session, actor, title, answer.words).id],
+        file_version_ids=[
+            store_text_file(session, actor, title, answer.words, [(view, "text"), (view, "answered_by")]).id
+        ],
     )
     verb, stance = "registrerade" if actor else "tog emot", STANCE_LABELS[answer.stance].lower()
     message = f"{verb} svaret från {view.member.name}: {stance}"

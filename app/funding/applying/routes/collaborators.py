@@ -131,7 +131,12 @@ def change_contact(application_id: int) -> ViewResponse:
 def load_comments_context(application_id: int, key: str) -> dict[str, object]:
     """Return a page's comments and a blank comment form, for ``remarks_box``."""
     comments = queries.list_comments(db.session(), application_id, key)
-    return {"key": key, "found": comments, "form": SectionCommentForm(formdata=None)}
+    return {
+        "key": key,
+        "person_id": require_actor().person_id,
+        "found": comments,
+        "form": SectionCommentForm(formdata=None),
+    }
 
 
 @application_routes.application_view(
@@ -163,3 +168,17 @@ def settle_comment(application: Application, _: Access, comment_id: int) -> View
             session, actor=require_actor(), application_id=application.id, comment_id=comment_id
         )
     return routes.redirect_to_section(application.id, settled.key, "Kommentaren är markerad som klar.")
+
+
+@application_routes.application_view(
+    f"{application_routes.ONE}/kommentar/<int:comment_id>/ta-bort",
+    policies.COMMENT_APPLICATION,
+    application_routes.POST,
+)
+def remove_comment(application: Application, _: Access, comment_id: int) -> ViewResponse:
+    """Remove one's own comment."""
+    with db.transaction() as session:
+        removed = services.remove_comment(
+            session, actor=require_actor(), application_id=application.id, comment_id=comment_id
+        )
+    return routes.redirect_to_section(application.id, removed.key, "Kommentaren är borttagen.")

@@ -25,8 +25,8 @@ from app.funding.applying.domain import completions, limits
 from app.funding.applying.models import SectionComment
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError
-from app.kernel.database import db
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db, erasure
 from app.kernel.mail.templating import render_email
 
 if TYPE_CHECKING:
@@ -185,6 +185,18 @@ def add_comment(session: Session, *, actor: Actor, application_id: int, key: str
     )
     session.add(comment)
     record_audit(session, actor, application, "commented", f"kommenterade delen {title}")
+    return comment
+
+
+def remove_comment(session: Session, *, actor: Actor, application_id: int, comment_id: int) -> SectionComment:
+    """Delete one's own comment; raises NotFound for somebody else's."""
+    comment = queries.get_comment(session, application_id, comment_id)
+    if comment.person_id != actor.person_id:
+        raise NotFound
+    session.delete(comment)
+    erasure.request_compaction(session)
+    application = application_queries.get_application(session, application_id)
+    record_audit(session, actor, application, "comment_removed", "tog bort sin kommentar")
     return comment
 
 

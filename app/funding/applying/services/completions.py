@@ -262,9 +262,8 @@ def submit_completion(session: Session, *, actor: Actor, application_id: int, te
     log_text = f"kompletterade ansökan, version {submission.number}"
     advance_request(session, actor, completion, CompletionEvent.ANSWER, log_text)
     content = f"Komplettering av ansökan, version {submission.number}"
-    reply_file_ids = (
-        [services.store_text_file(session, actor, "Svar på begäran om komplettering", text).id] if text else []
-    )
+    title, sources = "Svar på begäran om komplettering", [(completion, "answer_text")]
+    reply_file_ids = [services.store_text_file(session, actor, title, text, sources).id] if text else []
     register_submission(session, actor, application, submission, content, extra_file_ids=reply_file_ids)
     email = render_email(
         "funding/applying/email/completion_receipt.txt", application=application, submission=submission

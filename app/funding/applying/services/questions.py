@@ -80,13 +80,13 @@ def _validate_text(session: Session, application: Application, text: str) -> Non
 
 
 def _register_question(session: Session, actor: Actor | None, question: Question) -> None:
-    file = store_text_file(session, actor, _ASKED, question.registered_text)
+    file = store_text_file(session, actor, _ASKED, question.registered_text, [(question, "text")])
     dated = clock.local_date(question.asked_at)
     register_in_case(session, None, question.application, RecordDirection.IN, _ASKED, [file.id], dated=dated)
 
 
 def _register_answer(session: Session, actor: Actor | None, question: Question) -> None:
-    file = store_text_file(session, actor, _ANSWERED, question.registered_answer)
+    file = store_text_file(session, actor, _ANSWERED, question.registered_answer, [(question, "answer")])
     dated = clock.local_date(question.answered_at or clock.now())
     register_in_case(session, actor, question.application, RecordDirection.OUT, _ANSWERED, [file.id], dated=dated)
 

@@ -6,7 +6,7 @@ showed: of two people acting at once, the second gets an error that something ha
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import update
@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
+from app.documents.files.services import Source
 from app.funding.applications.services import store_text_file
 from app.funding.payments import domain, queries
 from app.funding.payments.domain.account import GrantedPart
@@ -84,7 +85,7 @@ def add_payment(
 
 
 def register_outgoing_text(
-    session: Session, actor: Actor | None, initiative: Initiative, title: str, text: str
+    session: Session, actor: Actor | None, initiative: Initiative, title: str, text: str, sources: Sequence[Source]
 ) -> None:
     """Register a text sent to the owner in the initiative's case (rule O2)."""
     register.register_record(
@@ -94,5 +95,5 @@ def register_outgoing_text(
         direction=RecordDirection.OUT,
         counterpart=initiative.owner,
         content=title,
-        file_version_ids=[store_text_file(session, actor, title, text).id],
+        file_version_ids=[store_text_file(session, actor, title, text, sources).id],
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -67,8 +67,10 @@ def _log_adjustment(session: Session, adjustment: Adjustment, action: str, log_t
     )
 
 
-def _add_line_changes(session: Session, adjustment: Adjustment, amounts: Mapping[Key, int], **columns: Any) -> None:
-    session.add_all(
+def _add_line_changes(
+    session: Session, adjustment: Adjustment, amounts: Mapping[Key, int], **columns: Any
+) -> list[LineChange]:
+    changes = [
         LineChange(
             initiative_id=adjustment.initiative.id,
             text=key.text,
@@ -81,7 +83,9 @@ def _add_line_changes(session: Session, adjustment: Adjustment, amounts: Mapping
         )
         for key, ore in amounts.items()
         if ore > 0
-    )
+    ]
+    session.add_all(changes)
+    return changes
 
 
 def _require_no_offered_agreement(session: Session, initiative: Initiative) -> None:
@@ -208,7 +212,9 @@ def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -
     _create_claim(session, adjustment, _lock_and_load_account(session, adjustment), claim)
 
 
-def _create_claim(session: Session, adjustment: Adjustment, account: Account, claim: Claim) -> None:
+def _create_claim(
+    session: Session, adjustment: Adjustment, account: Account, claim: Claim, changes: Sequence[LineChange] = ()
+) -> None:
     """Validate a claim, then save, register and e-mail it; only one may be open."""
     if queries.list_outstanding_claims(session, adjustment.initiative):
         raise DomainError("payment.claim_open")
@@ -224,18 +230,25 @@ def _create_claim(session: Session, adjustment: Adjustment, account: Account, cl
         made_on=clock.today(),
         due_on=claim.due_on,
     )
-    send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim)
+    send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim, changes)
 
 
-def send_claim(session: Session, actor: Actor | None, initiative: Initiative, claim: RepaymentClaim) -> None:
-    """Save a new claim, register it in the case and mail it to the owner."""
+def send_claim(
+    session: Session,
+    actor: Actor | None,
+    initiative: Initiative,
+    claim: RepaymentClaim,
+    changes: Sequence[LineChange] = (),
+) -> None:
+    """Save a new claim, register it in the case and mail it to the owner. The ``changes`` have the same reason."""
     session.add(claim)
     log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
     services.record_account_change(
         session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
     )
     title, text = "Begäran om återbetalning", notifications.format_claim(claim)
-    services.register_outgoing_text(session, actor, initiative, title, text)
+    sources = [(row, "note") for row in (claim, *changes)] if claim.note else [(claim, "")]
+    services.register_outgoing_text(session, actor, initiative, title, text, sources)
     email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
     notifications.queue_to_owner(session, initiative, email)
 
@@ -274,11 +287,11 @@ def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim 
             )
             notifications.queue_to_owner(session, adjustment.initiative, email)
     spare = rules.compute_releasable(account, {line.key: line.spare for line in account.lines})
-    _add_line_changes(session, adjustment, spare)
+    changes = _add_line_changes(session, adjustment, spare)
     log_text = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
     _log_adjustment(session, adjustment, "settled", log_text)
     if claim:
-        _create_claim(session, adjustment, account, claim)
+        _create_claim(session, adjustment, account, claim, changes)
     if account.left:
         email = render_email(
             "funding/payments/email/balance_left.txt", initiative=adjustment.initiative, ore=account.left

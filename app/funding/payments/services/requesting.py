@@ -350,9 +350,8 @@ def _reject_with_note(
     log_text, status_text = _REJECTION_TEXTS[event]
     advance_request(session, actor, payment_request, event, f"{log_text}: {note}")
     payment_request.remark = note
-    register_outgoing_text(
-        session, actor, payment_request.initiative, f"Rekvisition {payment_request.number} {status_text}", note
-    )
+    title = f"Rekvisition {payment_request.number} {status_text}"
+    register_outgoing_text(session, actor, payment_request.initiative, title, note, [(payment_request, "remark")])
     email = render_email(
         "funding/payments/email/request_answered.txt",
         initiative=payment_request.initiative,

@@ -99,7 +99,7 @@ def _stop_payments(session: Session, actor: Actor | None, initiative: Initiative
         _transition(session, actor, request, RequestEvent.STOP, f"stoppade utbetalningen: {reason}")
         request.remark, payment.struck_on = reason, clock.today()
         title = f"Rekvisition {request.number} är stoppad"
-        services.register_outgoing_text(session, actor, initiative, title, reason)
+        services.register_outgoing_text(session, actor, initiative, title, reason, [(request, "remark")])
         email = render_email(
             "funding/payments/email/request_stopped.txt", initiative=initiative, request=request, cause=reason
         )
@@ -122,7 +122,7 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
         )
         title = "Återkravet är makulerat"
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
-        services.register_outgoing_text(session, actor, initiative, title, text)
+        services.register_outgoing_text(session, actor, initiative, title, text, [(claim, "")])
         email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
         notifications.queue_to_owner(session, initiative, email)
     if ore:

@@ -103,6 +103,16 @@ def comment_on_draft(day: date) -> ViewResponse:
     return _render_draft_page(meeting, form)
 
 
+@pages.post("/utkast/kommentar/<int:comment_id>/ta-bort")
+@requires(REVIEW_DRAFT)
+def remove_comment(day: date, comment_id: int) -> ViewResponse:
+    """Remove one's own comment on the draft."""
+    meeting = _get_meeting(day)
+    with db.transaction() as session:
+        drafts.remove_comment(session, actor=require_actor(), meeting=meeting, comment_id=comment_id)
+    return flash_and_redirect("Kommentaren är borttagen.", "review.draft", day=day)
+
+
 @pages.post("/utkast/klar")
 @requires(REVIEW_DRAFT)
 def finish_reading(day: date) -> ViewResponse:
@@ -141,6 +151,7 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
     may_send = may_write and actor.person_id not in chair_ids
     page = render_template(
         "meetings/review/draft.html",
+        removable_ids={row.id for row in comments if row.is_removable_by(actor.person_id)},
         meeting=meeting,
         inside=actor.may(READ_MEETINGS, meeting),
         d=build_current_context(session, facts),

@@ -10,15 +10,15 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_log, erasure
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import SignerFacts, list_signers
 from app.meetings.minutes.domain.terms import SignerRole
 from app.meetings.review import notifications, queries
-from app.meetings.review.models import DraftRequest, ReviewComment
+from app.meetings.review.models import REMOVED_COMMENT, DraftRequest, ReviewComment
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -105,6 +105,19 @@ def comment_on_draft(
         sender = accounts.get_person(session, request.sent_by_id)
         notifications.queue_draft_commented(session, actor, meeting, sender)
     return comment
+
+
+def remove_comment(session: Session, *, actor: Actor, meeting: Meeting, comment_id: int) -> None:
+    """Take back one's own comment on the draft. Its row is sealed, so who wrote it and when stays."""
+    comment = queries.get_comment(session, comment_id)
+    if comment.meeting_id != meeting.id or not comment.is_removable_by(actor.person_id):
+        raise NotFound
+    act = erasure.record_withdrawal(session, actor.name, f"kommentar {comment.id}")
+    erasure.overwrite(session, act, comment, text=REMOVED_COMMENT)
+    erasure.request_compaction(session)
+    if comment.open:
+        comment.resolved_at, comment.resolved_by = clock.now(), actor.name
+    _record_audit(session, actor, comment, "comment_removed", "tog bort sin kommentar till utkastet")
 
 
 def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:

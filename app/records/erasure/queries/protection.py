@@ -1,10 +1,10 @@
 """Decide from the rows that refer to a file or a record whether it may be erased."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
-from sqlalchemy import Column, Select, literal, select, union
-from sqlalchemy.orm import Session
+from sqlalchemy import Column, Select, literal, select, true, union
+from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper
@@ -19,6 +19,7 @@ from app.records.record_requests.queries import select_awaited_record_ids
 # References from these tables allow erasure. Any unlisted table protects its files.
 _ALLOWING_TABLES = {
     "record_file",
+    "file_source",
     "annex",
     "summons",
     "packet",
@@ -106,6 +107,38 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
         return Protection.IN_USE
     holder_ids = select(RecordFile.record_id).filter_by(file_version_id=file.id)
     return Protection.REQUESTED if _is_held_by_request(session, holder_ids) else None
+
+
+def map_lasting_protections(session: Session, file_ids: Collection[int]) -> dict[int, Protection]:
+    """Map those of the files in which no passage may be blanked to the reason.
+
+    Fewer than cannot be erased whole: a document that others build on can still be made again.
+    """
+    chosen, twin = FileVersion.id.in_(file_ids), aliased(FileVersion)
+    versions = select(FileVersion.id).join(twin, twin.document_id == FileVersion.document_id).where(chosen)
+    records = select(RecordFile.file_version_id).where(RecordFile.file_version_id.in_(file_ids))
+    statements = [
+        (Protection.REQUESTED, records.where(RecordFile.record_id.in_(select_awaited_record_ids()))),
+        (Protection.MINUTES, records.where(RecordFile.record_id.in_(_select_legacy_minutes_records()))),
+        (
+            Protection.DECISION,
+            select(PerCapsulamPaper.file_version_id)
+            .join(PerCapsulamDecision, PerCapsulamDecision.id == PerCapsulamPaper.decision_id)
+            .where(PerCapsulamDecision.sent_at.is_not(None)),
+        ),
+    ]
+    for protection, tables in _PROTECTING_TABLES.items():
+        holders = [
+            select(column).where(
+                column.table.c.signed_on.is_not(None) if protection is Protection.AGREEMENT else true()
+            )
+            for column in list_referring_columns(FileVersion)
+            if column.table.name in tables
+        ]
+        statements.append((protection, versions.where(twin.id.in_(union(*holders)))))
+    if not file_ids:
+        return {}
+    return {file_id: protection for protection, statement in statements for file_id in session.scalars(statement)}
 
 
 def _is_held_by_request(session: Session, record_ids: Select[int]) -> bool:

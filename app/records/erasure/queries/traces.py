@@ -255,6 +255,27 @@ def get_application(session: Session, submission: Submission) -> Application:
     return session.get_one(Application, submission.application_id)
 
 
+def find_submission(session: Session, file: FileVersion) -> Submission | None:
+    return session.scalar(select(Submission).filter_by(file_version_id=file.id))
+
+
+def list_summons_ids(session: Session, file: FileVersion) -> Sequence[int]:
+    return session.scalars(select(Summons.id).filter_by(file_version_id=file.id)).all()
+
+
+def list_draft_packets(session: Session, meeting_id: int) -> Sequence[Packet]:
+    """List the finished or running packets that were made of the agenda as it was being written."""
+    statement = select(Packet).where(
+        Packet.meeting_id == meeting_id, Packet.of_draft, Packet.state.in_([JobState.RUNNING, JobState.DONE])
+    )
+    return session.scalars(statement.order_by(Packet.id)).all()
+
+
+def list_loose_pdf_copies(session: Session) -> Sequence[PdfCopy]:
+    """List the cached PDFs of documents that were never stored, such as a draft's summons."""
+    return session.scalars(select(PdfCopy).where(PdfCopy.source_sha256.not_in(select(FileVersion.sha256)))).all()
+
+
 def find_report(session: Session, file: FileVersion) -> tuple[ProgressReport, ReportVersion] | None:
     """Return the report, and its version, of which the file is the document."""
     version = session.scalar(select(ReportVersion).filter_by(file_version_id=file.id))

@@ -79,7 +79,7 @@ def _erase_planned_file(session: Session, actor: Actor, plan: Plan, ground: Grou
 def _erase_earlier_wording(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
     entries = list_wording_entries(session, plan.case.id)
     if not entries:
-        raise DomainError("erasure.already_erased")
+        raise DomainError("erasure.no_earlier_wording")
     act = _execute_plan(session, actor, plan, ground)
     for entry in entries:
         erasure.blank_log_entry(session, act, entry)

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.kernel.database import audit_log, erasure, wordings
-from app.kernel.database.append_only import SEALED_TABLES
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.records.erasure.domain import redact_passages
 from app.records.erasure.queries.copies import Copies
@@ -22,10 +21,7 @@ def blank_copies(session: Session, act: Erasure, copies: Copies) -> None:
     """Blank the cells, log entries and e-mail passages, and stop the unsent e-mails."""
     for row, column in copies.cells:
         wordings.delete_all_of(session, row)
-        if row.__tablename__ in SEALED_TABLES:
-            erasure.overwrite(session, act, row, **{column: ERASED_TEXT})
-        else:
-            setattr(row, column, ERASED_TEXT)
+        erasure.change_texts(session, act, row, **{column: ERASED_TEXT})
     for entry in copies.log_entries:
         erasure.blank_log_entry(session, act, entry)
     for message in copies.emails:

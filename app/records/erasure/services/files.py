@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -19,7 +19,9 @@ from app.records.erasure.queries import traces as queries
 from app.records.erasure.queries.copies import find_copies, list_release_approvals
 from app.records.erasure.services.copies import blank_approvals, blank_copies
 from app.records.erasure.services.emails import replace_attachment
+from app.site.search.domain import Kind
 from app.site.search.services import files as search
+from app.site.search.services import reindex
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -41,7 +43,7 @@ def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> 
     for submission in traces.submissions:
         _redact_submission(session, act, submission, traces.identity)
     for document in traces.documents:
-        _redact_document(session, act, document, redact_file_lists(document.data or {}, traces.identity))
+        redact_document(session, act, document, redact_file_lists(document.data or {}, traces.identity))
     _blank_file(session, act, file)
     _erase_report_texts(session, act, file)
     session.flush()
@@ -54,7 +56,7 @@ def _blank_file(session: Session, act: Erasure, file: FileVersion) -> None:
     _drop_derived_copies(session, act, file, old_sha256)
 
 
-def _redact_document(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
+def redact_document(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
     """Render a document again from redacted data, and drop copies of its old bytes.
 
     It may itself be an annex to a meeting, so summonses get its new checksum and packets are
@@ -62,6 +64,7 @@ def _redact_document(session: Session, act: Erasure, file: FileVersion, data: di
     """
     old_sha256, traces = file.sha256, queries.find_traces(session, file)
     files.redact_document(session, act, file, data)
+    reindex(session, Kind.SUMMONS, queries.list_summons_ids(session, file))  # indexed by its document's data
     for summons in traces.documents:
         summons_data = replace_checksum(summons.data, old_sha256, file.sha256)
         erasure.overwrite(session, act, summons, data=summons_data)
@@ -70,13 +73,35 @@ def _redact_document(session: Session, act: Erasure, file: FileVersion, data: di
     _drop_derived_copies(session, act, file, old_sha256)
 
 
+def redact_message(session: Session, act: Erasure, file: FileVersion, text: str) -> None:
+    """Give a stored message another text, and drop copies of its old bytes."""
+    old_sha256 = file.sha256
+    files.redact_message(session, act, file, text)
+    _drop_derived_copies(session, act, file, old_sha256)
+
+
+def get_document_data(session: Session, file: FileVersion) -> dict[str, Any]:
+    """Return what a document was made from. Early releases kept none for applications, but it can be rebuilt."""
+    if file.data or (submission := queries.find_submission(session, file)) is None:
+        return file.data or {}
+    return dict(rebuild_submission_context(session, queries.get_application(session, submission), submission))
+
+
+def drop_draft_packets(session: Session, act: Erasure, meeting_id: int) -> None:
+    """Drop the packets of a meeting's unsent agenda, and the PDFs that were made of such agendas."""
+    for packet in queries.list_draft_packets(session, meeting_id):
+        _drop_packet(session, act, packet)
+    for pdf_copy in queries.list_loose_pdf_copies(session):
+        erasure.release_file(session, pdf_copy.pdf_sha256)
+        session.delete(pdf_copy)
+
+
 def _redact_submission(session: Session, act: Erasure, submission: Submission, identity: FileIdentity) -> None:
     """Redact the file from a submission, keeping the checksum on the applicant's receipt."""
     content = redact_file_lists(submission.content, identity)
     erasure.overwrite(session, act, submission, content=content)
-    application = queries.get_application(session, submission)
-    data = submission.file_version.data or rebuild_submission_context(session, application, submission)
-    _redact_document(session, act, submission.file_version, redact_file_lists(data, identity))
+    data = get_document_data(session, submission.file_version)
+    redact_document(session, act, submission.file_version, redact_file_lists(data, identity))
 
 
 def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:

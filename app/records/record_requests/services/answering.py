@@ -89,13 +89,12 @@ def answer_request(
     numbers = [record.number for record in released_records]
     email = documents.build_answer(session, request, answer, numbers)
     copies = services.store_uploads(session, actor, uploads)
-    letter = files.store(
+    letter = files.store_message(
         session,
         actor=actor,
-        kind="meddelande",
         title=_HEADING,
         filename=f"Svar {clock.today()}.txt",
-        media_type="text/plain",
+        sources=[(request, "")],
         content=documents.format_answer(session, email).encode("utf-8-sig"),
     )
     label = domain.OUTCOME_LABELS[answer.outcome].lower()

@@ -117,6 +117,8 @@ PAGE_SECTIONS = {
     "earlier": "import#importera-tidigare-protokoll",
     "entry_link": "konto#skapa-ditt-konto",
     "erasure": "allmanna-handlingar#gallra-en-handling",
+    "erasure.blank": "allmanna-handlingar#sök-och-gallra-text",
+    "erasure.find": "allmanna-handlingar#sök-och-gallra-text",
     "exports": "arsredovisning#lämna-uppgifter-till-uppföljning-finsam-och-scb",
     "figures": "rapporter#sammanställ-resultaten",
     "findings": "diarium#kontrollera-arkivet",

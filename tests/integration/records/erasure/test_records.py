@@ -95,7 +95,7 @@ def test_sealed_rows_change_only_under_an_erasure_and_only_to_their_blank(db_ses
     erase(db_session, director, letter)
     assert is_refused(f"UPDATE audit_entry SET sentence = 'andra ord' {entry}")
     assert is_refused(f"UPDATE audit_entry SET actor_name = 'Någon annan' {entry}")
-    assert is_refused("UPDATE file_version SET filename = 'annat.txt'")
+    assert is_refused("UPDATE file_version SET media_type = 'text/html'")
     assert is_refused("DELETE FROM erased_row")
 
     file_id = letter.files[0].file_version_id

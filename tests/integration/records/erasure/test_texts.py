@@ -20,6 +20,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
+from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjusting, requesting
 from app.funding.reports import services as reports
 from app.kernel.core.actor import Role
@@ -60,9 +61,10 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     writers = {
         path.relative_to(root).as_posix()
         for path in root.rglob("*.py")
-        if any(call in path.read_text() for call in ("store_text_file(", 'kind="meddelande"'))
+        if any(call in path.read_text() for call in ("store_text_file(", "store_message("))
     }
     assert writers == {
+        "documents/files/services/versions.py",
         "finance/budget/services/consulting.py",
         "funding/applications/services.py",
         "funding/applying/services/completions.py",
@@ -124,8 +126,15 @@ def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, worl
     payment = adjusting.record_earlier_payment(db_session, enter("Förskott"), **earlier)
     # As a settlement does, with one reason for both.
     adjusting.release_to_frame(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
-    claim = adjusting.Claim(100_000, date(2017, 6, 1), "Bankgiro", "670-6600")
-    adjusting.claim_repayment(db_session, enter(f"Lön till {NAME}"), claim=claim)
+    claim = RepaymentClaim(
+        initiative_id=initiative.id,
+        ore=100_000,
+        giro="",
+        note=f"Lön till {NAME}",
+        made_on=date(2017, 4, 10),
+        due_on=date(2017, 6, 1),
+    )
+    adjusting.send_claim(db_session, director, initiative, claim, payments.list_line_changes(db_session, initiative))
 
     erase_and_assert_no_trace(db_session, director, *records, find_last_record(db_session))
 
@@ -158,7 +167,8 @@ def test_consultation_answers_are_erased_everywhere(db_session, office, world, d
 
 
 @pytest.mark.both_databases
-def test_report_return_and_correction_reasons_are_erased_everywhere(db_session, director):
+@pytest.mark.parametrize("erases_first", [True, False])
+def test_report_return_and_correction_reasons_are_erased_everywhere(db_session, director, erases_first):
     initiative = report_factories.create_initiative(db_session, director, year=2016)
     report = report_factories.send_report(db_session, director, initiative)
     first = find_last_record(db_session)
@@ -169,7 +179,7 @@ def test_report_return_and_correction_reasons_are_erased_everywhere(db_session, 
     reports.save_report(db_session, version=report.version_id, answers=answers, **report_args)
     reports.send_report(db_session, version=report.version_id, **report_args)
 
-    erase_and_assert_no_trace(db_session, director, first, find_last_record(db_session))
+    erase_and_assert_no_trace(db_session, director, *[first] * erases_first, find_last_record(db_session))
 
     assert [version.batch.reason for version in report.versions] == ["", ERASED_TEXT]
 

@@ -89,6 +89,8 @@ def add_missing_objects(session):
     hours = {"starts_at": time(9, 10), "ends_at": time(9, 15)}
     add("adjournment", meeting_id=paragraph.meeting_id, paragraph_id=paragraph.id, **hours)
     add("statement", paragraph_id=paragraph.id, position=1, kind="note", text="Till protokollet")
+    remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
+    add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
     add("application_view", person_id=owner.person_id, name="Mina", query="")
     key = {"credential_id": "AQ", "public_key": "AQ", "sign_count": 0, "name": "Telefon"}
@@ -250,6 +252,7 @@ BY_ENDPOINT = {
     "statements.workbook": _YEARS,
     "applications.agreement_step": _APPLICATIONS,
     "applications.offered_agreement": _APPLICATIONS,
+    "applications.remove_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.settle_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),
     "applications.sign_agreement": _APPLICATIONS,
     "association.remove_paragraph_pattern": query("SELECT id AS pattern_id FROM paragraph_pattern"),
@@ -298,6 +301,10 @@ BY_ENDPOINT = {
         "SELECT held_on AS day, x.id AS version_id, s.person_id FROM signer s "
         f"JOIN minutes_version x ON x.id = s.minutes_version_id {_IN_MEETING} "
         "WHERE m.state = 'frozen'"
+    ),
+    "review.remove_comment": query(
+        f"SELECT held_on AS day, x.id AS comment_id FROM review_comment x {_IN_MEETING} "
+        "WHERE minutes_version_id IS NULL"
     ),
     "review.reopen": _COMMENTS,
     "review.resolve": _COMMENTS,

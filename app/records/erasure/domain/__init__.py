@@ -13,6 +13,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import mask_personal_numbers, personal_number_spans
 
 ERASE_RECORDS = permission("erasure.erase", is_office)
+# Read, in excerpts, everything that is stored. Only those who read every marked case may have it.
+FIND_TEXT = permission("erasure.find_text", is_office)
 
 BOOKKEEPING_YEARS = 7  # after the end of the calendar year; lag (2018:597) 3 kap. 13 §
 
@@ -75,6 +77,15 @@ class Protection(Enum):
         "skriftligt beslut för mindre än ett år sedan. Se Diarium, Utlämnande."
     )
     IN_USE = "Dokumentet är skapat av uppgifter som ärendet bygger på, och bevaras med dem."
+
+
+class Fate(StrEnum):
+    """What can be done about one place where a passage stands."""
+
+    BLANK = "blank"
+    FILE = "file"  # only the whole file can go
+    ELSEWHERE = "elsewhere"  # on another page, or by another person
+    STAY = "stay"
 
 
 def is_within_bookkeeping_term(created_on: date, today: date) -> bool:
@@ -183,6 +194,20 @@ SENTENCES = {
     ),
     "erasure.protected": "Det går inte att gallra. {reason}",
     "erasure.already_erased": "Det här är redan gallrat.",
+    "erasure.no_earlier_wording": (
+        "Ärendet har inga tidigare ärendemeningar, avsändare eller mottagare att gallra. "
+        "Annan text hittar du under Gallring, Sök och gallra text."
+    ),
+    "erasure.reference_has_passage": "Grunden sparas för alltid och får inte innehålla texten som gallras.",
+    "erasure.hits_changed": "Texten har ändrats på något ställe sedan sidan visades. Läs listan igen och bekräfta.",
+    "erasure.nothing_to_blank": "Texten står inte på något ställe där den kan gallras.",
+    "erasure.not_blankable": (
+        "Texten kan inte ersättas, eftersom två namn i samma lista då skulle bli lika. Ändra namnet där det står."
+    ),
+    "erasure.bookkeeping_text_by_plan": (
+        "Texten står i räkenskapsinformation och kan gallras enligt planen först efter sju år. "
+        "En uppgift som inte hör dit gallras på en annan grund."
+    ),
     "erasure.bookkeeping_by_plan": (
         "Underlag till en rekvisition är räkenskapsinformation och kan gallras enligt planen först "
         "efter sju år. En fil som inte hör dit gallras på en annan grund."

@@ -1,0 +1,150 @@
+"""Blank one passage in the cells, log entries, e-mails and documents that hold it (ADR 67)."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from pathlib import PurePath
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
+
+from app.association.accounts import queries as accounts
+from app.association.accounts.services.strong import confirm_strongly
+from app.documents.files import services as files
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_log, erasure, holds
+from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
+from app.kernel.text.stored_text import BLOCKS_SUFFIX
+from app.records.erasure import domain
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.passages import Passage
+from app.records.erasure.notifications import notify_chair
+from app.records.erasure.queries import traces
+from app.records.erasure.queries.hits import Findings, Hit, find_passage
+from app.records.erasure.queries.links import FILE, Ref, find_row, get_table
+from app.records.erasure.queries.protection import is_recent_bookkeeping
+from app.records.erasure.queries.scanning import CALENDAR, CONTENT, is_json
+from app.records.erasure.services import record_act
+from app.records.erasure.services.emails import stop_email
+from app.records.erasure.services.files import drop_draft_packets, get_document_data, redact_document, redact_message
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+_LOG_TABLES = {"audit_entry", "audit_text"}
+_record_audit = audit_log.Recorder("erasure")
+
+
+def record_search(session: Session, *, actor: Actor) -> None:
+    """Log that somebody searched everything, but never for what."""
+    _record_audit(session, actor, accounts.get_user(session, actor.user_id), "searched", "sökte efter text att gallra")
+
+
+def confirm_and_blank(
+    session: Session,
+    *,
+    actor: Actor,
+    passage: Passage,
+    place: str,
+    shown: str,
+    ground: Ground,
+    credentials: Mapping[str, str],
+) -> Erasure:
+    """Confirm the actor with two factors, blank, and notify the chair. ``shown`` is the page's ``findings.sha256``."""
+    findings = find_passage(session, actor, passage).only(place)  # again, now that nobody can lock the minutes
+    if shown != findings.sha256:
+        raise DomainError("erasure.hits_changed")
+    statement = f"Jag gallrar {findings.subject}"
+    confirm_strongly(session, actor=actor, bound_to=findings.sha256, statement=statement, **credentials)
+    act = blank_passage(session, actor=actor, findings=findings, ground=ground)
+    notify_chair(session, [act])
+    return act
+
+
+def blank_passage(session: Session, *, actor: Actor, findings: Findings, ground: Ground) -> Erasure:
+    """Blank the passage in every hit that may be blanked, and make the documents again."""
+    domain.require_valid_ground(ground)
+    if findings.passage.find(ground.reference):
+        raise DomainError("erasure.reference_has_passage", field="reference")
+    if not findings.blankable:
+        raise DomainError("erasure.nothing_to_blank")
+    act = record_act(session, actor, findings.subject, ground)
+    try:
+        _blank_hits(session, act, findings.passage, findings.blankable)
+    except IntegrityError as error:
+        raise DomainError("erasure.not_blankable") from error
+    erasure.request_compaction(session)
+    owners = {hit.find_owner("case_file") or hit.find_owner("meeting") for hit in findings.blankable}
+    for subject in [find_row(session, ref) for ref in sorted(filter(None, owners))] or [act]:
+        if subject is not None:
+            _record_audit(session, actor, subject, "erased", f"gallrade text {ground.words}", erasure_id=act.id)
+    return act
+
+
+def _blank_hits(session: Session, act: Erasure, passage: Passage, hits: Sequence[Hit]) -> None:
+    columns_by_row = defaultdict(list)
+    for hit in hits:
+        columns_by_row[hit.ref].append(hit.column)
+    log_ids = {ref.key for ref in columns_by_row if ref.table in _LOG_TABLES}
+    entries = [find_row(session, Ref("audit_entry", key)) for key in sorted(log_ids)]
+    erasure.redact_log(session, act, entries, lambda text: passage.blank_json(text, ERASED_TEXT))
+    # Files go last: one of an early release is made again from rows that have been blanked.
+    for ref, columns in sorted(columns_by_row.items(), key=lambda pair: pair[0].table == FILE):
+        if ref.table in _LOG_TABLES or (row := find_row(session, ref)) is None:
+            continue
+        if ref.table == FILE:
+            _blank_file(session, act, passage, row, columns)
+        else:
+            _blank_row(session, act, passage, row, columns)
+    for meeting in {hit.find_owner("meeting") for hit in hits}:
+        if meeting is not None:
+            drop_draft_packets(session, act, meeting.key)
+    session.flush()
+
+
+def _blank_row(session: Session, act: Erasure, passage: Passage, row: Any, columns: Sequence[str]) -> None:
+    values: dict[str, Any] = {}
+    for name in columns:
+        values |= _blank_cell(passage, row, name)
+    if row.__tablename__ == "earlier_wording":  # the editor's tree has the words again, cut up by their look
+        values["tree"] = ""
+    erasure.change_texts(session, act, row, **values)
+    if row.__tablename__ == "outbox_message":
+        stop_email(row)
+    if row.__tablename__ == "application_submission" and not row.file_version.data and not row.file_version.is_erased:
+        _blank_file(session, act, passage, row.file_version, [CONTENT])
+
+
+def _blank_cell(passage: Passage, row: Any, name: str) -> dict[str, Any]:
+    """Return the new value of a column, and of the one with its look."""
+    table = get_table(row.__tablename__)
+    column, value, look_name = table.c[name], erasure.read_cell(row, name), name + BLOCKS_SUFFIX
+    if value is None or column is CALENDAR:
+        return {name: None}
+    if look_name in table.c:
+        blanked = passage.blank_running_text(value, erasure.read_cell(row, look_name), ERASED_TEXT)
+        return dict(zip((name, look_name), blanked, strict=True))
+    if holds.get_holding(column).is_json:
+        return {name: json.dumps(passage.blank_json(json.loads(value), ERASED_TEXT), ensure_ascii=False)}
+    return {name: passage.blank_json(value, ERASED_TEXT) if is_json(column) else passage.blank(value, ERASED_TEXT)}
+
+
+def _blank_file(session: Session, act: Erasure, passage: Passage, file: FileVersion, columns: Sequence[str]) -> None:
+    if act.ground == GroundKind.PLAN and is_recent_bookkeeping(file):
+        raise DomainError("erasure.bookkeeping_text_by_plan", field="kind")
+    if "filename" in columns:
+        name, suffix = passage.blank(file.filename, ERASED_TEXT), PurePath(file.filename).suffix
+        erasure.overwrite(session, act, file, filename=name.removesuffix(suffix) + suffix)
+        for export in traces.list_pdf_exports(session, file):
+            if (pdf := export.file_version) is not None:
+                erasure.overwrite(session, act, pdf, filename=passage.blank(pdf.filename, ERASED_TEXT))
+    if set(columns) == {"filename"}:
+        return
+    if data := get_document_data(session, file):
+        redact_document(session, act, file, passage.blank_json(data, ERASED_TEXT))
+    elif not file.is_erased:
+        redact_message(session, act, file, passage.blank(files.read_content(file).decode(), ERASED_TEXT))

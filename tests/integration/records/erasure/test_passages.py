@@ -1,0 +1,258 @@
+"""The office finds a text in everything that is stored, and blanks it with its copies."""
+
+from __future__ import annotations
+
+import logging
+from datetime import date
+
+import pytest
+from sqlalchemy import select, update
+from sqlalchemy.exc import DBAPIError
+
+from app.association.register import services as register
+from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.models import Opinion, Preparation
+from app.funding.applying.models import SectionComment
+from app.funding.applying.services import collaborators, completions, questions, submissions
+from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import audit_chain
+from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
+from app.kernel.database.holds import Stays
+from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.services.agenda import add_item
+from app.meetings.minutes.domain.terms import ChangeKind, Ruling
+from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
+from app.meetings.review.models import REMOVED_COMMENT
+from app.meetings.review.services import drafts
+from app.records.erasure.domain import Fate
+from app.records.erasure.domain.passages import Passage
+from app.records.erasure.queries import scanning
+from app.records.erasure.queries.hits import find_passage
+from app.records.erasure.services.passages import blank_passage
+from app.site.search import wiring as search
+from tests.factories import cycle, meetings
+from tests.factories.applications import create_application
+from tests.factories.people import PASSWORD, actor_for, create_login, create_person
+from tests.integration.records.erasure.conftest import DIAGNOSIS, GROUND, NAME
+from tests.support import traces
+from tests.support.people import actor_of
+from tests.support.second_factor import build_signing_credentials
+
+SENTENCE = f"Petra {NAME} har {DIAGNOSIS}"
+# Half of the name is bold.
+RICH = RichText.from_blocks(
+    [{"stycke": f"{SENTENCE}. Resten står kvar.", "utseende": [{"fran": 6, "till": 10, "fet": True}]}]
+)
+
+
+def find(session, actor, text=NAME):
+    session.flush()
+    return find_passage(session, actor, Passage(text))
+
+
+def list_fates(findings):
+    return {(hit.ref.table, hit.column, hit.fate) for group in findings.groups for hit in group.hits}
+
+
+def settle(session):
+    """Do what the worker does: seal the rows and index the files."""
+    audit_chain.seal_new_rows(session)
+    session.commit()
+    while search.read_files():
+        pass
+
+
+@pytest.fixture
+def applying(db_session, world):
+    """A draft, and the arguments with which its applicant acts on it."""
+    user = create_login(db_session, create_person(db_session, email="asa@sokande.example"))
+    application = create_application(db_session, applicant=user.person)
+    return application, {"actor": actor_for(user, (Role.APPLICANT, None)), "application_id": application.id}
+
+
+@pytest.mark.both_databases
+def test_a_passage_goes_from_an_application_and_all_its_copies_through_the_pages(
+    db_session, office, world, director, applying, outbox, caplog
+):
+    application, applicant = applying
+    collaborators.add_comment(db_session, key="need", text=SENTENCE, **applicant)
+    submissions.submit_application(db_session, **applicant)
+    questions.ask_question(db_session, text=f"Hej. {SENTENCE}.", **applicant)
+    request = completions.request_completion(
+        db_session, points=[("budget", RICH)], due_on=date(2017, 3, 1), **applicant | {"actor": director}
+    )
+    unrelated = register.open_case(db_session, actor=director, heading=f"Brev: {SENTENCE}")
+    settle(db_session)
+    caplog.set_level(logging.DEBUG)
+    assert {"completion_point.text_blocks", "word files", "files", "search_passage.text"} <= traces.find_traces(
+        DIAGNOSIS
+    )
+
+    found = office.post("/diarium/text", data={"text": SENTENCE.upper()})
+    assert all(label in found.words for label in ("Punkt i en begäran om komplettering", "Fråga till kansliet"))
+    own, other = sorted(find(db_session, director, SENTENCE).groups, key=lambda group: -len(group.hits))
+    assert [place.ref for place in other.places] == [("case_file", unrelated.id)]
+
+    def confirm(group, **changes):
+        preview = office.post("/diarium/text/gallra", data={"text": SENTENCE, "place": group.key})
+        answers = preview.form() | {"kind": "not_a_record", "reference": "Skrevs av misstag"}
+        answers |= build_signing_credentials(db_session, world.director, PASSWORD)
+        return office.post("/diarium/text/gallra", data=answers | changes)
+
+    for fault in ({"code": "000000"}, {"reference": f"Om {SENTENCE}"}, {"shown": "0" * 64}):
+        assert confirm(own, **fault).status_code == 422
+    assert db_session.scalars(select(Erasure)).all() == []
+    assert f"Texten står kvar på {len(other.hits)} ställen" in confirm(own).words
+    assert "Sökningen hittar den inte längre" in confirm(other).words
+
+    db_session.expire_all()
+    assert request.points[0].text == f"{ERASED_TEXT}. Resten står kvar."
+    assert [mail.recipient for mail in outbox()[-2:]] == [world.chair.person.email] * 2
+    assert office.get(f"/ansokningar/{application.id}").status_code == 200
+    assert NAME not in caplog.text
+    settle(db_session)
+    traces.assert_erased(NAME, DIAGNOSIS)
+
+
+def test_a_summons_is_made_again_and_its_unsent_email_is_stopped(db_session, world, director, outbox):
+    meeting = meetings.create_seed_meeting(db_session, world)
+    item = add_item(db_session, actor=director, meeting=meeting, heading=f"Brev från {NAME}", background=RICH)
+    summons = meetings.send_summons(db_session, world, meeting)
+    settle(db_session)
+    old_sha256 = summons.file_version.sha256
+
+    findings = find(db_session, director)
+    assert len(findings.groups) == 1
+    blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
+
+    assert item.heading == f"Brev från {ERASED_TEXT}"
+    assert item.background.blocks[0]["utseende"] == [{"fran": 6, "till": 6 + len(ERASED_TEXT), "fet": True}]
+    assert summons.file_version.sha256 != old_sha256
+    assert {attachment["sha256"] for mail in outbox() for attachment in mail.attachments} == {
+        summons.file_version.sha256
+    }
+    settle(db_session)
+    traces.assert_erased(NAME)
+    assert "word files" in traces.find_traces("Resten står kvar")
+
+
+def test_a_draft_is_found_but_not_shown_to_the_office(db_session, office, director, applying):
+    _, applicant = applying
+    collaborators.add_comment(db_session, key="need", text=SENTENCE, **applicant)
+
+    page = office.post("/diarium/text", data={"text": NAME})
+
+    assert "Ett utkast till ansökan" in page.words
+    assert DIAGNOSIS not in page.text
+    assert list_fates(find(db_session, director)) == {("section_comment", "text", Fate.BLANK)}
+
+
+def test_an_uploaded_file_leads_to_its_own_erasure(db_session, office, director, letter):
+    page = office.post("/diarium/text", data={"text": DIAGNOSIS})
+
+    assert f"/diarium/{letter.case_id}/fil/{letter.files[0].file_version_id}/gallra" in page.text
+    with pytest.raises(DomainError, match=r"erasure\.nothing_to_blank"):
+        blank_passage(db_session, actor=director, findings=find(db_session, director, DIAGNOSIS), ground=GROUND)
+
+
+def test_too_many_hits_cannot_be_blanked(db_session, director, monkeypatch):
+    monkeypatch.setattr(scanning, "MAX_ROWS", 1)
+    for number in range(2):
+        register.open_case(db_session, actor=director, heading=f"{NAME} {number}")
+
+    findings = find(db_session, director)
+
+    assert (findings.complete, findings.blankable) == (False, [])
+
+
+def test_a_writer_removes_only_her_own_comment_on_an_application(db_session, director, applying):
+    _, applicant = applying
+    comment = collaborators.add_comment(db_session, key="need", text=SENTENCE, **applicant)
+    db_session.commit()
+
+    with pytest.raises(NotFound):
+        collaborators.remove_comment(db_session, comment_id=comment.id, **applicant | {"actor": director})
+    collaborators.remove_comment(db_session, comment_id=comment.id, **applicant)
+
+    assert db_session.scalars(select(SectionComment)).all() == []
+    db_session.commit()
+    traces.assert_erased(NAME)
+
+
+@pytest.fixture
+def paragraph(db_session, world):
+    """The first § of draft minutes, with the sentence in its background."""
+    meeting = cycle.create_closed_meeting(db_session, world)
+    first = db_session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id).order_by(Paragraph.position)).first()
+    first.background = SENTENCE
+    return meeting, first
+
+
+def test_minutes_are_blanked_only_until_they_are_locked(db_session, office, world, director, paragraph):
+    meeting, first = paragraph
+    blank_passage(db_session, actor=director, findings=find(db_session, director, DIAGNOSIS), ground=GROUND)
+    version = cycle.freeze_and_sign(db_session, world, meeting)
+    sha256 = version.file_version.sha256
+
+    page = office.post("/diarium/text/gallra", data={"text": NAME})
+
+    fates = list_fates(find(db_session, director))
+    assert {("paragraph", "background", Fate.STAY), ("file_version", "data", Fate.STAY)} <= fates
+    assert {fate for *_, fate in fates} == {Fate.STAY}
+    assert Stays.MINUTES.value in page.words
+    assert "Grund för gallringen" not in page.words
+    assert (first.background, version.file_version.sha256) == (f"Petra {NAME} har {ERASED_TEXT}", sha256)
+
+
+def test_a_recused_officer_neither_reads_nor_blanks(db_session, director, paragraph):
+    meeting, first = paragraph
+    attendance = db_session.scalars(select(Attendance).filter_by(meeting_id=meeting.id, person_id=director.person_id))
+    span = {"from_paragraph_id": first.id, "to_paragraph_id": first.id}
+    db_session.add(
+        AttendanceChange(attendance_id=attendance.one().id, kind=ChangeKind.RECUSED, ruling=Ruling.UNDISPUTED, **span)
+    )
+
+    (group,) = find(db_session, director).groups
+
+    assert [(hit.excerpt, hit.fate) for hit in group.hits] == [(None, Fate.ELSEWHERE)]
+
+
+@pytest.mark.both_databases
+def test_a_comment_on_draft_minutes_is_removed_by_its_writer_or_blanked_by_the_office(
+    db_session, office, world, director, paragraph
+):
+    meeting, first = paragraph
+    first.background = ""
+    chair, place = actor_of(db_session, world.chair), {"meeting": meeting, "paragraph_id": first.id}
+    own = drafts.comment_on_draft(db_session, actor=director, text=f"Stryk {DIAGNOSIS}", **place)
+    other = drafts.comment_on_draft(db_session, actor=chair, text=f"Stryk {NAME}", **place)
+    settle(db_session)
+    draft = f"/sammantraden/{meeting.day.isoformat()}/granskning/utkast"
+
+    assert office.get(draft).text.count("/ta-bort") == 1
+    assert [office.post(f"{draft}/kommentar/{row.id}/ta-bort").status_code for row in (other, own)] == [404, 303]
+    blank_passage(db_session, actor=director, findings=find(db_session, director), ground=GROUND)
+
+    db_session.expire_all()
+    assert [(row.text, row.open) for row in (own, other)] == [(REMOVED_COMMENT, False), (f"Stryk {ERASED_TEXT}", True)]
+    db_session.commit()
+    traces.assert_erased(NAME, DIAGNOSIS)
+
+
+@pytest.mark.both_databases
+def test_a_sent_opinion_changes_only_by_an_erasure(db_session, world, director, applying):
+    application, applicant = applying
+    submissions.submit_application(db_session, **applicant)
+    sent = {"state": OpinionState.SENT, "stance": next(iter(Stance)), "sent_at": clock.now(), "text_words": SENTENCE}
+    opinion = Opinion(member_organisation_id=world.members[0].id, position=1, **sent)
+    facts = {"number": 1, "assigned_at": clock.now()}
+    db_session.add(Preparation(application_id=application.id, body_id=world.board.id, opinions=[opinion], **facts))
+    db_session.flush()
+    with pytest.raises(DBAPIError), db_session.begin_nested():
+        db_session.execute(update(Opinion).values(text_words="Andra ord"))
+
+    blank_passage(db_session, actor=director, findings=find(db_session, director, SENTENCE), ground=GROUND)
+
+    assert db_session.scalars(select(Opinion.text_words)).all() == [ERASED_TEXT]
