@@ -15,7 +15,7 @@ The office can [blank a passage](records.md#blanking-a-passage) in all typed tex
 section opens with the reason that the page gives. A stored file stays with the minutes, decision, notice, signed
 agreement or annual report that it belongs to.
 """
-_HEADINGS = {
+_HEADINGS: dict[Stays | Erased, str] = {
     Stays.MINUTES: "Minutes",
     Stays.PUBLISHED: "Published minutes",
     Stays.NOTICE: "Notices",

@@ -21,6 +21,8 @@ SHARED = {
         documents/files/services/rendering:_renderers documents/word/ooxml:_compile_xpath
         funding/agreements/forms:granted site/search/queries/sources:parts
         kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
+        kernel/database/append_only:ERASABLE_ONCE_SET records/erasure/queries/links:_map_links
+        records/erasure/queries/scanning:map_typed_columns
         kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names

@@ -40,7 +40,10 @@ EXEMPT = {
     "swaps an attachment for what an erasure has left of it": "records.erasure.services.emails:replace_attachment",
 }
 # Who else may read saved scans or run a scanner.
-SCAN_READERS = {"records/erasure/queries/traces.py": "finds what to erase, and shows no result"}
+SCAN_READERS = {
+    "records/erasure/queries/traces.py": "finds what to erase, and shows no result",
+    "records/erasure/queries/scanning.py": "tells the office which file has the text that it typed, and sends nothing",
+}
 INTERNALS = {"FileScan", "scan_file", "scan_stored_file", "map_stored_files", "to_file_finding"}
 
 

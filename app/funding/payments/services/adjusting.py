@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.documents.files.services import Source
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
@@ -247,7 +248,7 @@ def send_claim(
         session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
     )
     title, text = "Begäran om återbetalning", notifications.format_claim(claim)
-    sources = [(row, "note") for row in (claim, *changes)] if claim.note else [(claim, "")]
+    sources: list[Source] = [(claim, "note"), *((change, "note") for change in changes if claim.note)]
     services.register_outgoing_text(session, actor, initiative, title, text, sources)
     email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
     notifications.queue_to_owner(session, initiative, email)

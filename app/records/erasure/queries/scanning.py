@@ -4,6 +4,7 @@ import json
 import re
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
@@ -124,7 +125,8 @@ def _contains(session: Session, text: Any, needle: str, *, other_letter: str = "
 
 def _find_in_cell(column: Column[Any], stored: str, passage: Passage) -> Excerpt | None:
     if is_json(column):
-        return passage.find_in_json(json.loads(stored))
+        with suppress(ValueError):  # an editor's tree is kept as it was posted
+            return passage.find_in_json(json.loads(stored))
     if column is CALENDAR:
         stored = re.sub(r"\\(.)", r"\1", _FOLDED_LINE.sub("", stored).replace(r"\n", "\n"))
     if isinstance(column.type, EmailBody):
@@ -145,7 +147,11 @@ def _scan_messages(session: Session, passage: Passage) -> Iterator[Match]:
         .order_by(FileVersion.id.desc())
     )
     for file_id, sha256 in session.execute(statement).all():
-        if excerpt := passage.find(get_storage().get(sha256).decode("utf-8-sig")):
+        try:
+            text = get_storage().get(sha256).decode("utf-8-sig")
+        except (FileNotFoundError, ValueError):  # the nightly check reports a missing or damaged file
+            continue
+        if excerpt := passage.find(text):
             yield Match(Ref(FILE, file_id), CONTENT, excerpt)
 
 

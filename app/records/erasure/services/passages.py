@@ -108,10 +108,10 @@ def _blank_hits(session: Session, act: Erasure, passage: Passage, hits: Sequence
 
 def _blank_row(session: Session, act: Erasure, passage: Passage, row: Any, columns: Sequence[str]) -> None:
     values: dict[str, Any] = {}
-    for name in columns:
-        values |= _blank_cell(passage, row, name)
     if row.__tablename__ == "earlier_wording":  # the editor's tree has the words again, cut up by their look
         values["tree"] = ""
+    for name in set(columns) - values.keys():
+        values |= _blank_cell(passage, row, name)
     erasure.change_texts(session, act, row, **values)
     if row.__tablename__ == "outbox_message":
         stop_email(row)
