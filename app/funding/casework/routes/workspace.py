@@ -40,7 +40,6 @@ from app.funding.casework.routes.applicant_page import (
 )
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.forms import OpinionForm
 from app.funding.preparation.routes import own_opinion
 from app.funding.preparation.routes.reading import build_document
 from app.funding.preparation.services import opinions
@@ -61,6 +60,7 @@ from app.kernel.text.stepper import Step
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
+    from app.funding.preparation.forms import OpinionForm
 
 
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
