@@ -33,7 +33,7 @@ SUBSTITUTES = (
 GROUP = (("Lars Lövgren", KOMMUN), ("Malin Lind", AF), ("Cecilia Nyman", FK), ("Olof Sjö", REGION))
 GROUP_NAME = "Utvecklingsgruppen"
 DIRECTOR, APPLICANT, INITIATIVE = "Maja Ekhult", "Anna Norén", "Steget vidare"
-REPORT = "Rapport från utvecklingsgruppen"
+REPORT = f"Rapport från {GROUP_NAME}"
 ITEMS = {  # with the six standing items, the group's report and the application there are 13
     "Årsredovisning 2026": ("Årsredovisning.pdf", "Styrkort.pdf"),
     "Kompetensutvecklingsplan": ("Plan.pdf",),
@@ -260,13 +260,11 @@ def give_opinion(member, klubba, name):
 
 
 def report_and_propose(director):
-    director.link(f"Möte i {GROUP_NAME}")
-    director.expect_text("3 av 4 har svarat")
-    director.select("Gruppens ställningstagande", "Tillstyrker")
-    director.press("Spara och skapa rapporten")
     director.menu("Översikt")
-    director.link(re.compile(f"förslag.*{INITIATIVE}"))
-    director.press("Spara förslaget")
+    director.link(f"Skriv ställningstagandena från {GROUP_NAME}")
+    director.expect_text("3 tillstyrker, 1 utan svar")
+    director.fill(f"Belopp 2027, {INITIATIVE}", "600 000")
+    director.press("Skapa rapporten och förslaget")
 
 
 def plan_meeting(director):
@@ -286,7 +284,7 @@ def add_items(director, headings):
 
 
 def write_agenda(director, counter):
-    add_items(director, [*ITEMS, REPORT])
+    add_items(director, ITEMS)
     for heading, files in ITEMS.items():
         agenda.open_item(director, heading)
         director.fill("Bakgrund", f"Kansliet redovisar {heading.lower()}.")
@@ -294,10 +292,8 @@ def write_agenda(director, counter):
         for name in files:
             with agenda.expect_agenda_update(director):
                 counter.choose_file(director.page.locator("#file"), name, one_page_pdf(name))
-    agenda.open_item(director, REPORT)
-    director.select("Ärendetyp", "Rapport från beredande grupp")
+    director.press(re.compile(f"^Lägg till.*{REPORT}"))
     director.press(re.compile(f"^Lägg till.*{INITIATIVE}"))
-    director.press("Bifoga")
     assert len(agenda.list_headings(director)) == 13
     expect(director.page.locator("a.file")).to_have_count(7)
 

@@ -211,6 +211,7 @@ GRUPPRAPPORT = DocumentKind(
         "plats": optional("Var gruppen möttes."),
         "narvarande": people("De som var med.", Empty.GAP),
         "franvarande": people("De som inte var med."),
+        "sammanstallning": prose("En tabell med sökta och föreslagna belopp, och förslagens summa för varje år."),
         "arenden": Rows(
             "Ansökningarna som gruppen tog upp, i ordning.",
             {
@@ -218,6 +219,9 @@ GRUPPRAPPORT = DocumentKind(
                 "rubrik": expected("Insatsens namn."),
                 "dnr": optional("Ärendets diarienummer."),
                 "sokande": optional("”Medlefors folkhögskola söker 600 000 kr.”"),
+                "om": optional("En mening om vad insatsen är."),
+                "yttranden_antal": optional("”Yttranden: 3 tillstyrker, 1 avstyrker.”"),
+                "yttranden": lines("Vad varje medlem har svarat, en mening per rad."),
                 "anteckningar": prose("Vad som sades."),
                 "jav": lines("De medlemmar som har anmält jäv, en mening per rad."),
                 "stallning_inledning": optional("”LSG föreslår styrelsen”, tomt utan ställningstagande."),

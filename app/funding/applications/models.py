@@ -18,6 +18,7 @@ from app.funding.applications.domain import calls, changes, opinions, tailoring
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
+from app.funding.applications.domain.shares import Share
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -412,12 +413,24 @@ class GroupMeeting(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
 
+class PositionYear(Base):
+    """What a group would give an application in one calendar year, as it was entered at its meeting."""
+
+    __tablename__ = "position_year"
+    __table_args__ = (CheckConstraint("ore >= 0", name="amount_not_negative"),)
+
+    preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"), primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True)
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
 class Preparation(Base):
     """One round in a preparatory group: opinions by organisation, then the group's position."""
 
     __tablename__ = "preparation"
     __table_args__ = (
         enum_check("position", domain.Stance),
+        enum_check("chosen_stance", domain.Stance),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
         CheckConstraint(
@@ -446,6 +459,7 @@ class Preparation(Base):
     )
     position_text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position_at: Mapped[datetime | None]
+    chosen_stance: Mapped[domain.Stance | None]  # with position_years, what the position follows from
     closed_at: Mapped[datetime | None]
     version_id: Mapped[int] = mapped_column()
 
@@ -455,6 +469,9 @@ class Preparation(Base):
     opinions: Mapped[list[Opinion]] = relationship(
         primaryjoin="and_(Preparation.id == Opinion.preparation_id, Opinion.replaced_at.is_(None))",
         order_by="Opinion.position, Opinion.id",
+    )
+    position_years: Mapped[list[PositionYear]] = relationship(
+        order_by="PositionYear.year", cascade="all, delete-orphan"
     )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
@@ -468,6 +485,21 @@ class Preparation(Base):
     def meets_on(self) -> date | None:
         """Return the day of the group's meeting, when it is known."""
         return self.meeting.held_on if self.meeting else None
+
+    @property
+    def share(self) -> Share:
+        """What was entered at the meeting; a draft until there is a position."""
+        return Share({row.year: row.ore for row in self.position_years}, self.chosen_stance)
+
+    @property
+    def reasons(self) -> str:
+        """The reasons for the position; empty while they are only the office's draft."""
+        return self.position_text if self.position else ""
+
+    @property
+    def stance_counts(self) -> str:
+        """The opinions in a line: "2 tillstyrker, 1 delvis, 1 jäv"."""
+        return opinions.describe_stances(self._voices, expects_more=self.expects_opinions)
 
     @property
     def _voices(self) -> list[CountedOpinion]:

@@ -49,6 +49,7 @@ _ORE: exchange.Json = {"type": "integer", "minimum": 0}
 _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
 _BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
+_SHARES_VERSION = 4
 _FILE_VERSION_BY_FORM = {3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
@@ -220,7 +221,10 @@ APPLICATION = exchange.Format(
             models.Preparation,
             "number",
             parts={
-                "opinions": exchange.FilePart(model=models.Opinion, parent="preparation_id", order=("position", "id"))
+                "opinions": exchange.FilePart(model=models.Opinion, parent="preparation_id", order=("position", "id")),
+                "position_years": exchange.FilePart(
+                    model=models.PositionYear, parent="preparation_id", order=("year",)
+                ),
             },
         ),
         "decisions": _build_child_part(
@@ -268,6 +272,8 @@ APPLICATION = exchange.Format(
         "opinion.received_on": 3,
         "opinion.received_via": 3,
         "preparation.meeting_only": 3,
+        "preparation.chosen_stance": _SHARES_VERSION,
+        "position_years": _SHARES_VERSION,
         "questions": 2,
         "application.own_form": 2,
         "application_call.own_form": 2,

@@ -1,7 +1,8 @@
 """A group's report, and the brief and the office's letter to the board, as documents."""
 
 import re
-from collections.abc import Iterable, Sequence
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -15,6 +16,8 @@ from app.funding.applications.documents import Context, build_header, build_labe
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import CHANGE, describe_applied_amount
+from app.funding.applications.domain.in_short import describe_in_short
+from app.funding.applications.domain.shares import express_position
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
@@ -29,24 +32,72 @@ from app.kernel.text.swedish import format_day, join_words
 
 _MAX_OPINION_CHARS = 280  # Per opinion in the brief; the whole opinion is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
+_MAX_HEADER_NUMBERS = 3  # Each application also has its number under its heading.
 
 
 def build_group_report_context(session: Session, meeting: GroupMeeting) -> Context:
     """Build the GRUPPRAPPORT template data for a group's meeting."""
     rounds = queries.list_meeting_rounds(session, meeting.id)
     applications = sorted({preparation.application for preparation in rounds}, key=lambda application: application.id)
-    case_numbers = ", ".join(filter(None, (application.case_number for application in applications)))
+    numbers = [application.case_number for application in applications if application.case_number]
+    case_numbers = f"{numbers[0]} m.fl." if len(numbers) > _MAX_HEADER_NUMBERS else ", ".join(numbers)
     group, day = meeting.body.name, meeting.held_on
     heading = f"Rapport från {group} den {format_day(day)}"
+    answers = queries.map_submitted_answers(session, [application.id for application in applications])
     return {
         **build_header(session, "Grupprapport", heading, case_numbers, issuer=group, day=day),
         "motesdag": format_day(meeting.held_on, "EEEE 'den' d MMMM y"),
         "plats": meeting.place,
         "narvarande": [_parse_attendee(line) for line in meeting.present.splitlines() if line.strip()],
         "franvarande": [_parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()],
-        "arenden": [_build_report_item(number, preparation) for number, preparation in enumerate(rounds, start=1)],
+        "sammanstallning": _build_report_sums(session, rounds),
+        "arenden": [
+            _build_report_item(number, round_, describe_in_short(answers[round_.application_id]))
+            for number, round_ in enumerate(rounds, start=1)
+        ],
         "ovrigt": parse_prose(meeting.other_points, pasted=True),
     }
+
+
+def is_report_current(meeting: GroupMeeting, context: Context) -> bool:
+    """Say whether the stored report has this content; an older report is compared in the fields that it has."""
+    stored = meeting.file_version.data if meeting.file_version else None
+    if not stored or len(stored["arenden"]) != len(context["arenden"]):
+        return False
+    items = [{key: new[key] for key in old} for old, new in zip(stored["arenden"], context["arenden"], strict=True)]
+    return bool(stored == {key: context.get(key) for key in stored} | {"arenden": items})
+
+
+def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[Any]:
+    """Build a table of what is applied for and what the group proposes, and a sentence on each year."""
+    latest = list({round_.application_id: round_ for round_ in rounds}.values())
+    if not latest:
+        return []
+    applied = queries.map_applied_years(session, [round_.application_id for round_ in latest])
+    rows = [["Ansökan", "Ställningstagande", "Sökt", "Gruppen föreslår"]]
+    total = 0
+    by_year: Counter[int] = Counter()
+    for round_ in latest:
+        is_whole = round_.position is Stance.GRANT
+        ore = round_.application.applied_ore if is_whole else round_.position_ore or 0
+        total += ore
+        if is_whole or round_.position_ore:
+            years = applied[round_.application_id]
+            share = express_position(round_.position, round_.position_ore, years, divisible=True)
+            by_year.update(share.years or round_.share.years)
+        stance = domain.STANCE_WORDS[round_.position] if round_.position else "Inget"
+        amounts = map(money.format_kronor, (round_.application.applied_ore, ore))
+        rows.append([" ".join(round_.application.name.split()), stance, *amounts])
+    applied_total = sum(round_.application.applied_ore for round_ in latest)
+    rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
+    blocks: list[Any] = [{"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}]
+    if total and by_year.total() == total:  # an older partial grant has no amounts by year
+        blocks.append({"stycke": f"Gruppens förslag innebär {_format_years(by_year)}."})
+    return blocks
+
+
+def _format_years(years: Mapping[int, int]) -> str:
+    return join_words(f"{money.format_kronor(ore)} för {year}" for year, ore in sorted(years.items()) if ore)
 
 
 def _parse_attendee(line: str) -> dict[str, str]:
@@ -55,7 +106,7 @@ def _parse_attendee(line: str) -> dict[str, str]:
     return {"namn": name, "roll": "", "organisation": organisation, "text": line.strip()}
 
 
-def _build_report_item(number: int, preparation: Preparation) -> Context:
+def _build_report_item(number: int, preparation: Preparation, about: str) -> Context:
     application = preparation.application
     clause = format_position_clause(preparation, application.name)
     applied = describe_applied_amount(application.applied_ore)
@@ -64,6 +115,9 @@ def _build_report_item(number: int, preparation: Preparation) -> Context:
         "rubrik": application.name,
         "dnr": application.case_number,
         "sokande": f"{application.organisation} söker {applied}.",
+        "om": about,
+        "yttranden_antal": f"Yttranden: {preparation.stance_counts}." if preparation.tally.answered else "",
+        "yttranden": [_describe_opinion(row) for row in preparation.opinions if row.state is OpinionState.SENT],
         "anteckningar": [*parse_prose(preparation.notes, pasted=True), *_list_receipts(preparation)],
         "jav": [
             f"{opinion.organisation} har anmält jäv. {opinion.receipt}".strip()
@@ -72,9 +126,14 @@ def _build_report_item(number: int, preparation: Preparation) -> Context:
         ],
         "stallning_inledning": f"{preparation.group} föreslår styrelsen" if clause else "",
         "stallning": [clause] if clause else [],
-        "skal": parse_prose(preparation.position_text, pasted=True),
+        "skal": parse_prose(preparation.reasons, pasted=True),
         "utan_stallning": "" if clause else f"{preparation.group} har inte tagit ställning.",
     }
+
+
+def _describe_opinion(opinion: Opinion) -> str:
+    amount = f", med {money.format_kronor(opinion.ore)}" if opinion.ore else ""
+    return f"{opinion.organisation} {get_opinion_label(opinion).lower()}{amount}."
 
 
 def _list_receipts(round_: Preparation) -> list[dict[str, str]]:
@@ -94,6 +153,9 @@ def format_position_clause(preparation: Preparation, name: str) -> str:
     if preparation.position is None:
         return ""
     amount = money.format_kronor(preparation.position_ore) if preparation.position_ore is not None else ""
+    if years := preparation.share.years:
+        divided = sum(map(bool, years.values())) > 1
+        amount = f"{amount}, varav {_format_years(years)}" if divided else _format_years(years)
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
         Stance.GRANT_IN_PART: (f"bevilja ansökan om medfinansiering av {name} till en del, med högst {amount}"),
@@ -186,7 +248,7 @@ def _build_preparation_context(preparation: Preparation | None) -> Context:
         "sammanrakning": preparation.summary,
         "yttranden": [_build_opinion_row(opinion) for opinion in preparation.listed_opinions],
         "stallningstagande": _format_position(preparation),
-        "stallningstagande_skal": parse_prose(preparation.position_text, pasted=True),
+        "stallningstagande_skal": parse_prose(preparation.reasons, pasted=True),
         "utan_beredning": "",
     }
 
@@ -246,6 +308,10 @@ def _format_optional_kronor(ore: int | None) -> str:
     return "" if ore is None else money.format_kronor(ore)
 
 
+def build_report_title(meeting: GroupMeeting) -> str:
+    return f"Rapport från {meeting.body.name} {meeting.held_on.isoformat()}"
+
+
 def build_report_filename(meeting: GroupMeeting) -> str:
     """Return the file's name: "Rapport LSG 2017-02-10.docx"."""
     return f"Rapport {_clean_name(meeting.body.name)} {meeting.held_on.isoformat()}.docx"
@@ -281,7 +347,7 @@ def build_official_letter_context(
         "sokt_per_ar": format_amounts_by_year(read_budget(answers.get("budget")).applied),
         "sammanfattning": _build_summary(session, application, answers),
         "beredning": parse_prose(
-            join_texts((position_text, preparation.position_text if preparation else ""), Notation.PASTED), pasted=True
+            join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
         ),
         "ram": _build_frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
         "skal": parse_prose(ruling.reasons, pasted=True),

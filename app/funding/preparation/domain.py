@@ -110,6 +110,14 @@ SENTENCES = {
         "Beredningen av {name} har avslutats sedan du öppnade sidan, så det ställningstagandet går "
         "inte att ändra. Spara igen för att spara resten."
     ),
+    "group.round_gone": "En ansökan har tagits bort ur mötet sedan du öppnade sidan. Spara igen för att spara resten.",
+    "group.above_applied": "Ansökan gäller {applied} för {year}. Skriv högst det beloppet.",
+    "group.undivided": "Fördela gruppens belopp på åren.",
+    "group.not_proposed": "{name} kan inte lämnas till styrelsen. {reasons}",
+    "group.changed_by_others": (
+        "Någon annan har ändrat ett ställningstagande sedan du öppnade sidan. Läs igenom förslagen och försök igen."
+    ),
+    "group.position_moved": "Ställningstagandet skrivs numera på gruppens möte. Kopiera texten och öppna mötet.",
     "group.matter_elsewhere": "Ärendet hör till en annan grupp.",
     "group.nobody_present": "Fyll i vilka som var med innan rapporten görs.",
     "group.in_future": "Mötet är den {day} och har inte varit ännu. Skapa rapporten efter mötet.",

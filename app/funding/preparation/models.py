@@ -1,4 +1,4 @@
-"""Personal links to a round of preparation."""
+"""Personal links to a round of preparation, and the groups' reports in the board's queue."""
 
 from datetime import datetime
 
@@ -25,3 +25,12 @@ class OpinionLink(Base):
     )
     token_hash: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     created_at: Mapped[datetime]
+
+
+class ReportMatter(Base):
+    """The place of a group meeting's report among the matters that wait for the board."""
+
+    __tablename__ = "group_report_matter"
+
+    group_meeting_id: Mapped[int] = mapped_column(ForeignKey("group_meeting.id"), primary_key=True)
+    waiting_matter_id: Mapped[int] = mapped_column(ForeignKey("waiting_matter.id", ondelete="CASCADE"), unique=True)

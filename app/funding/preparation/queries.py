@@ -16,6 +16,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationState, OpinionState, changes
+from app.funding.applications.domain.form import Content
 from app.funding.applications.models import (
     Application,
     ApplicationFile,
@@ -23,14 +24,16 @@ from app.funding.applications.models import (
     GroupMeeting,
     Opinion,
     Preparation,
+    Submission,
 )
 from app.funding.applications.queries import TOPIC
-from app.funding.preparation.models import OpinionLink
+from app.funding.preparation.models import OpinionLink, ReportMatter
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail.templating import SecretCase
+from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 BRIEF = "beredningsunderlag"
 
@@ -47,7 +50,10 @@ def list_rounds(session: Session, application_id: int) -> tuple[Preparation, ...
 
 def list_meeting_rounds(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
     """List the rounds on a group meeting's agenda, oldest first."""
-    return _list_rounds_where(session, Preparation.meeting_id == meeting_id)
+    statement = _select_rounds(Preparation.meeting_id == meeting_id).options(
+        selectinload(Preparation.position_years), contains_eager(Preparation.application).joinedload(Application.call)
+    )
+    return tuple(session.scalars(statement))
 
 
 _IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)
@@ -251,7 +257,11 @@ def list_seated_members(session: Session, *, body_id: int, day: date) -> Sequenc
 
 
 def map_represented_members(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
-    """Map each body id to the member ids that a person represents there on a date."""
+    """Map each body id to the member ids that a person represents there on a date; memoized."""
+    return db.memoize(session, f"members of {person_id} on {day}", lambda: _load_represented(session, person_id, day))
+
+
+def _load_represented(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
     member_ids_by_body: dict[int, set[int]] = defaultdict(set)
     rows = session.execute(
         select(Seat.body_id, Seat.member_organisation_id).where(Seat.person_id == person_id, _seat_valid_on(day))
@@ -394,6 +404,75 @@ def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
     return db.or_404(session.scalar(_select_meetings().where(GroupMeeting.id == meeting_id)))
 
 
+def lock_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
+    """Return one group meeting, locked until the commit; raises NotFound."""
+    session.flush()
+    statement = select(GroupMeeting).filter_by(id=meeting_id).with_for_update()
+    return db.or_404(session.scalar(statement.execution_options(populate_existing=True)))
+
+
+def list_meetings_since(session: Session, body_ids: Collection[int], day: date) -> Sequence[GroupMeeting]:
+    """List some groups' meetings on or after a day, the earliest first."""
+    statement = _select_meetings().where(GroupMeeting.body_id.in_(body_ids), GroupMeeting.held_on >= day)
+    return session.scalars(statement.order_by(GroupMeeting.held_on, GroupMeeting.id)).all()
+
+
+def map_submitted_answers(session: Session, application_ids: Collection[int]) -> dict[int, Content]:
+    """Return each application's last submitted answers."""
+    statement = select(Submission.application_id, Submission.content).order_by(Submission.number)
+    answers: dict[int, Content] = {application_id: {} for application_id in application_ids}
+    for application_id, content in session.execute(statement.where(Submission.application_id.in_(application_ids))):
+        answers[application_id] = content["sections"]
+    return answers
+
+
+def map_applied_years(session: Session, application_ids: Collection[int]) -> dict[int, dict[int, int]]:
+    """Return each application's öre by year, without the years that it asks nothing for."""
+    statement = select(AppliedYear).where(AppliedYear.application_id.in_(application_ids), AppliedYear.ore != 0)
+    years: dict[int, dict[int, int]] = {application_id: {} for application_id in application_ids}
+    for row in session.scalars(statement.order_by(AppliedYear.year)):
+        years[row.application_id][row.year] = row.ore
+    return years
+
+
+def get_latest_round_ids(session: Session, application_ids: Collection[int]) -> set[int]:
+    statement = select(func.max(Preparation.id)).where(Preparation.application_id.in_(application_ids))
+    return set(session.scalars(statement.group_by(Preparation.application_id)))
+
+
+def map_proposals(session: Session, application_ids: Collection[int]) -> dict[int, ApplicationDecision]:
+    """Return the present proposal of each application that has one."""
+    proposal = aliased(ApplicationDecision)
+    statement = (
+        select(proposal)
+        .join(Application, Application.id == proposal.application_id)
+        .where(Application.id.in_(application_ids), proposal.stage == Stage.PROPOSAL)
+        .where(proposal.round == _count_ended_rounds() + 1)
+        .options(joinedload(proposal.lines))
+    )
+    return {row.application_id: row for row in session.scalars(statement).unique()}
+
+
+def find_report_matter(session: Session, meeting_id: int) -> WaitingMatter | None:
+    """Return the entry of a group meeting's report in the board's queue, also once it is taken up or dropped."""
+    return session.scalar(select(WaitingMatter).join(ReportMatter).where(ReportMatter.group_meeting_id == meeting_id))
+
+
+def find_meeting_of_report_matter(session: Session, waiting_id: int) -> GroupMeeting | None:
+    return session.scalar(select(GroupMeeting).join(ReportMatter).where(ReportMatter.waiting_matter_id == waiting_id))
+
+
+def find_report_item(session: Session, meeting_id: int) -> AgendaItem | None:
+    """Return the agenda item that has taken up a group meeting's report."""
+    return session.scalar(
+        select(AgendaItem)
+        .join(WaitingMatter, WaitingMatter.agenda_item_id == AgendaItem.id)
+        .join(ReportMatter, ReportMatter.waiting_matter_id == WaitingMatter.id)
+        .where(ReportMatter.group_meeting_id == meeting_id)
+        .options(joinedload(AgendaItem.meeting))
+    )
+
+
 def find_group_meeting_on(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
     """Return a group's meeting of a day, or None."""
     return session.scalar(select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on))
@@ -421,9 +500,9 @@ class ReadyRow:
     proposed: bool
 
 
-def list_ready_for_board(session: Session) -> list[ReadyRow]:
-    """List applications ready for the board or with a group position, oldest first."""
-    ended_rounds = (
+def _count_ended_rounds() -> ColumnElement[int]:
+    """Count the times that the board has tabled the statement's application or referred it back."""
+    return (
         select(func.count())
         .where(
             ApplicationDecision.application_id == Application.id,
@@ -433,6 +512,11 @@ def list_ready_for_board(session: Session) -> list[ReadyRow]:
         .correlate(Application)
         .scalar_subquery()
     )
+
+
+def list_ready_for_board(session: Session) -> list[ReadyRow]:
+    """List applications ready for the board or with a group position, oldest first."""
+    ended_rounds = _count_ended_rounds()
     proposal = aliased(ApplicationDecision)
     proposed = exists().where(
         proposal.application_id == Application.id, proposal.stage == Stage.PROPOSAL, proposal.round == ended_rounds + 1

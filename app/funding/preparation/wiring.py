@@ -7,14 +7,15 @@ from app.documents.screening.queries import outgoing_files
 from app.funding.applications.domain import STANCE_WORDS
 from app.funding.preparation import domain, queries
 from app.funding.preparation.queries import list_marked_reports, select_attached_file_ids
-from app.funding.preparation.routes import agenda, by_link, group_meetings, opinions, recording, rounds
+from app.funding.preparation.routes import agenda, assigning, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
+from app.funding.preparation.services.handover import attach_report
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
 from app.kernel.mail.templating import secret_cases
-from app.meetings.agenda.services import annex_offers, marked_documents
+from app.meetings.agenda.services import annex_offers, marked_documents, matter_taken_up
 
 
 def init_app(app: Flask) -> None:
@@ -26,5 +27,6 @@ def init_app(app: Flask) -> None:
     register.matters_waiting.subscribe(agenda_services.list_waiting_matters)
     register.recusal_hints.subscribe(round_services.list_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
+    matter_taken_up.subscribe(attach_report)
     marked_documents.subscribe(list_marked_reports)
     outgoing_files.subscribe(select_attached_file_ids)

@@ -13,6 +13,7 @@ const MODULES = [
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "../forms/paste-rows.js"],
   ["[data-budget-balance]", "../forms/budget-balance.js"],
   ["[data-amounts]", "../forms/amount-total.js"],
+  ["[data-shares]", "../forms/group-shares.js"],
   ["[data-sums]", "../forms/budget-line-sums.js"],
   ["[data-counts]", "../forms/paste-counts.js"],
   ["[data-tally]", "../forms/paste-tally.js"],

@@ -60,6 +60,7 @@ def test_an_application_goes_from_a_draft_by_two_to_an_initiative(app, open_hous
     give_to_the_group(helena)
     clock.stop("2017-01-20T09:00")
     submit_group_opinions(house)
+    clock.stop("2017-01-25T15:00")
     take_position(helena)
     clock.stop("2017-02-10T09:00")
     propose_and_place(helena)
@@ -205,7 +206,7 @@ def give_to_the_group(helena):
     choose_radio_by_prefix(helena, r"Lokala samverkansgruppen")
     helena.fill("Gruppens möte", "2017-01-25")
     helena.fill("Yttranden senast", "2017-01-23")
-    helena.press("Be gruppen bereda ansökan", "Beredning av")
+    helena.press("Be gruppen bereda ansökan", "onsdag 25 januari")
 
 
 def submit_group_opinions(house):
@@ -250,11 +251,12 @@ def recuse(house):
 def take_position(helena):
     helena.log_in_by_request("helena")
     open_application(helena)
-    helena.link("Skriv gruppens ställningstagande", "Gruppens ställningstagande")
-    choose_radio_by_prefix(helena, "Tillstyrker delvis")
-    helena.fill("Belopp som gruppen tillstyrker", "320 000")
-    helena.fill("Skäl", "Lokalkostnaden bör rymmas hos sökanden.")
-    helena.press("Spara ställningstagandet", "Beredning av")
+    helena.link("Skriv gruppens ställningstagande", "onsdag 25 januari")
+    helena.fill(f"Belopp 2017, {NAME}", "120 000")
+    helena.fill(f"Belopp 2018, {NAME}", "200 000")
+    helena.page.get_by_role("textbox", name=f"Skäl, {NAME}").fill("Lokalkostnaden bör rymmas hos sökanden.")
+    helena.press("Spara mötet")
+    helena.expect_text(re.compile(r"bevilja 320\s000\skr och avslå resten"))
 
 
 def propose_and_place(helena):

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain import STANCE_WORDS, OpinionState, Stance
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day
 
@@ -96,6 +96,16 @@ def tally_opinions(counted_opinions: Iterable[CountedOpinion]) -> Tally:
     elif not sent or len(sent) < asked_count:
         unity = Unity.INCOMPLETE
     return Tally(asked_count, len(sent), recused_count, unity)
+
+
+def describe_stances(opinions: Iterable[CountedOpinion], *, expects_more: bool) -> str:
+    """Count each stance, the recusals and, with ``expects_more``, the missing answers; empty if there are none."""
+    listed = list(opinions)
+    sent = Counter(opinion.stance for opinion in _filter_sent(listed))
+    states = Counter(opinion.state for opinion in listed)
+    counts = [(sent[stance], word.lower().split()[-1]) for stance, word in STANCE_WORDS.items()]
+    counts += [(states[OpinionState.RECUSED], "jäv"), (states[OpinionState.OPEN] if expects_more else 0, "utan svar")]
+    return ", ".join(f"{count} {word}" for count, word in counts if count)
 
 
 def _filter_sent(opinions: Iterable[CountedOpinion]) -> list[CountedOpinion]:

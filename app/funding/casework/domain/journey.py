@@ -161,7 +161,12 @@ _PREPARE = NextStep("Lämna till beredning", "applications.prepare", "Välj den 
 _TAKE_POSITION = NextStep(
     "Skriv gruppens ställningstagande",
     "applications.position",
-    "När gruppen har tagit ställning skriver du förslaget till styrelsen.",
+    "Det skrivs på gruppens möte, och blir förslaget till styrelsen.",
+)
+_HAND_OVER = NextStep(
+    "Öppna gruppens möte",
+    "applications.position",
+    "Gruppen har tagit ställning. Därifrån lägger du rapporten och förslagen på dagordningen.",
 )
 _READ_OPINIONS = NextStep(
     "Läs yttrandena",
@@ -229,7 +234,8 @@ def _list_office_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
     if facts.state is _S.IN_PREPARATION and not facts.position_taken:
         return (*_list_steps_before_position(facts), _ASK)
     if facts.state in {_S.IN_PREPARATION, _S.READY_FOR_BOARD}:
-        return (_PLACE if facts.proposal_made else _PROPOSE, _ASK)
+        steps = (_PLACE if facts.proposal_made else _PROPOSE, _ASK)
+        return steps if facts.proposal_made or facts.state is _S.READY_FOR_BOARD else (_HAND_OVER, *steps)
     if facts.state is _S.ON_AGENDA:
         return (_choose_step_on_agenda(facts),)
     if facts.state is _S.DECIDED:

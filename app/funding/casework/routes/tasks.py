@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -11,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import CaseDeadline, compute_registration_deadline
 from app.funding.applications.domain import ApplicationState, changes
 from app.funding.applications.domain.opinions import Unity
-from app.funding.applications.models import Preparation
+from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
 from app.funding.applying.queries import list_awaiting_own_signature, list_own_drafts
 from app.funding.casework.queries import after_decision
@@ -28,6 +29,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.core.days import next_working_day
 from app.kernel.core.hooks import Task
+from app.kernel.text.swedish import format_day, pluralize
 
 if TYPE_CHECKING:
     from app.funding.applying.models import Question
@@ -195,11 +197,11 @@ def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[
         requested = preparation_queries.list_requested_opinions(session, actor.person_id, today)
         tasks = [_build_opinion_task(row) for row in requested if row.waits]
     if is_office(actor, None):
-        tasks += [
-            _build_position_task(session, preparation)
-            for preparation in preparation_queries.list_open_rounds(session)
-            if not preparation.awaits_group(today)
-        ]
+        open_rounds = preparation_queries.list_open_rounds(session)
+        due_rounds = [round_ for round_ in open_rounds if not round_.awaits_group(today)]
+        for meeting in dict.fromkeys(round_.meeting for round_ in due_rounds if round_.meeting):
+            tasks.append(_build_meeting_task(meeting, [row for row in open_rounds if row.meeting is meeting], today))
+        tasks += [_build_position_task(session, round_) for round_ in due_rounds if round_.meeting is None]
     return tasks
 
 
@@ -213,8 +215,25 @@ def _build_opinion_task(row: preparation_queries.RequestedOpinionRow) -> Task:
     )
 
 
+def _build_meeting_task(meeting: GroupMeeting, rounds: Sequence[Preparation], today: date) -> Task:
+    """Build the one task for all the applications that are open at a group's meeting."""
+    name = f"{meeting.body.name} {format_day(meeting.held_on, 'd MMMM')}"
+    if meeting.held_on > today:
+        text = f"Läs yttrandena inför mötet i {name}"
+    elif all(round_.position for round_ in rounds):
+        text = f"Lägg förslagen från {name} på dagordningen"
+    else:
+        text = f"Skriv ställningstagandena från {name}"
+    return Task(
+        text=text,
+        href=url_for("applications.group_meeting", meeting_id=meeting.id),
+        due=meeting.held_on,
+        rule=pluralize(len(rounds), rounds[0].application.name, "ansökningar"),
+    )
+
+
 def _build_position_task(session: Session, preparation: Preparation) -> Task:
-    """Build the office's next task for a round: position, proposal or agenda."""
+    """Build the office's next task for a round without a meeting: position, proposal or agenda."""
     name = preparation.application.name
     if preparation.position is None:
         text, endpoint = f"Skriv gruppens ställningstagande om {name}", "applications.position"

@@ -17,20 +17,10 @@ from app.funding.preparation.domain import Ground
 from app.funding.preparation.services.recording import Receipt
 from app.kernel.core.errors import DomainError
 from app.kernel.http import forms, ui
-from app.kernel.http.forms import (
-    DateField,
-    EditForm,
-    Form,
-    InlineConflictForm,
-    LongTextField,
-    MoneyField,
-    ProseField,
-    TextField,
-)
+from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, MoneyField, ProseField, TextField
 
 if TYPE_CHECKING:
-    from app.association.organisation.models import Body
-    from app.funding.applications.models import Opinion, Preparation
+    from app.funding.applications.models import Opinion
 
 
 STANCE_BY_WORD = {word: stance for stance, word in STANCE_WORDS.items()}
@@ -39,34 +29,6 @@ STANCE_CHOICES = {word: word for word in STANCE_BY_WORD}
 
 def format_stance(stance: Stance | None) -> str | None:
     return STANCE_WORDS[stance] if stance else None
-
-
-class AssignForm(Form):
-    """Which group prepares, when it meets, and by when the members answer."""
-
-    body_id = RadioField("Grupp", [InputRequired("Välj vilken grupp som ska bereda ansökan.")])
-    meeting_only = BooleanField(
-        "Gruppen tar ställning på sitt möte, utan skriftliga yttranden",
-        description="Ingen e-post skickas. Mötet får redan ha varit.",
-    )
-    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
-    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
-
-    @classmethod
-    def for_bodies(cls, bodies: Iterable[Body]) -> AssignForm:
-        """Return the form with the groups to choose among; one group alone is chosen."""
-        form = cls()
-        form.body_id.choices = {str(body.id): body.name for body in bodies}
-        if len(form.body_id.choices) == 1 and not form.is_submitted():
-            form.body_id.data = next(iter(form.body_id.choices))
-        return form
-
-
-class TimesForm(InlineConflictForm):
-    """When the group meets, and by when the members answer."""
-
-    meets_on = DateField("Gruppens möte", description="Lämna tomt om dagen inte är bestämd.")
-    due_on = DateField("Yttranden senast", description="Sista dag för medlemmarna att yttra sig.")
 
 
 class ReasonForm(NumbersForm):
@@ -208,40 +170,6 @@ class RecordOpinionForm(StanceForm, NumbersForm):
         channel = Channel(values.pop("received_via"))
         receipt = Receipt(channel, values.pop("received_on"), values.pop("given_by"))
         return values | {"receipt": receipt}
-
-
-class PositionForm(NumbersForm, EditForm):
-    """The group's position, and the notes from its meeting."""
-
-    text_owner = "preparation"
-    where = "ställningstagandet"
-
-    stance = RadioField("Gruppens ställningstagande", [Optional()], choices=STANCE_CHOICES)
-    ore = MoneyField("Belopp som gruppen tillstyrker", description="Bara vid delvis tillstyrkan.")
-    text = ProseField("Skäl", limit=domain.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
-    notes = ProseField("Anteckningar från mötet", limit=20_000, description="Står i gruppens rapport.")
-
-    @classmethod
-    def for_round(cls, preparation: Preparation) -> PositionForm:
-        """Build the form from a round's position, or from the one its opinions suggest."""
-        stored = {
-            "stance": format_stance(preparation.position),
-            "ore": preparation.position_ore,
-            "notes": preparation.notes,
-        }
-        form = cls(
-            data=stored | {"text": preparation.position_text}, version=preparation.version_id, owner_id=preparation.id
-        )
-        if preparation.position is None and not form.is_submitted():
-            stance, form.ore.data = preparation.proposed
-            form.stance.data = format_stance(stance)
-        form.stance.flags.optional = False
-        return form
-
-    @property
-    def service_kwargs(self) -> dict[str, Any]:
-        """The input as service arguments."""
-        return super().service_kwargs | {"stance": STANCE_BY_WORD.get(self.stance.data or "")}
 
 
 class AgendaForm(forms.Form):

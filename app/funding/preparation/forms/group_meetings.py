@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from flask import request
-from wtforms import SelectField
+from wtforms import BooleanField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain import STANCE_WORDS, Stance
+from app.funding.applications.domain.shares import Share, get_year_field_name
 from app.funding.applications.forms import NumbersForm
-from app.funding.preparation.forms import STANCE_BY_WORD, STANCE_CHOICES, PositionForm, format_stance
+from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT
+from app.funding.preparation.forms import STANCE_BY_WORD
 from app.kernel.core.errors import DomainError
 from app.kernel.http.forms import (
     DateField,
@@ -19,6 +22,7 @@ from app.kernel.http.forms import (
     Form,
     InlineConflictForm,
     LongTextField,
+    MoneyField,
     MultiCheckboxField,
     ProseField,
     TextField,
@@ -28,54 +32,102 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.association.organisation.queries import SeatRow
     from app.funding.applications.models import Application, GroupMeeting, Preparation
+    from app.funding.preparation.services.sheet import Column
+    from app.kernel.database.wordings import EarlierWording
 
 
-class MeetingPositionForm(PositionForm, InlineConflictForm):
-    """One application's part of the meeting's form.
+_TEXT_NAME = re.compile(r"round\d+-(text|notes)")
+_OTHER_FIELDS_MESSAGE = "Ansökan har ändrats sedan du öppnade sidan. Kontrollera beloppen och spara igen."
 
-    It suggests no stance, since saving the attendance would then take a position.
+
+class PositionForm(NumbersForm, InlineConflictForm):
+    """One application's part of the meeting's form: an amount for each year, or else a stance.
+
+    It suggests nothing, since saving the attendance would then take a position.
     """
 
-    round: Preparation
+    text_owner = "preparation"
+    where = "ställningstagandet"
+    linked_prefixes = ("refers_back",)
+    column: Column
 
-    stance = SelectField(  # type: ignore[assignment]  # a stance can be unchosen in a list
-        "Gruppens ställningstagande", [Optional()], choices={"": "Inget ännu", **STANCE_CHOICES}
-    )
+    text = ProseField("Skäl", limit=MEMBERS_OPINION_LIMIT)
+    notes = ProseField("Anteckningar", limit=20_000, description="Står i gruppens rapport.")
 
     @classmethod
-    def for_meeting(cls, round_: Preparation) -> MeetingPositionForm:
-        stored = {
-            "stance": format_stance(round_.position) or "",
-            "ore": round_.position_ore,
-            "text": round_.position_text,
-            "notes": round_.notes,
-        }
+    def for_column(cls, column: Column) -> PositionForm:
+        round_, share = column.round, column.share
+        stored: dict[str, Any] = {"text": round_.position_text, "notes": round_.notes}
+        fields: dict[str, Any] = {}
+        if column.is_divisible:
+            for year in column.applied:
+                fields[get_year_field_name(year)] = MoneyField(f"Belopp {year}")
+                stored[get_year_field_name(year)] = share.years.get(year)
+            fields["refers_back"] = BooleanField("Återremittera i stället")
+            stored["refers_back"] = share.chosen is Stance.REFER_BACK
+        else:
+            choices = {word: word for word, stance in STANCE_BY_WORD.items() if stance is not Stance.GRANT_IN_PART}
+            fields["stance"] = SelectField("Ställningstagande", [Optional()], choices={"": "Inget ännu", **choices})
+            stored["stance"] = STANCE_WORDS[share.chosen] if share.chosen else ""
         prefix = f"round{round_.id}"
-        is_posted = f"{prefix}-version" in request.form
-        form = cls(
-            formdata=request.form if is_posted else None,
+        form = cls.with_fields(
+            fields,
+            formdata=request.form if f"{prefix}-version" in request.form else None,
             prefix=prefix,
             data=stored,
             version=round_.version_id,
             owner_id=round_.id,
-            owner_part="meeting",  # its inputs have other names than on the round's own page
+            owner_part="meeting",
             meta={"csrf": False},
         )
-        form.round = round_
-        form.stance.flags.optional = form.text.flags.optional = False
+        form.column = column
+        for name in stored.keys() - {"refers_back"}:
+            form[name].flags.optional = False
+            form[name].label.text = f"{form[name].label.text}, {column.application.name}"
         return form
 
     @property
     def is_posted(self) -> bool:
         return bool(self.version.raw_data)
 
+    @property
+    def has_conflict(self) -> bool:
+        """Whether somebody else has changed a value that this page changes too."""
+        return bool(self._three_way and self._three_way.conflicts)
+
     def validate(self, extra_validators: Any = None) -> bool:
-        """Validate, and refuse an amount unless the stance is a partial grant."""
-        is_valid = bool(super().validate(extra_validators))
-        if self.ore.data and STANCE_BY_WORD.get(self.stance.data or "") is not Stance.GRANT_IN_PART:
-            self.ore.errors = [*self.ore.errors, "Välj Tillstyrker delvis, eller ta bort beloppet."]
+        """Also refuse a page whose fields are no longer the application's, as after a completion."""
+        if self._three_way is None:
+            self.general_errors.append(_OTHER_FIELDS_MESSAGE)
+            self.rebase_on(self.version.object_data)
             return False
-        return is_valid
+        return super().validate(extra_validators)
+
+    def amount_field(self, year: int) -> MoneyField:
+        return cast("MoneyField", self[get_year_field_name(year)])
+
+    @property
+    def share(self) -> Share:
+        if not self.column.is_divisible:
+            return Share(chosen=STANCE_BY_WORD.get(self["stance"].data or ""))
+        years = {year: ore for year in self.column.applied if (ore := self.amount_field(year).data) is not None}
+        return Share(years, Stance.REFER_BACK if self["refers_back"].data else None)
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        return {
+            "application_id": self.column.application.id,
+            "version": self.expected_version,
+            "share": self.share,
+            "text": self.text.data or "",
+            "notes": self.notes.data or "",
+        }
+
+
+class MoveMeetingForm(Form):
+    """Another date for a meeting. It is no part of the form that autosaves, since it e-mails the group."""
+
+    held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
 
 
 class NewMeetingForm(Form):
@@ -94,13 +146,13 @@ class NewMeetingForm(Form):
 
 
 class GroupMeetingForm(NumbersForm, EditForm):
-    """When and where a group met, who was there, what else came up."""
+    """Where a group met, who was there and what else came up, with a part for each open application."""
 
     text_owner = "group_meeting"
     where = "anteckningarna"
     has_unversioned_data = True  # the ticks are of the seats as they are now
+    autosaved = True
 
-    held_on = DateField("Datum", "Fyll i vilken dag gruppen möts.")
     place = TextField("Plats")
     seated = MultiCheckboxField("Närvarande", description="De som inte är markerade står som frånvarande i rapporten.")
     others = LongTextField(
@@ -113,29 +165,41 @@ class GroupMeetingForm(NumbersForm, EditForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.positions: dict[int, MeetingPositionForm] = {}  # by round
+        self.positions: dict[int, PositionForm] = {}  # by round
+        self.unplaced_texts: list[str] = []  # posted for applications that the page no longer has fields for
 
-    def add_positions(self, rounds: Iterable[Preparation]) -> None:
+    def add_positions(self, columns: Iterable[Column]) -> None:
         """Add a part for each open round, and refuse a part posted for one that has closed."""
-        for round_ in rounds:
-            position, application = MeetingPositionForm.for_meeting(round_), round_.application
-            if round_.open and application.state is ApplicationState.IN_PREPARATION:
-                self.positions[round_.id] = position
-            elif position.is_posted:
-                self.add_domain_error(DomainError("group.round_closed", name=application.name))
+        for column in columns:
+            if column.is_open:
+                self.positions[column.round.id] = PositionForm.for_column(column)
+            elif f"round{column.round.id}-version" in request.form:
+                self.add_domain_error(DomainError("group.round_closed", name=column.application.name))
+        own_names = {field.name for part in self.positions.values() for field in part}
+        self.unplaced_texts = [
+            text for name, text in request.form.items() if _TEXT_NAME.fullmatch(name) and name not in own_names and text
+        ]
+        if self.unplaced_texts and not self.general_errors:
+            self.add_domain_error(DomainError("group.round_gone"))
 
     @property
-    def submitted_positions(self) -> list[MeetingPositionForm]:
+    def submitted_positions(self) -> list[PositionForm]:
         return [position for position in self.positions.values() if position.is_posted]
 
-    def validate(self, extra_validators: Any = None) -> bool:
-        results = [position.validate() for position in self.submitted_positions]
-        return bool(super().validate(extra_validators)) and all(results) and not self.general_errors
+    def validate_with_positions(self) -> bool:
+        results = [part.validate() for part in (self, *self.submitted_positions)]
+        return all(results) and not self.general_errors
+
+    @property
+    def earlier_wordings(self) -> Sequence[EarlierWording]:
+        """One list for the whole page; each entry names its field and application."""
+        of_positions = [wording for part in self.positions.values() for wording in part.earlier_wordings]
+        return [*of_positions, *super().earlier_wordings]
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         return super().summary_errors + [
-            (anchor, f"{position.round.application.name}: {message}")
+            (anchor, f"{position.column.application.name}: {message}")
             for position in self.positions.values()
             for anchor, message in position.summary_errors
         ]
@@ -166,7 +230,6 @@ class GroupMeetingForm(NumbersForm, EditForm):
         others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
         return {
             "version": self.version.data or 0,
-            "held_on": self.held_on.data,
             "place": self.place.data or "",
             "present": "\n".join([*chosen, *others]),
             "absent": "\n".join(name for name in choices if name not in chosen),

@@ -2,36 +2,50 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from functools import partial
 from typing import Any
 
-from flask import render_template, request
+from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.applications import routes
-from app.funding.applications.models import GroupMeeting, Preparation
+from app.funding.applications.domain import OFFICE_WORDS
+from app.funding.applications.models import GroupMeeting
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
-from app.funding.applications.queries import get_effective_answers, load_access
 from app.funding.preparation import queries
-from app.funding.preparation.documents import build_group_report_context
-from app.funding.preparation.forms.group_meetings import GroupMeetingForm, MatterForm, NewMeetingForm
-from app.funding.preparation.services import meetings
+from app.funding.preparation.documents import build_group_report_context, is_report_current
+from app.funding.preparation.forms.group_meetings import (
+    GroupMeetingForm,
+    MatterForm,
+    MoveMeetingForm,
+    NewMeetingForm,
+    PositionForm,
+)
+from app.funding.preparation.services import handover, meetings, positions
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.meetings import get_meeting_notes_place
-from app.funding.preparation.services.opinions import can_see_round_opinions
+from app.funding.preparation.services.sheet import Sheet, load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
-from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.autosave import InvalidField, list_invalid_fields
 from app.kernel.http.forms import Form, coerce_id
-from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.http.web import (
+    GET_POST,
+    ViewResponse,
+    autosave_failed,
+    autosave_ok,
+    flash_and_redirect,
+    redirect_to,
+    wants_json,
+)
+from app.kernel.text.swedish import join_words, pluralize
 
 _LIST = "/grupper"
 _ONE = f"{_LIST}/<int:meeting_id>"
+_REPORT_HIDDEN = "Rapporten tar upp en ansökan där ni har anmält jäv eller inte har yttrat er. Därför visas den inte."
 
 
 def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
@@ -42,25 +56,11 @@ def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
     return meeting
 
 
-def _get_hidden_round_ids(rounds: Iterable[Preparation]) -> frozenset[int]:
-    """Return the ids of rounds hidden until the user gives an opinion (rule PREP)."""
-    session, actor = db.session(), require_actor()
-    if actor.may(KEEP_GROUPS):
-        return frozenset()
-    return frozenset(
-        round_.id
-        for round_ in rounds
-        if not can_see_round_opinions(
-            session, actor=actor, access=load_access(session, round_.application), round_=round_
-        )
-    )
-
-
 def _get_meeting_for_report(meeting_id: int) -> GroupMeeting:
-    """Return a meeting whose report the user may read; 404 if any round is hidden."""
+    """Return a meeting whose report the user may read; 404 if any position is hidden from her (rule PREP)."""
     meeting = _get_meeting_or_404(meeting_id)
-    if _get_hidden_round_ids(queries.list_meeting_rounds(db.session(), meeting_id)):
-        raise NotFound
+    if load_sheet(db.session(), meeting, require_actor()).hidden:
+        raise NotFound(_REPORT_HIDDEN)
     return meeting
 
 
@@ -71,8 +71,10 @@ def group_meetings() -> ViewResponse:
     session, actor = db.session(), require_actor()
     sees_all = is_office(actor, None) or is_auditor(actor, None)
     own_body_ids = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
+    open_rounds = queries.list_open_rounds(session) if actor.may(KEEP_GROUPS) else ()
     return render_template(
         "funding/preparation/group_meetings.html",
+        without_meeting=[round_ for round_ in open_rounds if round_.meeting_id is None],
         meetings=queries.list_group_meetings(session, None if sees_all else own_body_ids),
         matters=queries.count_matters_by_meeting(session),
         today=clock.today(),
@@ -101,60 +103,145 @@ def group_meeting_new() -> ViewResponse:
 @routes.pages.route(_ONE, methods=GET_POST)
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> ViewResponse:
-    """Show a group's meeting; on POST, save attendance and all positions, or nothing."""
-    session, meeting = db.session(), _get_meeting_or_404(meeting_id)
-    can_edit = require_actor().may(KEEP_GROUPS)
-    if request.method == "POST" and not can_edit:
+    """Show a group's meeting; on POST, save it, and on request hand it over to the board."""
+    meeting = _get_meeting_or_404(meeting_id)
+    if request.method == "POST" and not require_actor().may(KEEP_GROUPS):
         raise NotFound
-    rounds = queries.list_meeting_rounds(session, meeting.id)
+    sheet, form = _load_sheet_and_form(meeting)
+    if form.is_submitted() and wants_json():
+        return _autosave(meeting, form)
+    if form.is_submitted() and form.validate_with_positions():
+        action, _, board_id = request.form.get("do", "").partition(":")
+        if action in {"report", "agenda"}:
+            board_meeting_id = coerce_id(board_id) if action == "agenda" else None
+            if result := form.run_for_result(_save_and_hand_over, form, meeting, board_meeting_id):
+                return _redirect_after_handover(meeting, result, board_meeting_id)
+        elif form.run_service(_save_meeting, form, meeting):
+            return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
+    return _render_meeting(meeting, sheet, form)
+
+
+def _load_sheet_and_form(meeting: GroupMeeting) -> tuple[Sheet, GroupMeetingForm]:
+    session, actor = db.session(), require_actor()
+    sheet = load_sheet(session, meeting, actor)
     seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
-    if can_edit:
-        form.add_positions(rounds)
-    save = form.with_number_explanation(get_meeting_notes_place(meeting_id), partial(_save_meeting, form=form))
-    if form.run_on_submit(save, meeting_id=meeting_id):
-        return _redirect_after_saving(meeting)
-    addable = queries.list_addable_rounds(session, meeting) if can_edit else []
-    unassigned = queries.list_unassigned(session) if can_edit else []
+    if actor.may(KEEP_GROUPS):
+        form.add_positions(sheet.columns)
+    return sheet, form
+
+
+def _render_meeting(meeting: GroupMeeting, sheet: Sheet, form: GroupMeetingForm) -> ViewResponse:
+    session = db.session()
+    office: dict[str, Any] = {}
+    if can_edit := require_actor().may(KEEP_GROUPS):
+        addable = queries.list_addable_rounds(session, meeting)
+        unassigned = queries.list_unassigned(session)
+        office = {
+            "matter_form": MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
+            "move_form": MoveMeetingForm(formdata=None, obj=meeting),
+            "board_meetings": handover.list_board_meetings(session),
+            "report_matter": queries.find_report_matter(session, meeting.id),
+            "report_item": queries.find_report_item(session, meeting.id),
+            "replacing": request.form.getlist("replace", type=int),
+        }
     return form.render(
         "funding/preparation/group_meeting.html",
         meeting=meeting,
+        sheet=sheet.with_shares({part.column.round.id: part.share for part in form.submitted_positions}),
         can_edit=can_edit,
-        rounds=rounds,
-        answers={row.id: get_effective_answers(session, row.application_id) for row in rounds},
-        hidden=_get_hidden_round_ids(rounds),
         is_held=meeting.held_on <= clock.today(),
-        matter_form=MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
+        state_words=OFFICE_WORDS,
+        **office,
     )
 
 
-def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) -> None:
-    """Save the meeting and each posted position; raise if any position is invalid."""
-    meetings.save_meeting(session, **values)
-    for position in form.submitted_positions:
-        application = position.round.application
-        with position.catch_domain_errors():
-            position.with_number_explanation(get_screening_place(application), services.set_position)(
-                session,
-                actor=require_actor(),
-                application_id=application.id,
-                version=position.expected_version,
-                **position.service_kwargs,
-            )
+def _save_notes(session: Session, form: GroupMeetingForm, meeting: GroupMeeting) -> None:
+    save = form.with_number_explanation(meetings.get_meeting_notes_place(meeting.id), meetings.save_meeting)
+    save(session, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs)
+
+
+def _save_position(session: Session, part: PositionForm, *, is_final: bool = False) -> None:
+    save = part.with_number_explanation(get_screening_place(part.column.application), positions.save_share)
+    save(session, actor=require_actor(), is_final=is_final, **part.service_kwargs)
+
+
+def _save_meeting(session: Session, form: GroupMeetingForm, meeting: GroupMeeting, *, is_final: bool = False) -> None:
+    """Save the meeting and each posted position; raise if any of them is invalid."""
+    _save_notes(session, form, meeting)
+    for part in form.submitted_positions:
+        with part.catch_domain_errors():
+            _save_position(session, part, is_final=is_final)
     if form.summary_errors:
         raise DomainError("group.nothing_saved")
 
 
-def _redirect_after_saving(meeting: GroupMeeting) -> ViewResponse:
-    """Redirect to the meeting, or on request store its report and redirect there."""
-    if request.form.get("do") != "report":
-        return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
-    file, form = meeting.file_version, Form()
-    is_current = file is not None and file.data == build_group_report_context(db.session(), meeting)
-    if is_current or form.run_service(meetings.make_report, actor=require_actor(), meeting_id=meeting.id):
-        return redirect_to(".group_report", meeting_id=meeting.id)
+def _save_and_hand_over(
+    session: Session, form: GroupMeetingForm, meeting: GroupMeeting, board_meeting_id: int | None
+) -> handover.Handover:
+    """Save and hand over, unless the page did not show every position that would go to the board."""
+    if any(part.is_page_outdated or not part.is_posted for part in form.positions.values()):
+        raise DomainError("group.changed_by_others")
+    _save_meeting(session, form, meeting, is_final=True)
+    return handover.hand_over(
+        session,
+        actor=require_actor(),
+        meeting_id=meeting.id,
+        board_meeting_id=board_meeting_id,
+        replacing=request.form.getlist("replace", type=int),
+    )
+
+
+def _autosave(meeting: GroupMeeting, form: GroupMeetingForm) -> ViewResponse:
+    """Save each part by itself, so that a wrong amount for one application holds back no other."""
+    if form.general_errors or any(part.has_conflict for part in form.submitted_positions):
+        raise EditConflict((), version=meeting.version_id)  # the script then submits the form, which says what it is
+    is_valid = form.validate_on_submit()
+    if not (is_valid and any(form.run_service(_save_notes, form, meeting) for _ in form.save_attempts())):
+        return autosave_failed(form)
+    versions = {}
+    for part in form.submitted_positions:
+        if part.validate() and part.run_service(_save_position, part):
+            versions[part.version.name] = part.next_version(part.column.round.version_id)
+            form.has_new_wordings |= part.has_new_wordings
+        form.skipped_fields += list_invalid_fields(part)
+        name = part.column.application.name
+        form.skipped_fields += [InvalidField(name="", label=name, text=text) for text in part.general_errors]
+    return autosave_ok(form, version=meeting.version_id, hidden=versions)
+
+
+def _redirect_after_handover(
+    meeting: GroupMeeting, result: handover.Handover, board_meeting_id: int | None
+) -> ViewResponse:
+    message = "Rapporten är klar."
+    if result.proposed:
+        count = pluralize(len(result.proposed), "Ett förslag", "förslag")
+        place = "står på dagordningen, med underlag" if board_meeting_id else "finns under Väntande ärenden"
+        message = f"{message} {count} {place}."
+    flash(message, "success")
+    if names := join_words(result.without_position):
+        flash(f"Kvar hos gruppen, utan ställningstagande: {names}.", "warning")
+    if names := join_words(result.awaiting_completion):
+        flash(f"Kvar hos gruppen tills kompletteringen har kommit: {names}.", "warning")
+    if any(row.summoned and row.meeting_id == board_meeting_id for row in handover.list_board_meetings(db.session())):
+        flash("Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse.", "warning")
+    return redirect_to(".group_meeting", meeting_id=meeting.id)
+
+
+@routes.pages.post(f"{_ONE}/flytta")
+@requires(KEEP_GROUPS)
+def group_meeting_move(meeting_id: int) -> ViewResponse:
+    """Give a meeting another date, and tell the group."""
+    form = MoveMeetingForm()
+    if form.validate_on_submit():
+        count = form.run_for_result(
+            meetings.move_meeting, actor=require_actor(), meeting_id=meeting_id, **form.service_kwargs
+        )
+        if count is not None:
+            told = f" {pluralize(count, 'En person', 'personer')} i gruppen får besked med e-post." if count else ""
+            flash(f"Datumet är sparat.{told}", "success")
     form.flash_errors()
-    return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
+    return redirect_to(".group_meeting", meeting_id=meeting_id)
 
 
 @routes.pages.post(f"{_ONE}/arende")
@@ -170,7 +257,7 @@ def group_matter(meeting_id: int) -> ViewResponse:
         else:
             service = meetings.remove_matter if action == "remove" else meetings.add_matter
             service(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(choice))
-    return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
+    return redirect_to("applications.group_meeting", meeting_id=meeting_id)
 
 
 @routes.pages.route(f"{_ONE}/rapport", methods=GET_POST)
@@ -180,7 +267,7 @@ def group_report(meeting_id: int) -> ViewResponse:
     meeting = _get_meeting_for_report(meeting_id)
     can_edit = require_actor().may(KEEP_GROUPS)
     form = Form()
-    if can_edit and form.run_on_submit(meetings.make_report, meeting_id=meeting_id):
+    if can_edit and form.run_on_submit(handover.deliver_report, meeting_id=meeting_id):
         message = "Rapporten är gjord och registrerad."
         return flash_and_redirect(message, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version
@@ -190,7 +277,7 @@ def group_report(meeting_id: int) -> ViewResponse:
         meeting=meeting,
         d=context,
         file=file,
-        is_up_to_date=file is not None and file.data == context,
+        is_up_to_date=is_report_current(meeting, context),
         can_edit=can_edit,
     )
 

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from app.funding.applications import routes
 from app.funding.applications.domain import Access, ApplicationState
-from app.funding.applications.models import Application, Preparation
+from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATION
 from app.funding.preparation import queries
-from app.funding.preparation.forms import AssignForm, PositionForm, ReasonForm, TimesForm
+from app.funding.preparation.forms import ReasonForm
 from app.funding.preparation.services import rounds as services
 from app.funding.preparation.services.briefs import build_brief, make_brief
-from app.funding.preparation.services.links import check_request
 from app.funding.preparation.services.opinions import can_see_round_opinions
-from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -21,7 +19,6 @@ from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
 
 _PAGE = f"{routes.ONE}/beredning"
-_ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
 
 
 @routes.application_view(_PAGE, READ_PREPARATION)
@@ -41,76 +38,6 @@ def _get_in_state_or_404(application_id: int, *states: ApplicationState) -> Appl
     if application.state not in states:
         raise NotFound
     return application
-
-
-@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
-@requires(HANDLE_APPLICATION)
-def prepare(application_id: int) -> ViewResponse:
-    """Choose which group prepares the application, and by when."""
-    application = _get_in_state_or_404(application_id, *_ASSIGNABLE)
-    groups = queries.list_groups(db.session())
-    form = AssignForm.for_bodies(groups)
-    if form.validate_on_submit() and (
-        round_ := form.run_for_result(
-            services.assign_to_group,
-            actor=require_actor(),
-            application_id=application_id,
-            body_id=int(form.body_id.data),
-            meets_on=form.meets_on.data,
-            due_on=form.due_on.data,
-            meeting_only=bool(form.meeting_only.data),
-            notify=True,
-        )
-    ):
-        if round_.meeting_only:
-            message = f"Ansökan bereds av {round_.group}. Ingen e-post har skickats."
-            return routes.redirect_to_page("applications.workspace", application_id, message)
-        member_count = len(round_.opinions)
-        members_text = pluralize(member_count, "en medlem", "medlemmar")
-        success_message = f"Ansökan bereds nu, och {members_text} är ombedda att yttra sig."
-        return routes.redirect_to_page("applications.workspace", application_id, success_message)
-    session, today = db.session(), clock.today()
-    return form.render(
-        "funding/preparation/prepare.html",
-        application=application,
-        groups=groups,
-        members={body.id: queries.list_seated_members(session, body_id=body.id, day=today) for body in groups},
-        latest=queries.find_latest_round(session, application_id),
-        send_check=check_request(session, application, [body.id for body in groups]),
-    )
-
-
-@routes.pages.route(f"{_PAGE}/tid", methods=GET_POST)
-@requires(HANDLE_APPLICATION)
-def preparation_times(application_id: int) -> ViewResponse:
-    """Change the date of the group's meeting or the due date for opinions."""
-    application, round_ = _get_open_round_or_404(application_id)
-    form = TimesForm(obj=round_)
-    if form.run_on_submit(services.reschedule_round, application_id=application_id):
-        return routes.redirect_to_page("applications.workspace", application_id, "Tiden är ändrad.")
-    template = "funding/preparation/preparation_times.html"
-    return form.render(template, application=application, round_=round_)
-
-
-def _get_open_round_or_404(application_id: int) -> tuple[Application, Preparation]:
-    """Return an application in preparation with its open round; raises NotFound."""
-    application = _get_in_state_or_404(application_id, ApplicationState.IN_PREPARATION)
-    round_ = queries.find_latest_round(db.session(), application_id)
-    if round_ is None or not round_.open:
-        raise NotFound
-    return application, round_
-
-
-@routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)
-@requires(HANDLE_APPLICATION)
-def position(application_id: int) -> ViewResponse:
-    """Edit the group's position, shown beside its members' opinions."""
-    application, round_ = _get_open_round_or_404(application_id)
-    form = PositionForm.for_round(round_)
-    if form.save_on_submit(services.set_position, application):
-        message = "Gruppens ställningstagande är sparat."
-        return routes.redirect_to_page("applications.workspace", application_id, message)
-    return form.render("funding/preparation/position.html", application=application, round_=round_)
 
 
 @routes.pages.route(f"{_PAGE}/utan", methods=GET_POST)

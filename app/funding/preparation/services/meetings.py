@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.register import services as register
@@ -21,7 +22,9 @@ from app.funding.preparation.services.opinions import require_open_round
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, editing
+from app.kernel.mail.templating import Email, queue_rendered, render_email
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -66,10 +69,69 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
         and queries.list_meeting_rounds(session, old_meeting.id) == (round_,)
         and not queries.find_group_meeting_on(session, body_id=old_meeting.body_id, held_on=day)
     ):
-        _record_audit(session, actor, old_meeting, "save", f"flyttade mötet från {old_meeting.held_on} till {day}")
-        old_meeting.held_on = day
+        move_meeting(session, actor=actor, meeting_id=old_meeting.id, held_on=day)
     else:
         round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
+
+
+def move_meeting(session: Session, *, actor: Actor, meeting_id: int, held_on: date) -> int:
+    """Give a meeting another date. The group is e-mailed unless that day has passed; return to how many.
+
+    Raises:
+        DomainError: ``group.day_taken`` on ``held_on``.
+    """
+    meeting = queries.get_group_meeting(session, meeting_id)
+    earlier_day = meeting.held_on
+    if held_on == earlier_day:
+        return 0
+    _require_free_day(session, meeting.body, held_on)
+    meeting.held_on = held_on
+    for round_ in queries.list_meeting_rounds(session, meeting.id):
+        if round_.open and round_.due_on and round_.due_on > held_on:
+            round_.due_on = held_on
+    _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}")
+    if held_on < clock.today():
+        return 0
+    email = render_email(
+        "funding/preparation/email/meeting_moved.txt",
+        group=meeting.body.name,
+        earlier_day=earlier_day,
+        day=held_on,
+        link=_build_url(meeting),
+    )
+    return _notify_group(session, meeting, email)
+
+
+def announce_report(session: Session, meeting: GroupMeeting) -> None:
+    email = render_email(
+        "funding/preparation/email/report_ready.txt",
+        group=meeting.body.name,
+        day=meeting.held_on,
+        link=_build_url(meeting),
+    )
+    _notify_group(session, meeting, email)
+
+
+def _build_url(meeting: GroupMeeting) -> str:
+    return absolute_url(f"/ansokningar/grupper/{meeting.id}")
+
+
+def _notify_group(session: Session, meeting: GroupMeeting, email: Email) -> int:
+    """E-mail those who have a seat in the group today, and return how many. The text must name no application."""
+    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=clock.today())
+    names = {seat.email.lower(): seat.name for seat in seats if seat.email}
+    sender = get_sender_name(session)
+    for address, name in names.items():
+        queue_rendered(
+            session,
+            email,
+            sender=sender,
+            address=address,
+            name=name,
+            subject_type=GroupMeeting.__tablename__,
+            subject_id=meeting.id,
+        )
+    return len(names)
 
 
 def create_meeting(session: Session, *, actor: Actor, body_id: int, held_on: date, place: str = "") -> GroupMeeting:
@@ -99,7 +161,7 @@ def save_meeting(
     actor: Actor,
     meeting_id: int,
     version: int,
-    held_on: date,
+    held_on: date | None = None,
     place: str = "",
     present: str = "",
     absent: str = "",
@@ -113,15 +175,14 @@ def save_meeting(
     """
     meeting = queries.get_group_meeting(session, meeting_id)
     require_no_personal_numbers(session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points)
-    if held_on != meeting.held_on:
-        _require_free_day(session, meeting.body, held_on)
     texts = (place, present, absent, other_points)
-    text_values = dict(zip(_LABELS, (text.strip() for text in texts), strict=True))
-    values = {"held_on": held_on, **text_values}
+    values = dict(zip(_LABELS, (text.strip() for text in texts), strict=True))
     earlier = editing.save(session, meeting, values, version=version, labels=_LABELS)
     if earlier is not None:
         log_text = "skrev i anteckningarna från gruppens möte"
         _record_audit(session, actor, meeting, "save", log_text, **earlier)
+    if held_on is not None:
+        move_meeting(session, actor=actor, meeting_id=meeting_id, held_on=held_on)
     return meeting
 
 
@@ -193,7 +254,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
             case_id=case_id,
             dated=meeting.held_on,
             counterpart=meeting.body.name,
-            content=f"Rapport från {meeting.body.name} {meeting.held_on.isoformat()}",
+            content=preparation_documents.build_report_title(meeting),
             is_public=True,
             file_version_ids=[version.id],
         )

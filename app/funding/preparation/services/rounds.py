@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -13,7 +13,8 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import RecusalHint
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, queries
-from app.funding.applications.models import Application, Opinion, Preparation
+from app.funding.applications.domain.shares import Share
+from app.funding.applications.models import Application, Opinion, PositionYear, Preparation
 from app.funding.applications.notifications import Recipient, get_screening_place
 from app.funding.applications.services import IN_OPINION, advance_application, record_audit, require_no_personal_numbers
 from app.funding.preparation import domain
@@ -23,6 +24,7 @@ from app.funding.preparation.services import links, meetings, opinions, requests
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, editing
 from app.kernel.mail.templating import render_email
 
@@ -109,6 +111,40 @@ def assign_to_group(
     return round_
 
 
+def assign_together(
+    session: Session,
+    *,
+    actor: Actor,
+    application_ids: Sequence[int],
+    body_id: int,
+    meets_on: date | None,
+    due_on: date | None,
+    meeting_only: bool,
+) -> list[Preparation]:
+    """Give several applications to a group, and ask for opinions; raises as :func:`assign_to_group`.
+
+    Without ``due_on`` they get the due date that the meeting's other applications have, if it is still ahead.
+    """
+    meeting = rows.find_group_meeting_on(session, body_id=body_id, held_on=meets_on) if meets_on else None
+    if meeting and due_on is None and not meeting_only:
+        days = [other.due_on for other in rows.list_meeting_rounds(session, meeting.id) if other.due_on]
+        due_on = max((day for day in days if clock.today() <= day <= meeting.held_on), default=None)
+    assigned = [
+        assign_to_group(
+            session,
+            actor=actor,
+            application_id=application_id,
+            body_id=body_id,
+            meets_on=meets_on,
+            due_on=due_on,
+            meeting_only=meeting_only,
+        )
+        for application_id in application_ids
+    ]
+    requests.request_opinions(session, assigned)
+    return assigned
+
+
 def assign_to_meeting(session: Session, *, actor: Actor, meeting_id: int, application_id: int) -> Preparation:
     """Take up a registered application at a group's meeting, without asking for opinions.
 
@@ -153,7 +189,8 @@ def reschedule_round(
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
     round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
-    domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
+    if due_on != round_.due_on or (due_on and meets_on and due_on > meets_on):  # one that has passed may stay
+        domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only)
     meetings.move_round_to_day(session, actor, round_, meets_on)
     round_.due_on = due_on
     due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
@@ -174,10 +211,11 @@ def set_position(
     ore: int | None = None,
     text: str = "",
     notes: str = "",
+    share: Share | None = None,
 ) -> Preparation:
     """Save the group's position and meeting notes; without a stance, only the notes.
 
-    ``ore`` is the amount of a partial grant, in öre.
+    ``ore`` is the amount of a partial grant, in öre. ``share`` is what the position follows from.
 
     Raises:
         EditConflict: when somebody else saved first; carries both texts.
@@ -198,13 +236,25 @@ def set_position(
         )
         for (name, label), (column, new_value) in zip(_LABELS.items(), values.items(), strict=True)
     ]
+    share = share or Share()
+    if share.years != round_.share.years:
+        texts.append(("", "Belopp per år", _format_years(share), _format_years(round_.share)))
+    values["chosen_stance"] = share.chosen
     if not (earlier := editing.save(session, round_, values, version=version, texts=texts)):
         return round_
+    stored_years = {row.year: row for row in round_.position_years}
+    round_.position_years = [stored_years.get(year) or PositionYear(year=year) for year in sorted(share.years)]
+    for row in round_.position_years:
+        row.ore = share.years[row.year]
     if "position" in earlier["before"]:
         round_.position_at = clock.now() if stance else None
     log_text = f"registrerade ställningstagandet från {round_.body.name}"
     audit_log.record(session, actor=actor, action="preparation.position", subject=round_, sentence=log_text)
     return round_
+
+
+def _format_years(share: Share) -> str:
+    return ", ".join(f"{format_kronor(ore)} {year}" for year, ore in sorted(share.years.items()))
 
 
 def close_round(

@@ -16,7 +16,7 @@ from app.meetings.agenda.services.agenda import (
     requeue_matters,
     transition_meeting,
 )
-from app.meetings.agenda.services.annexes import set_ruling_annex
+from app.meetings.agenda.services.annexes import attach_stored_files, set_ruling_annex
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
@@ -24,9 +24,11 @@ from app.meetings.agenda.services.summoning import build_draft_context, render_d
 from app.meetings.agenda.services.waiting import (
     drop_matter,
     enqueue_matter,
+    matter_taken_up,
     put_case_on_agenda,
     replace_ruling,
     take_case_off_agenda,
+    take_up_matter,
 )
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()

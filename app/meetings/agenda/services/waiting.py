@@ -14,6 +14,7 @@ from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.kernel.text import cleaning
 from app.kernel.text.rich_text import RichText
@@ -171,6 +172,9 @@ NOTIFY_HEADING = "Anmälan av beslut på delegation"
 NOTIFY_CLAUSES = ("lägga anmälan till handlingarna",)
 _record_audit = audit_log.Recorder("waiting")
 
+matter_taken_up: Hook[[Session, Actor | None, WaitingMatter], None] = Hook()
+"""Lets the package that queued a matter add its papers to the item."""
+
 
 def enqueue_matter(
     session: Session,
@@ -239,6 +243,8 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
         raise NotFound
     if matter.reason is WaitingReason.NOTIFICATION:
         item = _add_to_notification_item(session, actor, meeting, matter)
+    elif prepared_item := _use_prepared_report_item(session, actor, meeting, matter):
+        item = prepared_item
     else:
         earlier_item = matter.earlier_item
         details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
@@ -252,7 +258,23 @@ def take_up_matter(session: Session, *, actor: Actor | None, meeting: Meeting, w
     matter.agenda_item_id = item.id
     day = meeting.day.text
     _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
+    matter_taken_up(session, actor, matter)
     return item
+
+
+def _use_prepared_report_item(
+    session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
+) -> AgendaItem | None:
+    """Return the item that the agenda already has for a group's report, such as a standing one."""
+    if matter.kind is not ItemKind.GROUP_REPORT or matter.earlier_item:
+        return None
+    items = item_queries.list_item_entities(session, meeting.id)
+    item = next((item for item in items if item.heading.casefold() == matter.heading.casefold()), None)
+    if item is None or item.clauses:
+        return item
+    return agenda.edit_item(
+        session, actor=actor, meeting=meeting, item_id=item.id, version=item.version_id, kind=ItemKind.GROUP_REPORT
+    )
 
 
 def _add_to_notification_item(

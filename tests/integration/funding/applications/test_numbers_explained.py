@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from io import BytesIO
 
 import pytest
@@ -88,9 +89,7 @@ def test_a_request_for_completion_goes_out_whole_when_its_number_is_explained(
     assert mail.attachments
 
 
-@pytest.mark.parametrize(
-    ("page", "field"), [("beredning/stallningstagande", "notes"), ("forslag", "conditions"), ("avskriv", "reason")]
-)
+@pytest.mark.parametrize(("page", "field"), [("forslag", "conditions"), ("avskriv", "reason")])
 def test_office_can_explain_number(client, sign_in, world, application, page, field):
     sign_in(client, world.director)
     url = f"/ansokningar/{application.id}/{page}"
@@ -101,6 +100,17 @@ def test_office_can_explain_number(client, sign_in, world, application, page, fi
     saved = client.post(url, data=refused.form() | {"what_number": EXPLANATION, "do": "save"})
 
     assert saved.status_code == 303
+
+
+def test_office_can_explain_a_number_at_the_groups_meeting(client, sign_in, db_session, world):
+    create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15))
+    sign_in(client, world.director)
+    url = "/ansokningar/grupper/1"
+
+    refused = client.post(url, data=client.get(url).form(url) | {"round1-notes": f"Enligt {NUMBER}"})
+    saved = client.post(url, data=refused.form(url) | {"round1-what_number": EXPLANATION})
+
+    assert (refused.status_code, saved.status_code) == (422, 303)
 
 
 def test_a_number_in_the_name_of_an_attachment_is_asked_about(client, sign_in, db_session):

@@ -142,12 +142,14 @@ def test_a_personnummer_in_the_address_of_an_answers_link_is_refused(client, nee
 
 
 def test_a_personnummer_in_the_address_of_the_offices_link_is_refused(db_session, world, office):
-    call, application = open_call(db_session), preparing_acts.create_application_in_preparation(db_session, world)
-    values = written("text", NUMBER_IN_LINK) | {"stance": "Tillstyrker"}
+    preparing_acts.create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15))
+    call, url = open_call(db_session), "/ansokningar/grupper/1"
 
-    for path in (f"utlysningar/{call.id}/andra", f"{application.id}/beredning/stallningstagande"):
-        refused = save(office, f"/ansokningar/{path}", values)
-        assert (refused.status_code, "ser ut som ett personnummer" in refused.text) == (422, True), path
+    refusals = (
+        save(office, f"/ansokningar/utlysningar/{call.id}/andra", written("text", NUMBER_IN_LINK)),
+        office.post(url, data=office.get(url).form(url) | written("round1-text", NUMBER_IN_LINK)),
+    )
+    assert [(page.status_code, "ser ut som ett personnummer" in page.text) for page in refusals] == [(422, True)] * 2
 
 
 def test_a_second_line_is_printed_and_counts_as_one_character(client, draft):
@@ -229,14 +231,13 @@ def test_a_request_for_completion_keeps_its_look_and_its_e_mail_spells_out_links
 
 
 def test_a_position_and_a_summary_reach_the_brief_and_the_agenda(db_session, world, office):
-    application = preparing_acts.create_application_in_preparation(db_session, world)
-    url = f"/ansokningar/{application.id}/beredning"
+    application = preparing_acts.create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15))
+    url, meeting_url = f"/ansokningar/{application.id}/beredning", "/ansokningar/grupper/1"
     summary = pack_texts({"summary": TEXT})
     queries.find_section_row(db_session, application.id, "initiative").content = VAGEN_VIDARE["initiative"] | summary
 
-    assert (
-        save(office, f"{url}/stallningstagande", written("text", BLOCKS) | {"stance": "Tillstyrker"}).status_code == 303
-    )
+    values = office.get(meeting_url).form(meeting_url) | written("round1-text", BLOCKS) | {"round1-ore_2017": "0"}
+    assert office.post(meeting_url, data=values).status_code == 303
 
     assert_shown(office.get(url, follow_redirects=True))
     assert_shown(office.get(f"{url}/underlag"))

@@ -12,7 +12,7 @@ from app.funding.applications.models import Application, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.services import opinions, rounds
 from app.kernel.core.actor import Actor, Role
-from tests.factories.applications import create_application
+from tests.factories.applications import create_application, full_answers
 from tests.factories.people import World, actor_for
 from tests.support.snapshots import snapshot
 
@@ -81,3 +81,10 @@ def send_opinion_for_member(
 def page_url(application: Application) -> str:
     """Return the address of the application's page, where opinions are written and read."""
     return f"/ansokningar/{application.id}"
+
+
+def create_competing_application(session: Session, name: str, kronor: dict[int, int], **values: Any) -> Application:
+    """Create a registered application that asks for these amounts by year."""
+    answers = full_answers(initiative={"name": name, "in_short": f"{name} ger stöd till unga"})
+    answers["budget"] = {"applied": {str(year): amount * 100 for year, amount in kronor.items()}}
+    return create_application(session, state=ApplicationState.REGISTERED, answers=answers, **values)

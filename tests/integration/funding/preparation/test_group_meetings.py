@@ -306,7 +306,7 @@ def test_a_matter_is_taken_up_and_off_on_the_page(client, sign_in, db_session, w
     values = page.form(action=meeting_url(meeting, "/arende"))
     client.post(meeting_url(meeting, "/arende"), data=values)
     page = client.get(meeting_url(meeting))
-    assert "1. Vägen vidare" in page.words
+    assert page.tree.xpath("//*[@data-share]//h2/a/text()") == ["Vägen vidare"]
     number = get_latest_round(db_session, application).id
     client.post(meeting_url(meeting, "/arende"), data={"do": f"remove:{number}"})
     assert "Inga ärenden ännu" in client.get(meeting_url(meeting)).words
@@ -351,10 +351,10 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
     assert "LSG" in page.words
     assert "Utvecklingsgruppen" not in page.words
     assert "Vägen vidare" in client.get(meeting_url(meeting)).words
-    assert "har inte tagit ställning" not in client.get(meeting_url(meeting)).words
+    assert "Inget ställningstagande" not in client.get(meeting_url(meeting)).words
     assert client.get(meeting_url(meeting, "/rapport")).status_code == 404
     send_opinion_for_member(db_session, world, application, 0)
-    assert "LSG har inte tagit ställning." in client.get(meeting_url(meeting)).words
+    assert "Inget ställningstagande ännu." in client.get(meeting_url(meeting)).words
     assert client.get(meeting_url(meeting, "/rapport")).status_code == 200
     assert client.post(meeting_url(meeting), data={"place": "x"}).status_code == 404
     assert client.post(meeting_url(meeting, "/arende")).status_code == 403

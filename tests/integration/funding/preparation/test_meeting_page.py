@@ -1,4 +1,4 @@
-"""The positions on all of a meeting's applications are taken in one form."""
+"""The group's meeting on one page: amounts against the money left, and one press to the board's agenda."""
 
 from __future__ import annotations
 
@@ -7,19 +7,62 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.funding.applications.domain import ApplicationState, Stance
-from app.funding.preparation.services import rounds
-from app.kernel.mail.outbox import OutboxMessage
-from tests.factories.applications import create_application
+from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.models import GroupMeeting
+from app.funding.casework.routes.tasks import list_preparation_tasks
+from app.funding.preparation import queries
+from app.funding.preparation.domain import Ground
+from app.funding.preparation.services import opinions, rounds
+from app.funding.rulings import queries as rulings
+from app.funding.rulings.domain import Ruling
+from app.funding.rulings.services import frame
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.queries import agenda
+from tests.factories import board
+from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (
-    create_application_in_preparation,
+    create_competing_application,
     director_actor,
     get_latest_round,
+    member,
     send_opinion_for_member,
+    snapshot_opinion,
 )
+from tests.support.snapshots import snapshot
 
 pytestmark = pytest.mark.usefixtures("clock")
+TODAY = date(2017, 2, 15)
+URL = "/ansokningar/grupper/1"
+JSON = {"Accept": "application/json"}
+APPLIED = {
+    "Steg för steg": {2017: 250_000, 2018: 350_000},
+    "Tidig kontakt": {2017: 380_000},
+    "Skapande vardag": {2017: 310_000},
+}
+TYPED = {
+    "round1-ore_2017": "250 000",
+    "round1-ore_2018": "350 000",
+    "round2-ore_2017": "300 000",
+    "round2-text": "Lokalen bör sökanden betala.",
+    "round3-ore_2017": "0",
+    "round3-text": "Liknar en pågående insats.",
+}
+
+
+def assign(session, world, application, meets_on=TODAY):
+    about = {"actor": director_actor(world), "application_id": application.id}
+    rounds.assign_to_group(session, **about, body_id=world.group.id, meets_on=meets_on)
+    session.flush()
+    return application
+
+
+@snapshot
+def create_round_of_three(session, world):
+    for year, kronor in {2017: 700_000, 2018: 400_000}.items():
+        frame.set_frame(session, actor=None, year=year, ore=kronor * 100)
+    return [assign(session, world, create_competing_application(session, *pair)) for pair in APPLIED.items()]
 
 
 @pytest.fixture
@@ -29,58 +72,329 @@ def world(db_session):
 
 @pytest.fixture
 def applications(client, sign_in, db_session, world):
+    created = create_round_of_three(db_session, world)
     sign_in(client, world.director)
-    return [create_application_in_preparation(db_session, world, meets_on=date(2017, 2, 15)) for _ in range(2)]
+    return created
 
 
-URL = "/ansokningar/grupper/1"
+def post(client, values, **options):
+    return client.post(URL, data=client.get(URL).form(URL) | values, **options)
 
 
 def list_positions(session, applications):
     return [get_latest_round(session, application).position for application in applications]
 
 
-def test_positions_and_report_come_from_one_press(client, db_session, world, applications):
-    send_opinion_for_member(db_session, world, applications[0], 0)
-    assert client.post(URL, data=client.get(URL).form(URL)).status_code == 303
-    assert list_positions(db_session, applications) == [None, None]
+def read_proposal(session, application):
+    session.expire_all()
+    row = rulings.find_proposal(session, application.id)
+    return row and rulings.read_ruling(row)
 
-    values = client.get(URL).form(URL) | {"do": "report", "round1-stance": "Tillstyrker"}
-    values |= {"round2-stance": "Tillstyrker delvis", "round2-text": "Utan lokal."}
-    refused = client.post(URL, data=values)
-    assert refused.status_code == 422
-    assert list_positions(db_session, applications) == [None, None]
 
-    saved = client.post(URL, data=refused.form(URL) | {"do": "report", "round2-ore": "100 000"})
-    assert saved.location == f"{URL}/rapport"
-    assert list_positions(db_session, applications) == [Stance.GRANT, Stance.GRANT_IN_PART]
-    round_ = get_latest_round(db_session, applications[1])
-    assert round_.position_ore == 100_000_00
-    assert [len(row["stallning"]) for row in round_.meeting.file_version.data["arenden"]] == [1, 1]
+def read_money(page):
+    shown = page.tree.xpath("//*[@data-money-year]//strong[not(@hidden)]")
+    return [" ".join("".join(element.itertext()).split()) for element in shown]
+
+
+def read_clauses(page):
+    shown = page.tree.xpath("//*[@class='share-clause'][not(@hidden)]")
+    return [" ".join("".join(element.itertext()).split()) for element in shown]
+
+
+def list_annexes(session, meeting):
+    session.expire_all()
+    items = agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
+    return {item.heading: [annex.title for annex in item.annexes] for item in items if item.annexes}
+
+
+def test_rule_frame_the_money_left_counts_each_amount_once(client, db_session, world, applications):
+    applications[1].reserved = True
+    create_competing_application(db_session, "Reserverad", {2017: 20_000}, reserved=True)
+    placed = create_competing_application(db_session, "På dagordningen", {2017: 30_000})
+    placed.state = ApplicationState.READY_FOR_BOARD
+    board.place_on_agenda(db_session, world, placed)
+    assert read_money(client.get(URL)) == ["650 000 kr kvar", "400 000 kr kvar"]
+
+    page = post(client, TYPED, follow_redirects=True)
+    assert read_money(page) == ["100 000 kr kvar", "50 000 kr kvar"]
+    assert read_clauses(page) == [
+        "att bevilja 600 000 kr",
+        "att bevilja 300 000 kr och avslå resten",
+        "att avslå ansökan",
+    ]
+    page = post(client, {"round3-ore_2017": "310 000"}, follow_redirects=True)
+    assert read_money(page) == ["210 000 kr för mycket", "50 000 kr kvar"]
+
+
+def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, world, applications, outbox):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    send_opinion_for_member(db_session, world, applications[1], 0, stance=Stance.GRANT_IN_PART, ore=200_000_00)
+    applications[2].case.confidentiality_provision = "26 kap. 1 § OSL"
+    applications[2].case.confidentiality_authority = "Förbundet"
+    applications[2].case.confidentiality_marked_on = TODAY
+    press = {"do": f"agenda:{meeting.id}"}
+
+    page = post(client, TYPED | press, follow_redirects=True)
+
+    assert [read_proposal(db_session, application) for application in applications] == [
+        Ruling(DecisionKind.GRANT, {(2017, 0): 250_000_00, (2018, 0): 350_000_00}),
+        Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 300_000_00}, reasons="Lokalen bör sökanden betala."),
+        Ruling(DecisionKind.REJECT, reasons="Liknar en pågående insats."),
+    ]
+    assert {application.state for application in applications} == {ApplicationState.ON_AGENDA}
+    annexes = {
+        "Rapport från LSG": ["Rapport från LSG 2017-02-15"],
+        **{f"Ansökan om medfinansiering, {name}": ["Beredningsunderlag", f"Ansökan, {name}"] for name in APPLIED},
+    }
+    assert list_annexes(db_session, meeting) == annexes
+    assert meeting.annexes[0].secrecy == "26 kap. 1 § OSL"
+    assert read_money(page) == ["150 000 kr kvar", "50 000 kr kvar"]
+    report = db_session.get_one(GroupMeeting, 1).file_version
+    table, by_year = (block["stycke"].replace("\xa0", " ") for block in report.data["sammanstallning"])
+    assert table.splitlines()[-1] == "Summa\t\t1 290 000 kr\t900 000 kr"
+    assert by_year == "Gruppens förslag innebär 550 000 kr för 2017 och 350 000 kr för 2018."
+    assert report.data["arenden"][1]["om"] == "Tidig kontakt ger stöd till unga."
+    assert report.data["arenden"][1]["yttranden"] == ["Arbetsförmedlingen tillstyrker delvis, med 200\xa0000\xa0kr."]
+
+    assert post(client, press).status_code == 303
+    assert (list_annexes(db_session, meeting), meeting.annexes[0].file_version_id) == (annexes, report.id)
+    assert post(client, {"do": "report", "place": "Älvby"}).status_code == 303
+    assert list_annexes(db_session, meeting) == annexes
+    assert meeting.annexes[0].file_version_id == db_session.get_one(GroupMeeting, 1).file_version_id != report.id
+    told = [mail for mail in outbox() if mail.heading == "Rapport från mötet i LSG 15 februari"]
+    assert len(told) == 5
+    assert not any(name in told[0].body for name in APPLIED)
+
+
+def test_without_a_board_meeting_everything_waits_and_the_report_finds_its_item(
+    client, db_session, world, applications
+):
+    post(client, {"do": "report", "round1-ore_2017": "1", "round1-refers_back": "y", "round1-text": "Oklart."})
+
+    assert read_proposal(db_session, applications[0]) == Ruling(DecisionKind.REFER_BACK, refer_to="för ny beredning")
+    assert [application.state for application in applications] == ["ready_for_board", *["in_preparation"] * 2]
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    standing = next(item for item in meeting.items if not item.clauses)
+    standing.heading = "Rapport från lsg"
+    count = len(meeting.items)
+    waiting = db_session.scalars(select(WaitingMatter)).one()
+    client.post("/sammantraden/2017-03-24/dagordning/vantar", data={"do": f"take:{waiting.id}"})
+    assert list_annexes(db_session, meeting) == {"Rapport från lsg": ["Rapport från LSG 2017-02-15"]}
+    assert (len(meeting.items), standing.kind) == (count, ItemKind.GROUP_REPORT)
+
+    post(client, {"do": f"agenda:{meeting.id}"})
+    db_session.expire_all()
+    assert [application.state for application in applications] == ["on_agenda", *["in_preparation"] * 2]
+
+
+@pytest.mark.parametrize(("replace", "total"), [({}, 380_000_00), ({"replace": "2"}, 300_000_00)])
+def test_the_offices_own_proposal_stays_unless_it_is_replaced(client, db_session, world, applications, replace, total):
+    board.propose(db_session, world, applications[1], conditions=("insatsen redovisas varje år",))
+    post(client, TYPED | {"do": "report"} | replace)
+
+    proposal = read_proposal(db_session, applications[1])
+    assert (proposal.total, proposal.conditions) == (total, ("insatsen redovisas varje år",))
+    assert ("Kansliets förslag" in client.get(URL).words) == (not replace)
 
 
 @pytest.mark.parametrize(
-    ("typed", "closed", "status"),
-    [({}, False, 303), ({"round1-stance": "Avstyrker", "round1-text": "Nej."}, False, 422), ({}, True, 422)],
+    ("wrong", "anchors"),
+    [
+        ({"round3-text": ""}, ["#round3-text"]),
+        ({"round2-ore_2017": "380 001"}, ["#round2-ore_2017"]),
+        ({"round2-ore_2017": "mycket"}, ["#round2-ore_2017"]),
+        ({"round2-text": "Se 850709-9805."}, ["#round2-text"]),
+        ({"do": "agenda:99"}, []),
+    ],
 )
-def test_an_old_page_never_overwrites_a_newer_position(client, db_session, world, applications, typed, closed, status):
+def test_a_refused_press_makes_nothing_and_keeps_what_was_typed(client, db_session, applications, wrong, anchors):
+    values = TYPED | {"do": "report"} | wrong
+    refused = post(client, values)
+
+    assert refused.status_code == 422
+    assert refused.tree.xpath("//*[@data-error-summary]//a/@href") == anchors
+    assert {name: refused.form(URL)[name].strip() for name in TYPED} == {name: values[name] for name in TYPED}
+    assert list_positions(db_session, applications) == [None] * 3
+    assert db_session.get_one(GroupMeeting, 1).file_version is None
+
+
+def test_autosave_keeps_a_draft_and_a_wrong_amount_holds_back_no_other(client, db_session, applications):
     values = client.get(URL).form(URL)
-    about = {"actor": director_actor(world), "application_id": applications[0].id}
-    version = get_latest_round(db_session, applications[0]).version_id
-    rounds.set_position(db_session, **about, version=version, stance=Stance.GRANT)
+
+    def autosave(typed):
+        values.update(typed)
+        saved = client.post(URL, data=values, headers=JSON).json
+        values.update(saved["hidden"], version=saved["version"])
+        return [field["name"] for field in saved.get("wrong", ())]
+
+    assert autosave({"round2-ore_2017": "300 000", "round3-ore_2017": "x"}) == ["round3-ore_2017"]
+    assert list_positions(db_session, applications) == [None] * 3
+    assert client.get(URL).form(URL)["round2-ore_2017"] == "300\xa0000"
+    assert autosave(TYPED) == []
+    assert list_positions(db_session, applications) == [Stance.GRANT, Stance.GRANT_IN_PART, Stance.REJECT]
+    assert autosave({"round3-text": ""}) == []
+    assert client.get(URL).tree.xpath("//*[@data-wording='round3-text']//*[@data-words]/text()") == [
+        "Liknar en pågående insats."
+    ]
+    assert client.post(URL, data=values | {"do": "report", "round3-text": "Nej."}).status_code == 303
+
+
+@pytest.mark.parametrize(
+    ("typed", "closed", "statuses"),
+    [
+        ({}, False, (200, 303)),
+        ({"do": "report"}, False, (200, 422)),
+        ({"round2-ore_2017": "0", "round2-text": "Nej."}, False, (409, 422)),
+        ({}, True, (409, 422)),
+    ],
+)
+def test_an_old_page_neither_overwrites_nor_hands_over_a_newer_position(
+    client, db_session, world, applications, typed, closed, statuses
+):
+    values = client.get(URL).form(URL) | typed
+    post(client, {"round2-ore_2017": "380 000"})
     if closed:
-        rounds.close_round(db_session, **about)
+        db_session.expire_all()
+        rounds.close_round(db_session, actor=director_actor(world), application_id=applications[1].id)
 
-    assert client.post(URL, data=values | typed).status_code == status
-    assert list_positions(db_session, applications) == [Stance.GRANT, None]
+    assert tuple(client.post(URL, data=values, headers=headers).status_code for headers in (JSON, {})) == statuses
+    assert list_positions(db_session, applications) == [None, Stance.GRANT, None]
 
 
-def test_a_registered_application_is_taken_up_without_mail(client, db_session, applications):
-    application = create_application(db_session, state=ApplicationState.REGISTERED)
+def test_text_for_an_application_that_has_left_the_meeting_is_handed_back(client, applications):
+    values = client.get(URL).form(URL) | TYPED
+    client.post(f"{URL}/arende", data={"do": "remove:3"})
+
+    refused = client.post(URL, data=values)
+
+    assert [element.text for element in refused.tree.find_class("side-text")] == [TYPED["round3-text"]]
+    assert client.post(URL, data=refused.form(URL)).status_code == 303
+
+
+def test_an_older_total_is_kept_until_it_is_divided_over_the_years(client, db_session, world, applications):
+    about = {"actor": director_actor(world), "application_id": applications[0].id, "version": 1}
+    rounds.set_position(db_session, **about, stance=Stance.GRANT_IN_PART, ore=400_000_00, text="Dyr.")
+
+    post(client, {"round1-notes": "Enig."})
+    assert get_latest_round(db_session, applications[0]).position_ore == 400_000_00
+    assert "Fördela gruppens belopp på åren." in post(client, {"do": "report"}).words
+    post(client, {"do": "report", "round1-ore_2017": "150 000", "round1-ore_2018": "250 000"})
+    assert read_proposal(db_session, applications[0]).by_year == {2017: 150_000_00, 2018: 250_000_00}
+
+
+def test_an_application_that_asks_for_no_money_gets_a_chosen_stance(client, db_session, world, applications):
+    fourth = assign(db_session, world, create_competing_application(db_session, "Utan medel", {}))
+
+    post(client, {"round4-stance": "Tillstyrker", "do": "report"})
+
+    assert read_proposal(db_session, fourth) == Ruling(DecisionKind.GRANT, {})
+
+
+def test_rule_prep_a_member_sees_no_fields_and_only_what_her_opinion_opens(
+    client, new_client, sign_in, db_session, world, applications
+):
+    for application in applications:
+        send_opinion_for_member(db_session, world, application, 1, text=f"Om {application.name}:\n- ett\n- två")
+    send_opinion_for_member(db_session, world, applications[0], 0)
+    own = snapshot_opinion(db_session, applications[1], 0)
+    opinions.recuse(db_session, actor=member(world, 0), opinion_id=own.id, version=own.version_id, ground=Ground.OTHER)
+    post(client, TYPED | {"round2-notes": "Sagt i rummet."})
+    sign_in(other := new_client(), world.group_users[0])
+
+    page = other.get(URL)
+    assert page.tree.xpath("//main//input | //main//textarea | //main//select | //main//button") == []
+    assert (read_money(page), read_clauses(page)) == (["450 000 kr kvar", "50 000 kr kvar"], ["att bevilja 600 000 kr"])
+    assert len(page.tree.xpath("//*[@class='share-opinions']//br")) == 2
+    for hidden in ("Om Tidig", "Om Skapande", "Lokalen", "Liknar", "Sagt i rummet", "30000000", "300\xa0000"):
+        assert hidden not in page.text
+    client.post(f"{URL}/rapport")
+    assert "eftersom ni har anmält jäv i Tidig kontakt" in other.get(URL).words
+    assert [other.get(f"{URL}/rapport{end}").status_code for end in ("", ".docx")] == [404, 404]
+
+
+def test_before_the_meeting_the_amounts_are_the_offices_draft(
+    client, new_client, sign_in, db_session, world, applications, outbox
+):
+    send_opinion_for_member(db_session, world, applications[1], 0)
+    get_latest_round(db_session, applications[0]).due_on = date(2017, 3, 9)
+    for day in ("2017-03-01", "2017-03-01", "i förrgår eller så"):
+        client.post(f"{URL}/flytta", data={"held_on": day})
+    assert sum(mail.heading == "Nytt datum för mötet i LSG: 1 mars" for mail in outbox()) == 5
+    assert get_latest_round(db_session, applications[0]).due_on == date(2017, 3, 1)
+
+    assert read_money(post(client, TYPED, follow_redirects=True))[0] == "150 000 kr kvar"
+    assert list_positions(db_session, applications) == [None] * 3
+    assert post(client, {"do": "report"}).status_code == 422
+    sign_in(other := new_client(), world.group_users[0])
+    page = other.get(URL)
+    assert read_money(page)[0] == "700 000 kr kvar"
+    for url in (URL, f"/ansokningar/{applications[1].id}", f"/ansokningar/{applications[1].id}/beredning/underlag"):
+        page = other.get(url)
+        assert (page.status_code, "Lokalen bör" in page.text) == (200, False)
+
+
+def test_the_statements_do_not_grow_from_one_application_to_twenty(
+    client, new_client, sign_in, db_session, world, counting
+):
+    frame.set_frame(db_session, actor=None, year=2017, ore=700_000_00)
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    sign_in(client, world.director)
+    sign_in(other := new_client(), world.group_users[0])
+
+    def add_and_count(numbers):
+        for number in numbers:
+            application = create_competing_application(db_session, f"Insats {number}", {2017: 10_000})
+            board.propose(db_session, world, assign(db_session, world, application))
+        counts = []
+        for reader in (client, other):
+            reader.get(URL)
+            with counting() as statements:
+                reader.get(URL)
+            counts.append(len(statements))
+        return counts
+
+    assert add_and_count([1]) == add_and_count(range(2, 21))
+    assert client.get(URL).tree.find_class("shares-columns") == []
+    post(client, {f"round{number}-ore_2017": "10 000" for number in range(1, 21)} | {"do": f"agenda:{meeting.id}"})
+    assert len(list_annexes(db_session, meeting)) == 21
+
+
+def test_several_applications_go_to_a_chosen_meeting_and_make_one_task(
+    app, client, db_session, world, applications, outbox
+):
+    first, second, left = (create_competing_application(db_session, name, {2017: 1}) for name in "ABC")
+    get_latest_round(db_session, applications[0]).due_on = TODAY
+    url = f"/ansokningar/{first.id}/beredning/ny"
+
+    assert client.post(url, data=client.get(url).form() | {"others": [str(second.id)]}).location == URL
+
+    assert [get_latest_round(db_session, row).meeting_id for row in (first, second)] == [1, 1]
+    assert get_latest_round(db_session, second).due_on == TODAY
+    assert queries.list_unassigned(db_session) == [left]
+    assert len(outbox()) == 5
+    with app.test_request_context():
+        tasks = list_preparation_tasks(db_session, director_actor(world), TODAY)
+    assert [(task.href, task.rule) for task in tasks] == [(URL, "5 ansökningar")]
+
+
+def test_the_old_position_address_leads_to_the_meeting_and_asks_for_one_first(client, db_session, world, applications):
+    application = assign(db_session, world, create_competing_application(db_session, "Sen", {2017: 1}), meets_on=None)
+    old, times = (f"/ansokningar/{application.id}/beredning/{end}" for end in ("stallningstagande", "tid"))
+
+    assert client.get(old).location == times
+    assert times in client.get("/ansokningar/grupper").tree.xpath("//main//a/@href")
+    assert client.post(times, data=client.get(times).form() | {"chosen_meeting": "1"}).location == URL
+    assert client.get(old).location == f"{URL}#ansokan-4"
+    typed = "Skrivet på den gamla sidan, före uppgraderingen av Klubba."
+    assert typed in client.post(old, data={"text": typed}).text
+
+
+def test_a_registered_application_is_taken_up_without_mail(client, db_session, applications, outbox):
+    application = create_competing_application(db_session, "Sen", {2017: 1})
     values = {"preparation_id": f"application-{application.id}"}
 
     assert client.post(f"{URL}/arende", data=values).status_code == 303
     assert client.post(f"{URL}/arende", data=values).status_code == 422
     round_ = get_latest_round(db_session, application)
     assert (round_.number, round_.meeting_id, round_.meeting_only) == (1, 1, True)
-    assert not db_session.scalars(select(OutboxMessage)).all()
+    assert not outbox()

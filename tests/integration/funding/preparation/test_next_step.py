@@ -52,7 +52,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(client, s
 
     assert next_step() == "#beredning"
     take_position(db_session, world, application)
-    assert next_step() == "/forslag"
+    assert next_step() == "/beredning/stallningstagande"
     propose(db_session, world, application)
     assert next_step() == "/dagordning"
     assert [row.case_id for row in agenda.list_waiting_matters(db_session)] == [application.case_id]

@@ -41,7 +41,7 @@ def test_the_office_gives_an_application_to_a_group(client, sign_in, db_session,
     response = client.post(preparation_url(application, "/ny"), data=values)
 
     assert response.status_code == 303
-    assert "0 av 5 har svarat" in client.get(response.location).words
+    assert "5 utan svar" in client.get(response.location).words
     mails = outbox()
     assert len(mails) == 5
     assert mails[0].heading == "Att yttra sig om: Vägen vidare, svara senast 20 februari"
@@ -69,16 +69,11 @@ def test_invalid_assignment_shows_field_error_and_assigns_nothing(client, sign_i
     assert queries.find_latest_round(db_session, application.id) is None
 
 
-def test_the_office_writes_the_position_and_ends_the_preparation(client, sign_in, db_session, world, application):
-    send_opinion_for_member(db_session, world, application, 0)
-    send_opinion_for_member(db_session, world, application, 1)
+def test_the_office_ends_the_preparation_and_takes_it_up_again(client, sign_in, db_session, world, application):
+    about = {"actor": director_actor(world), "application_id": application.id}
+    rounds.set_position(db_session, **about, version=1, stance=Stance.GRANT)
     sign_in(client, world.director)
-    page = client.get(preparation_url(application, "/stallningstagande"))
-    assert "Förslaget följer majoriteten" in page.words
-    values = page.form()
-    assert values["stance"] == "Tillstyrker"
-    response = client.post(preparation_url(application, "/stallningstagande"), data=values)
-    assert "LSG tillstyrker ansökan." in client.get(response.location).words
+    assert "LSG tillstyrker ansökan." in client.get(page_url(application)).words
 
     ended = client.post(preparation_url(application, "/klar"))
     assert ended.status_code == 303
@@ -97,16 +92,6 @@ def test_a_refused_step_says_why_on_the_same_page(client, sign_in, world, applic
     assert "Det går inte med nuvarande status" in answered.words
 
 
-def test_a_position_that_cannot_be_is_refused_beside_the_amount(client, sign_in, world, application):
-    sign_in(client, world.director)
-    address = preparation_url(application, "/stallningstagande")
-    values = client.get(address).form() | {"stance": "Tillstyrker delvis", "text": "Skäl"}
-    answered = client.post(address, data=values)
-
-    assert answered.status_code == 422
-    assert "Fyll i det belopp" in answered.words
-
-
 def test_the_time_can_be_changed(client, sign_in, db_session, world, application):
     sign_in(client, world.director)
     address = preparation_url(application, "/tid")
@@ -114,7 +99,7 @@ def test_the_time_can_be_changed(client, sign_in, db_session, world, application
     assert values["due_on"] == "2017-02-20"
     assert client.post(address, data=values | {"due_on": "2017-02-01"}).status_code == 422
     answered = client.post(address, data=values | {"meets_on": "2017-03-10"})
-    assert "fre 10 mars 2017" in client.get(answered.location).words
+    assert "LSG fredag 10 mars 2017" in client.get(answered.location).words
 
 
 def test_to_the_board_without_preparation(client, sign_in, db_session, world):
@@ -168,10 +153,13 @@ def test_the_brief_can_be_read_and_not_made_by_a_member(client, sign_in, db_sess
 
 def test_office_gets_tasks_for_position_and_proposal(client, sign_in, db_session, world, application, clock):
     sign_in(client, world.director)
-    assert "ställningstagande om Vägen vidare" not in client.get("/oversikt").words
+    assert "LSG 24 februari" not in client.get("/oversikt").words
     for index in range(5):
         stance = Stance.REJECT if index == 4 else Stance.GRANT
         send_opinion_for_member(db_session, world, application, index, stance=stance)
+    page = client.get("/oversikt")
+    assert "Läs yttrandena inför mötet i LSG 24 februari" in page.words
+    get_latest_round(db_session, application).meeting = None
     page = client.get("/oversikt")
     assert "Skriv gruppens ställningstagande om Vägen vidare" in page.words
     assert "LSG: 5 av 5 har svarat, delade meningar" in page.words

@@ -193,7 +193,7 @@ def test_only_the_office_has_a_next_step(state):
         ({"awaits_group": True}, "Läs yttrandena"),
         ({}, "Skriv gruppens ställningstagande"),
         ({"proposal_made": True}, "Skriv gruppens ställningstagande"),
-        ({"position_taken": True}, "Skriv förslag till beslut"),
+        ({"position_taken": True}, "Öppna gruppens möte"),
         ({"position_taken": True, "proposal_made": True}, "Lägg på dagordningen"),
     ],
 )

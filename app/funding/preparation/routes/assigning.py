@@ -1,0 +1,105 @@
+"""Give applications to a group, and choose the meeting that takes them up."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from flask import flash, request
+
+from app.funding.applications import routes
+from app.funding.applications.domain import ApplicationState
+from app.funding.applications.models import Preparation
+from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.preparation import queries
+from app.funding.preparation.forms.assigning import AssignForm, TimesForm
+from app.funding.preparation.services import rounds
+from app.funding.preparation.services.links import check_request
+from app.kernel.core import clock
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text.swedish import pluralize
+
+_PAGE = f"{routes.ONE}/beredning"
+_ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
+_RECENT = timedelta(days=30)  # a meeting that was held this long ago is still offered for a round that has none
+
+
+@routes.pages.route(f"{_PAGE}/ny", methods=GET_POST)
+@requires(HANDLE_APPLICATION)
+def prepare(application_id: int) -> ViewResponse:
+    """Give the application, and any others that are registered, to a group."""
+    session, today = db.session(), clock.today()
+    application, _ = routes.get_application_or_404(application_id, HANDLE_APPLICATION)
+    if application.state not in _ASSIGNABLE:
+        raise NotFound
+    groups = queries.list_groups(session)
+    others = [row for row in queries.list_unassigned(session) if row.id != application_id]
+    coming = queries.list_meetings_since(session, [body.id for body in groups], today)
+    form = AssignForm.for_choices(groups, coming, others)
+    if form.validate_on_submit() and (
+        assigned := form.run_for_result(
+            rounds.assign_together,
+            actor=require_actor(),
+            application_ids=[application_id, *map(int, dict.fromkeys(form.others.data or ()))],
+            **form.service_kwargs,
+        )
+    ):
+        first = assigned[0]
+        subject = pluralize(len(assigned), "Ansökan", "ansökningar")
+        if first.meeting_only:
+            return _redirect_to_round(first, f"{subject} bereds av {first.group}. Ingen e-post har skickats.")
+        members = pluralize(len(first.opinions), "en medlem är ombedd", "medlemmar är ombedda")
+        return _redirect_to_round(first, f"{subject} bereds nu, och {members} att yttra sig.")
+    return form.render(
+        "funding/preparation/prepare.html",
+        application=application,
+        groups=groups,
+        members={body.id: queries.list_seated_members(session, body_id=body.id, day=today) for body in groups},
+        latest=queries.find_latest_round(session, application_id),
+        send_check=check_request(session, application, [body.id for body in groups]),
+    )
+
+
+def _redirect_to_round(round_: Preparation, message: str) -> ViewResponse:
+    if round_.meeting is None:
+        return routes.redirect_to_page("applications.workspace", round_.application_id, message)
+    return flash_and_redirect(message, "applications.group_meeting", meeting_id=round_.meeting.id)
+
+
+def _get_open_round_or_404(application_id: int) -> Preparation:
+    application, _ = routes.get_application_or_404(application_id, HANDLE_APPLICATION)
+    round_ = queries.find_latest_round(db.session(), application_id)
+    if round_ is None or not round_.open or application.state is not ApplicationState.IN_PREPARATION:
+        raise NotFound
+    return round_
+
+
+@routes.pages.route(f"{_PAGE}/tid", methods=GET_POST)
+@requires(HANDLE_APPLICATION)
+def preparation_times(application_id: int) -> ViewResponse:
+    """Choose another meeting for the application, or change the due date for opinions."""
+    round_ = _get_open_round_or_404(application_id)
+    form = TimesForm(obj=round_)
+    meetings = queries.list_meetings_since(db.session(), [round_.body_id], clock.today() - _RECENT)
+    form.offer_meetings([meeting for meeting in meetings if meeting.id != round_.meeting_id])
+    if form.run_on_submit(rounds.reschedule_round, application_id=application_id):
+        return _redirect_to_round(round_, "Tiden är sparad.")
+    return form.render("funding/preparation/preparation_times.html", application=round_.application, round_=round_)
+
+
+@routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)
+@requires(HANDLE_APPLICATION)
+def position(application_id: int) -> ViewResponse:
+    """Lead to the application's place at the group's meeting, or first to the choice of a meeting."""
+    routes.get_application_or_404(application_id, HANDLE_APPLICATION)
+    round_ = db.or_404(queries.find_latest_round(db.session(), application_id))
+    if request.method == "POST":  # from a page of an earlier release; the error page hands back the text
+        raise DomainError("group.position_moved")
+    if round_.meeting_id:
+        return redirect_to("applications.group_meeting", meeting_id=round_.meeting_id, _anchor=f"ansokan-{round_.id}")
+    if not round_.open or round_.application.state is not ApplicationState.IN_PREPARATION:
+        return routes.redirect_to_page("applications.workspace", application_id)
+    flash("Ställningstagandet skrivs på gruppens möte. Ange vilken dag gruppen möts eller möttes.", "info")
+    return routes.redirect_to_page("applications.preparation_times", application_id)

@@ -1,0 +1,174 @@
+"""From a group's meeting to the board in one step: the report, the proposals, the briefs and the agenda items."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.shares import divide_over_lines
+from app.funding.applications.models import GroupMeeting, Preparation
+from app.funding.preparation import documents, queries
+from app.funding.preparation.models import ReportMatter
+from app.funding.preparation.services import meetings, rounds, sheet
+from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import Ruling, get_full_amounts
+from app.funding.rulings.domain.positions import draft_proposal
+from app.funding.rulings.queries.positions import get_position
+from app.funding.rulings.services import proposals
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, format_reasons
+from app.kernel.text.swedish import format_day
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda import services as agenda_services
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, WaitingReason
+
+if TYPE_CHECKING:
+    from app.association.register.domain import MeetingAhead
+    from app.meetings.agenda.models import WaitingMatter
+
+_REFER_BACK_PURPOSE = "för ny beredning"
+
+
+@dataclass(slots=True)
+class Handover:
+    """The names of the applications that went on to the board, and of those that stayed with the group."""
+
+    proposed: list[str] = field(default_factory=list)
+    without_position: list[str] = field(default_factory=list)
+    awaiting_completion: list[str] = field(default_factory=list)
+
+
+def list_board_meetings(session: Session) -> list[MeetingAhead]:
+    """List the board's meetings whose agenda can still be written, nearest first."""
+    return [meeting for meeting in proposals.list_open_meetings(session) if meeting.is_board]
+
+
+def hand_over(
+    session: Session, *, actor: Actor, meeting_id: int, board_meeting_id: int | None, replacing: Collection[int] = ()
+) -> Handover:
+    """Make the report and a proposal from each position, and put them on a board meeting's agenda.
+
+    Without ``board_meeting_id`` they wait for one. A proposal that the office has written stays,
+    unless its round's id is in ``replacing``. Doing it twice adds nothing.
+
+    Raises:
+        DomainError: ``board.no_such_meeting``, ``group.not_proposed``; as ``meetings.make_report``.
+    """
+    if board_meeting_id is not None and all(row.meeting_id != board_meeting_id for row in list_board_meetings(session)):
+        raise DomainError("board.no_such_meeting")
+    meeting = queries.lock_group_meeting(session, meeting_id)
+    handover = Handover()
+    ready = []
+    for round_ in _list_pending_rounds(session, meeting):
+        if round_.position is None:
+            handover.without_position.append(round_.application.name)
+        elif application_queries.find_open_completion_request(session, round_.application_id):
+            handover.awaiting_completion.append(round_.application.name)
+        else:
+            handover.proposed.append(round_.application.name)
+            ready.append(round_)
+    deliver_report(session, actor=actor, meeting_id=meeting_id, board_meeting_id=board_meeting_id, again=bool(ready))
+    for round_ in ready:
+        try:
+            _propose(session, actor, round_, replaces=round_.id in replacing)
+            if board_meeting_id is not None:
+                ApplicationMatter(session, round_.application).call_up(actor, board_meeting_id)
+            elif round_.open:
+                rounds.close_round(session, actor=actor, application_id=round_.application_id)
+        except DomainError as error:
+            reasons = " ".join(format_reasons(error))
+            raise DomainError("group.not_proposed", name=round_.application.name, reasons=reasons) from error
+    return handover
+
+
+def _list_pending_rounds(session: Session, meeting: GroupMeeting) -> list[Preparation]:
+    meeting_rounds = queries.list_meeting_rounds(session, meeting.id)
+    latest_ids = queries.get_latest_round_ids(session, [round_.application_id for round_ in meeting_rounds])
+    return [round_ for round_ in meeting_rounds if round_.id in latest_ids and sheet.is_pending(round_)]
+
+
+def _propose(session: Session, actor: Actor, round_: Preparation, *, replaces: bool) -> None:
+    stored = ruling_queries.find_proposal(session, round_.application_id)
+    if stored is not None and not replaces:
+        return
+    ruling = _draft_ruling(session, round_)
+    if stored is not None:
+        ruling = replace(ruling, conditions=ruling_queries.read_ruling(stored).conditions)
+    version = stored.version_id if stored else 0
+    proposals.save_proposal(
+        session, actor=actor, application_id=round_.application_id, version=version, proposed_ruling=ruling
+    )
+
+
+def _draft_ruling(session: Session, round_: Preparation) -> Ruling:
+    lines = ruling_queries.list_applied_lines(session, round_.application_id)
+    ruling = draft_proposal(get_position(round_), lines)
+    if round_.position is Stance.REFER_BACK:
+        return Ruling(DecisionKind.REFER_BACK, refer_to=_REFER_BACK_PURPOSE)
+    if round_.position is not Stance.GRANT_IN_PART:
+        return ruling
+    applied = queries.map_applied_years(session, [round_.application_id])[round_.application_id]
+    years = sheet.read_share(round_, applied, divisible=True).years
+    if not years:
+        raise DomainError("group.undivided")
+    return replace(ruling, amounts=divide_over_lines(years, get_full_amounts(lines)))
+
+
+def deliver_report(
+    session: Session, *, actor: Actor, meeting_id: int, board_meeting_id: int | None = None, again: bool = False
+) -> None:
+    """Bring the report in Word up to date, and with it the annex on an agenda that is still open.
+
+    The first report is announced to the group and queued for the board. So is an older one that
+    was never queued, with ``again``. With ``board_meeting_id``, a queued report is taken up there.
+    """
+    meeting = queries.lock_group_meeting(session, meeting_id)
+    is_first = meeting.file_version is None
+    if not documents.is_report_current(meeting, documents.build_group_report_context(session, meeting)):
+        meetings.make_report(session, actor=actor, meeting_id=meeting_id)
+    if is_first:
+        meetings.announce_report(session, meeting)
+    matter = queries.find_report_matter(session, meeting_id)
+    if matter is None and (is_first or again):
+        matter = _enqueue_report(session, actor, meeting)
+    if matter is not None and matter.waits and board_meeting_id is not None:
+        board_meeting = agenda_queries.get_meeting(session, board_meeting_id)
+        agenda_services.take_up_matter(session, actor=actor, meeting=board_meeting, waiting_id=matter.id)
+    elif matter is not None:
+        attach_report(session, actor, matter)
+
+
+def _enqueue_report(session: Session, actor: Actor, meeting: GroupMeeting) -> WaitingMatter:
+    matter = agenda_services.enqueue_matter(
+        session,
+        actor=actor,
+        body_id=organisation.get_board(session).id,
+        reason=WaitingReason.WISHED,
+        kind=ItemKind.GROUP_REPORT,
+        heading=f"Rapport från {meeting.body.name}",
+        source_label=f"gruppens möte den {format_day(meeting.held_on)}",
+    )
+    session.flush()
+    session.add(ReportMatter(group_meeting_id=meeting.id, waiting_matter_id=matter.id))
+    session.flush()
+    return matter
+
+
+def attach_report(session: Session, actor: Actor | None, matter: WaitingMatter) -> None:
+    """Make a queued report's latest version an annex to its item, with its applications' secrecy marks."""
+    if matter.kind is not ItemKind.GROUP_REPORT:
+        return
+    meeting = queries.find_meeting_of_report_matter(session, matter.id)
+    item = queries.find_report_item(session, meeting.id) if meeting else None
+    if meeting is None or meeting.file_version_id is None or item is None or item.meeting.state not in AGENDA_OPEN:
+        return
+    secrecy = ", ".join(queries.list_report_provisions(session, meeting))
+    paper = (documents.build_report_title(meeting), meeting.file_version_id, secrecy)
+    agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=[paper])

@@ -1,0 +1,56 @@
+"""The group's position on an application, from the amounts that are entered at its meeting (rule PREP)."""
+
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import Stance
+from app.funding.applications.domain.shares import Share, derive_position, validate_share
+from app.funding.applications.models import Preparation
+from app.funding.applications.queries import get_effective_answers
+from app.funding.preparation import queries
+from app.funding.preparation.services import opinions, rounds, sheet
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+
+
+def save_share(
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    version: int,
+    share: Share,
+    text: str = "",
+    notes: str = "",
+    is_final: bool = False,
+) -> Preparation:
+    """Store what was entered, and the position that follows from it.
+
+    It is only a draft before the day of the meeting, and while it lacks the reasons that its stance
+    needs. With ``is_final``, missing reasons are refused instead.
+
+    Raises:
+        DomainError: on a year's amount; as ``rounds.set_position``.
+    """
+    round_ = opinions.require_open_round(queries.find_open_round_for_update(session, application_id))
+    applied = queries.map_applied_years(session, [application_id])[application_id]
+    validate_share(share, applied)
+    stance, ore = derive_position(share, applied)
+    if round_.position and round_.share == Share():  # from a release that stored no shares
+        divisible = sheet.can_divide(round_.application, applied, get_effective_answers(session, application_id))
+        if share == sheet.read_share(round_, applied, divisible=divisible) and (text.strip() or stance is Stance.GRANT):
+            stance, ore, share = round_.position, round_.position_ore, Share()
+    is_early = round_.position is None and (round_.meets_on or clock.today()) > clock.today()
+    lacks_reasons = stance is not Stance.GRANT and not text.strip()
+    if is_early or (lacks_reasons and not is_final):
+        stance, ore = None, None
+    return rounds.set_position(
+        session,
+        actor=actor,
+        application_id=application_id,
+        version=version,
+        stance=stance,
+        ore=ore,
+        text=text,
+        notes=notes,
+        share=share,
+    )

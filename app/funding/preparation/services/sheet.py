@@ -1,0 +1,214 @@
+"""A group's meeting as its page shows it: the applications side by side, and the money left (rules PREP, FRAME)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_hidden_features
+from app.funding.applications.domain import Access, ApplicationState, DecisionKind, OpinionState, Stance, changes
+from app.funding.applications.domain.form import Content
+from app.funding.applications.domain.in_short import describe_in_short
+from app.funding.applications.domain.shares import Share, derive_position, express_position
+from app.funding.applications.models import Application, Call, GroupMeeting, Preparation
+from app.funding.preparation import queries
+from app.funding.preparation.services.opinions import can_see_round_opinions
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
+from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries.positions import get_position
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor, is_office
+from app.kernel.core.features import Feature
+
+if TYPE_CHECKING:
+    from app.funding.rulings.models import ApplicationDecision
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """One application at the meeting, as one person may see it. Amounts are öre by year."""
+
+    round: Preparation
+    about: str
+    applied: Mapping[int, int]
+    takes_in_full: Mapping[int, int]  # from the frame; a change may give back less than it says
+    is_divisible: bool
+    is_pending: bool  # on no agenda and undecided, so the frame has not counted its proposal
+    is_hidden: bool  # the opinions and the position, from this person
+    is_recused: bool  # this person's organisation
+    share: Share
+    undivided_ore: int | None  # a partial grant that was stored as one total for several years
+    proposal: ApplicationDecision | None
+
+    @property
+    def application(self) -> Application:
+        return self.round.application
+
+    @property
+    def is_open(self) -> bool:
+        return self.round.open and self.application.state is ApplicationState.IN_PREPARATION
+
+    @property
+    def position(self) -> tuple[Stance | None, int | None]:
+        """The stance that the share stands for, and the öre of a partial grant."""
+        if self.undivided_ore and self.share == Share():
+            return Stance.GRANT_IN_PART, self.undivided_ore
+        return derive_position(self.share, self.applied)
+
+    @property
+    def takes(self) -> Mapping[int, int]:
+        """What the share would take from the money left."""
+        if not self.is_pending:
+            return {}
+        if self.share.chosen:
+            return self.takes_in_full if self.share.chosen is Stance.GRANT else {}
+        return self.share.years
+
+    @property
+    def office_proposal(self) -> str:
+        """The stored proposal in one line, unless it is known to be the group's."""
+        if self.proposal is None:
+            return ""
+        ruling = ruling_queries.read_ruling(self.proposal)
+        position = get_position(self.round)
+        return summarize_ruling(ruling) if self.is_open or position is None or position.differs_from(ruling) else ""
+
+
+@dataclass(frozen=True, slots=True)
+class MoneyYear:
+    """One year's öre; ``available`` is what the pending applications compete for, or None without a frame."""
+
+    year: int
+    available: int | None
+    applied: int
+    proposed: int
+
+    @property
+    def left(self) -> int | None:
+        return None if self.available is None else self.available - self.proposed
+
+
+@dataclass(frozen=True, slots=True)
+class Sheet:
+    """A meeting's applications, and what is available for them in each year that has a frame."""
+
+    columns: Sequence[Column]
+    available: Mapping[int, int]
+
+    @property
+    def pending(self) -> list[Column]:
+        return [column for column in self.columns if column.is_pending]
+
+    @property
+    def hidden(self) -> list[Column]:
+        return [column for column in self.columns if column.is_hidden]
+
+    @property
+    def calls(self) -> list[Call]:
+        return list(dict.fromkeys(column.application.call for column in self.columns if column.application.call))
+
+    @property
+    def years(self) -> list[MoneyYear]:
+        return [
+            MoneyYear(
+                year,
+                self.available.get(year),
+                applied=sum(column.applied.get(year, 0) for column in self.pending),
+                proposed=sum(column.takes.get(year, 0) for column in self.columns),
+            )
+            for year in sorted({year for column in self.columns for year in column.applied})
+        ]
+
+    def with_shares(self, shares: Mapping[int, Share]) -> Sheet:
+        """Return the sheet with other shares, by round id."""
+        columns = [replace(column, share=shares.get(column.round.id, column.share)) for column in self.columns]
+        return replace(self, columns=columns)
+
+
+def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
+    """Load the meeting for one person, with the same statements however many applications it has."""
+    rounds = queries.list_meeting_rounds(session, meeting.id)
+    ids = [round_.application_id for round_ in rounds]
+    answers = queries.map_submitted_answers(session, ids)
+    applied_years = queries.map_applied_years(session, ids)
+    latest_ids = queries.get_latest_round_ids(session, ids)
+    sees_drafts = is_office(actor, None)
+    proposals = queries.map_proposals(session, ids) if sees_drafts else {}
+    own_member_ids = queries.map_represented_members(session, actor.person_id, clock.today()).get(meeting.body_id, ())
+    columns = []
+    for round_ in rounds:
+        application = round_.application
+        applied = applied_years[application.id]
+        is_divisible = can_divide(application, applied, answers[application.id])
+        is_hidden = not can_see_round_opinions(
+            session, actor=actor, access=Access(application.id, application.state), round_=round_
+        )
+        is_shown = not is_hidden and (round_.position is not None or (sees_drafts and round_.open))
+        share = read_share(round_, applied, divisible=is_divisible) if is_shown else Share()
+        own_states = [row.state for row in round_.opinions if row.member_organisation_id in own_member_ids]
+        column = Column(
+            round=round_,
+            about=describe_in_short(answers[application.id]),
+            applied=applied,
+            takes_in_full=_compute_full_usage(session, application, applied),
+            is_divisible=is_divisible,
+            is_pending=round_.id in latest_ids and is_pending(round_),
+            is_hidden=is_hidden,
+            is_recused=OpinionState.RECUSED in own_states,
+            share=share,
+            undivided_ore=round_.position_ore if is_shown and share == Share() else None,
+            proposal=proposals.get(application.id) if round_.id in latest_ids else None,
+        )
+        columns.append(column)
+    return Sheet(columns, _compute_available(session, columns))
+
+
+def is_pending(latest_round: Preparation) -> bool:
+    """Say whether an application is with the group, or waits for an agenda with the group's position."""
+    state = latest_round.application.state
+    if latest_round.open:
+        return state is ApplicationState.IN_PREPARATION
+    return state is ApplicationState.READY_FOR_BOARD and latest_round.position is not None
+
+
+def can_divide(application: Application, applied: Mapping[int, int], answers: Content) -> bool:
+    """Say whether a part can be granted; it cannot of a change that moves money, gives it back or asks for none."""
+    if change := application.form.change:
+        moved = changes.compute_difference(change.before, changes.compute_requested_grant(change, answers))
+        return min(moved.values(), default=0) > 0
+    return min(applied.values(), default=0) > 0
+
+
+def read_share(round_: Preparation, applied: Mapping[int, int], *, divisible: bool) -> Share:
+    """Return what was entered for a round, or else what stands for its position."""
+    if round_.share != Share():
+        return round_.share
+    return express_position(round_.position, round_.position_ore, applied, divisible=divisible)
+
+
+def _compute_full_usage(session: Session, application: Application, applied: Mapping[int, int]) -> Mapping[int, int]:
+    if min(applied.values(), default=0) >= 0:
+        return applied
+    amounts = get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
+    return frame_queries.compute_frame_usage(session, application, Ruling(DecisionKind.GRANT, amounts))
+
+
+def _compute_available(session: Session, columns: Sequence[Column]) -> dict[int, int]:
+    """Return what the frame has left if the agendas are followed, with these applications' reservations released."""
+    if Feature.MONEY in get_hidden_features(session):
+        return {}
+    reserved: Counter[int] = Counter()
+    for column in columns:
+        if column.is_pending and column.application.reserved:
+            reserved.update({year: ore for year, ore in column.applied.items() if ore > 0})
+    years = {year for column in columns for year in column.applied}
+    return {
+        frame.year: frame.if_agenda + reserved[frame.year]
+        for frame in frame_queries.load_frame_years(session, extra_years=years)
+        if frame.if_agenda is not None
+    }
