@@ -113,20 +113,47 @@ class Recount:
 
         There is usually one. An odd order of questions can leave several, or none.
         """
-        contest, is_rejected = _Contest(), False
-        for winner, loser, _ in self.results:
+        fatal = set() if key == RULING_KEY else self._follow(RULING_KEY, set())[1]
+        return self._follow(key, fatal)[0]
+
+    def _follow(self, key: int, fatal: set[Result]) -> tuple[list[Option], set[Result]]:
+        """Return what stands on a part, and the results that rejected what stood there.
+
+        ``fatal`` are those of the ruling, with which the whole matter falls.
+        """
+        contest, is_rejected, rejections = _Contest(), False, set()
+        amended: set[Option] = set()  # motions that beat the proposal on other parts, and leave this one as it is
+        has_fallen = False  # the matter is rejected, and nothing has been approved since
+        is_revived = False  # another part was amended after this one fell
+        for result in self.results:
+            winner, loser, _ = result
+            if has_fallen and self._is_rival(winner) and self._is_rival(loser):
+                continue  # it only chose the counter-proposal
+            has_fallen &= not self._is_rival(winner)
+            is_elsewhere = self._is_rival(winner) and not self._competes(winner, key)
             if {winner, loser} == {PROPOSAL, REJECTION}:
-                is_rejected = winner == REJECTION
+                if has_fallen and winner == PROPOSAL:
+                    contest.restore_proposal()
+                is_rejected = has_fallen = winner == REJECTION
+                is_revived = False
                 _put_main_question(contest, is_rejected=is_rejected)
             elif self._competes(winner, key) or self._competes(loser, key):
                 had_replaced = loser in contest.list_standing() and bool(contest.losses[PROPOSAL])
                 is_rejected |= winner == REJECTION and had_replaced
+                if loser in amended:
+                    contest.lose(PROPOSAL, winner)
+                if winner == PROPOSAL and had_replaced:
+                    contest.losses[PROPOSAL].discard(REJECTION)
                 self._put_motion(contest, winner, loser, key)
-            elif is_rejected and self._is_rival(winner):
-                contest.restore_proposal()  # another part was amended after the rejection
-            if self._is_rival(winner) and not self._competes(winner, key):
+                if winner == REJECTION and had_replaced and not contest.list_standing():
+                    rejections.add(result)
+            else:
+                is_revived |= is_elsewhere and (is_rejected or winner in amended)
+            has_fallen |= result in (rejections if key == RULING_KEY else fatal)
+            if is_elsewhere:
                 self._displace(contest, winner)
-        return [*contest.list_standing(), *[REJECTION] * is_rejected]
+                amended.update([winner] if loser == PROPOSAL else ())
+        return [*(contest.list_standing() or [PROPOSAL] * is_revived), *[REJECTION] * is_rejected], rejections
 
     def _put_motion(self, contest: _Contest, winner: Option, loser: Option, key: int) -> None:
         if winner != REJECTION:  # a motion about other parts leaves this one as proposed
@@ -220,7 +247,7 @@ class Recount:
 def _put_main_question(contest: _Contest, *, is_rejected: bool) -> None:
     """Put approval against rejection. It is about whatever stands, and else about the proposal."""
     if is_rejected:
-        for option in contest.list_standing():
+        for option in {PROPOSAL, *contest.list_standing()}:
             contest.lose(option, REJECTION)
         return
     is_open, standing = set(contest.list_unbeaten()) <= {PROPOSAL}, contest.list_standing()

@@ -117,8 +117,8 @@ class _Parts:
             self.ruling = ruling
 
     def add_conditions(self, added: MatterRuling | None) -> bool:
-        """Add conditions to a grant and its att-satser, or let them fall with it; False if neither is done."""
-        if added and self.ruling and self.ruling.verdict is Verdict.REJECT:
+        """Add conditions to a grant and its att-satser, or drop them if nothing is granted; else return False."""
+        if added and self.ruling and self.ruling.verdict is not Verdict.ADOPT:
             return True
         if added is None or self.ruling is None or CONDITIONS not in self.ruling.terms:
             return False

@@ -114,14 +114,20 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
     rejected = False
     for turn, answer in enumerate(answers):
         won, lost = (options.motion_of(paragraph, side) for side in (answer.winner, answer.loser))
+        others = [motion for motion in adopted if motion != lost]
         is_main = answer.question == MAIN_QUESTION or (
-            answer.question in fatal and not any(is_main_amendment(motion) for motion in adopted if motion != lost)
+            answer.question in fatal
+            and not any(is_main_amendment(motion) or (lost and _are_competing(motion, lost)) for motion in others)
         )
-        is_defeated = won not in put_out and _is_defeated(_list_bearing(answers, turn), answer.winner)
-        if won and ((rejected and lost) or is_defeated):
+        is_defeated = won not in put_out and _is_defeated(_list_bearing(paragraph, answers, turn), answer.winner)
+        # A motion that has lost returns only against what stands.
+        is_aside = lost and lost not in adopted and any(each.loser == answer.winner for each in answers[:turn])
+        if won and ((rejected and lost) or is_defeated or is_aside):
             won = None  # the question only chose the counter-proposal
         if is_main:
             rejected, displaced = answer.winner == REJECTION, []
+        elif lost and answer.winner == REJECTION and _was_approved(facts, paragraph, answers[:turn], lost):
+            displaced = [*displaced, lost]  # the main question approved this, and not the proposal
         elif won and motions.replaces_parts(won):
             rejected = False
             unmet = [motion for motion in adopted if motion not in (won, lost) and _are_competing(motion, won)]
@@ -145,14 +151,33 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts, acts: Sequence
     return Standing(tuple(answers), tuple(adopted), rejected, has_lapsed, tuple(put_out))
 
 
-def _list_bearing(answers: Sequence[Answer], turn: int) -> list[Answer]:
+def _was_approved(
+    facts: MinutesFacts, paragraph: ParagraphFacts, answers: Sequence[Answer], motion: MotionFacts
+) -> bool:
+    """Return whether the main question is among the answers, and was about this amendment."""
+    before = [answer.act for answer in takewhile(lambda answer: answer.question != MAIN_QUESTION, answers)]
+    was_put = len(before) < len(answers)
+    return was_put and motion in find_standing(facts, paragraph, before).amendments
+
+
+def _list_bearing(paragraph: ParagraphFacts, answers: Sequence[Answer], turn: int) -> list[Answer]:
     """List the answers that can keep the winner of one of them from standing.
 
     A later main question is about what stood then. A win over the proposal undoes an earlier avslag.
+    What became of a motion about other att-satser brings back no amendment of the ruling.
     """
-    beats_proposal = answers[turn].loser == PROPOSAL
+    winner, loser = answers[turn].winner, answers[turn].loser
+    won = options.motion_of(paragraph, winner)
+
+    def is_unrelated(answer: Answer) -> bool:
+        sides = answer.question.sides
+        others = [side for side in sides if (m := options.motion_of(paragraph, side)) and not is_main_amendment(m)]
+        return bool(others) and winner not in sides and (REJECTION in sides or loser not in others)
+
+    beats_proposal = loser == PROPOSAL
     earlier = [answer for answer in answers[:turn] if not (beats_proposal and answer.winner == REJECTION)]
-    return [*earlier, *(answer for answer in answers[turn:] if answer.question != MAIN_QUESTION)]
+    bearing = [*earlier, *(answer for answer in answers[turn:] if answer.question != MAIN_QUESTION)]
+    return [answer for answer in bearing if not is_unrelated(answer)] if won and is_main_amendment(won) else bearing
 
 
 def is_main_amendment(motion: MotionFacts) -> bool:
@@ -279,7 +304,11 @@ def list_pending(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Questio
         ]
         pending += [*unmet, *_pending_amendments(paragraph, standing, untried)]
         pending += main if contested and not unmet else []
-        additions = [motion for motion in untried if motion.kind is MotionKind.ADDITION]
+        additions = [
+            motion
+            for motion in untried
+            if motion.kind is MotionKind.ADDITION and not (motion.ruling and RULING_KEY in postponed)
+        ]
         pending += [Question(options.option_of(motion), REJECTION) for motion in additions]
     is_decided = standing.rejected or options.is_rejection_moved(paragraph)
     return pending if contested or amended or is_decided else [*pending, *main]

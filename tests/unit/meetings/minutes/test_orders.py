@@ -14,7 +14,7 @@ import pytest
 from app.decisions.matters.services.recount import recount
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.drafts import draft_from_proposal
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
+from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.questions import list_pending, proposition_sentences
 from app.meetings.minutes.domain.terms import MotionKind
 from tests.integration.decisions.matters.orders import MAIN, list_possible_winners
@@ -95,3 +95,71 @@ def test_the_proposed_amount_does_not_return_unasked_when_another_clause_is_amen
     results.append((option(other), option(LOWER)))
     assert list_codes(*results) == ["freeze.proposal_lost"]
     assert list_codes(*results, (PROPOSAL, REJECTION)) == []
+
+
+FREE = "följa upp insatsen"
+MIXED = {"whole and clause": ((), (1,)), "ruling and whole": ((0,), ()), "ruling and clause": ((0,), (1,))}
+
+
+def lock_and_recount(keys, order):
+    """Return the ruling that the lock accepts, or None, and the audit's objections to it.
+
+    ``order`` has winners and losers, as in "AP RA". P is the proposal and R avslag, and A and B amend ``keys``.
+    """
+    moved = [
+        replace(each, keys=own, text="göra annat", ruling=None if own == (1,) else each.ruling)
+        for each, own in zip((LOWER, LOWEST), keys, strict=True)
+    ]
+    sides = dict(zip("PRAB", (PROPOSAL, REJECTION, *moved), strict=True))
+    findings = [finding(sides[winner], sides[loser]) for winner, loser in order.split()]
+    draft = replace(draft_from_proposal((*PROPOSED.clauses, FREE), PROPOSED), ruling_if_rejected=REFUSAL)
+    used = [sides[name] for name in "AB" if name in order]
+    facts, paragraph = matter(*used, *findings, proposal=(FREE,), ruling=PROPOSED, draft=draft)
+    if any(decision_problems(facts, paragraph)):
+        return None, []
+    counted = recount(facts, paragraph)
+    objections = [counted.describe_conflict(paragraph.ruling), *counted.list_fallen_clauses()]
+    return paragraph.ruling, [each for each in (*objections, counted.has_vanished_winner()) if each]
+
+
+@pytest.mark.parametrize("keys", MIXED.values(), ids=MIXED)
+def test_the_audit_accepts_what_the_lock_accepts_when_amendments_concern_different_parts(keys):
+    pairs = [winner + loser for winner, loser in permutations("PRAB", 2)]
+    orders = (order for length in range(1, LENGTH + 1) for order in permutations(pairs, length))
+    orders = [" ".join(order) for order in orders if len({frozenset(pair) for pair in order}) == len(order)]
+
+    results = {order: lock_and_recount(keys, order) for order in orders}
+
+    assert {order: objections for order, (_, objections) in results.items() if objections} == {}
+    assert sum(ruling is not None for ruling, _ in results.values()) > 400
+
+
+@pytest.mark.parametrize(
+    ("order", "ruling"),
+    [
+        ("PA BP AB", LOWER.ruling),  # it beat what stood
+        ("PA BP AR RB", None),  # avslag on the other amendment does not bring it back
+        ("PA BP RB AB", None),  # nor does a win over what has fallen
+        ("PR RB BA AR", PROPOSED),
+        ("AP BP PR RA", None),  # it had been replaced, so avslag on it does not reject the matter
+        ("AB BP PR RA", None),  # the main question approved the amendment, not the proposal
+    ],
+)
+def test_questions_in_a_circle_grant_only_what_has_beaten_what_stood(order, ruling):
+    assert lock_and_recount(MIXED["whole and clause"], order) == (ruling, [])
+
+
+@pytest.mark.parametrize("is_put", [True, False])
+def test_a_condition_is_not_decided_when_its_grant_is_tabled(is_put):
+    proposed = replace(PROPOSED, terms={**PROPOSED.terms, "conditions": ""})
+    added = replace(PROPOSED, terms={"conditions": "Rapport lämnas"}, clauses=("ställa villkoret att rapport lämnas",))
+    condition, tabling = (
+        motion(1, MotionKind.ADDITION, "rapport lämnas", ruling=added),
+        motion(2, MotionKind.TABLING, keys=(0,)),
+    )
+    findings = [finding(tabling, TODAY), *[finding(condition, REJECTION)] * is_put]
+
+    facts, paragraph = matter(condition, tabling, *findings, proposal=(FREE,), ruling=proposed)
+
+    assert (paragraph.clauses[1:], paragraph.ruling.verdict) == ((FREE,), "table")
+    assert list(decision_problems(facts, paragraph)) == []
