@@ -46,7 +46,7 @@ RATTELSE = DocumentKind(
         "star": expected("Vad paragrafen säger."),
         "ska_vara": expected("Vad den ska säga."),
         "skal": expected("Varför det är en uppenbar felaktighet."),
-        "lagrum": expected("Lagrum: ”36 § förvaltningslagen (2017:900)”."),
+        "lagrum": expected("Lagrum: ”Jämför 36 § förvaltningslagen (2017:900)”."),
         "oforandrat": expected("Upplysning om att det justerade protokollet inte har ändrats."),
         "fingeravtryck": expected("SHA-256 för det justerade protokollet."),
         "underskrift": Group(

@@ -99,7 +99,7 @@ STATUTES = (
             "44 §": "It must arrive within three weeks from when the appellant received the decision.",
         },
         "Neither this law nor lag (2003:1210) says whether the exception in 2 § covers a samordningsförbund. If it "
-        "does, 16–18, 32, 33 and 36 §§ are only a model for the board's decisions, although a rättelse cites 36 §. "
+        "does, 16–18, 32, 33 and 36 §§ are only a model for the board's decisions, so they are cited for comparison. "
         "A refusal to release a record is appealed in another way, so 43 and 44 §§ are not affected.",
     ),
     Statute(

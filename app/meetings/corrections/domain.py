@@ -12,7 +12,8 @@ from app.association.register.domain.rulings import MatterRuling, RuledMatter
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day, join_words
 
-LAW = "36 § förvaltningslagen (2017:900)"
+# Only a model: 2 § of that law may exclude 36 § where decisions are appealed by laglighetsprövning.
+LAW = "Jämför 36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
 UNCHANGED = "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas tillsammans med den."
 MAX_TEXT_LENGTH = 500

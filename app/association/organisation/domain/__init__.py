@@ -183,7 +183,7 @@ APPEAL_TEXT = (
     "Kommunerna, regionen och myndigheterna själva har inte den rätten. "
     "Överklagandet ska vara skriftligt och ha kommit in till förvaltningsrätten inom tre veckor "
     "från den dag då det tillkännagavs på kommunernas och regionens anslagstavlor att protokollet "
-    "justerats."
+    "justerats. Ange i överklagandet vilket beslut som överklagas och vilka omständigheter det grundas på."
 )
 
 _DECIDES = re.compile(r"\b(?:(?:Förbundss|S)tyrelsen|(?:Samordningsf|F)örbundet)\b")

@@ -40,9 +40,9 @@ BY_HEADING = {
     },
     "Justering och anslag": {
         "attestation_days": SettingDescription(
-            "Justering senast", "Högst 14 dagar enligt 5 kap. 69 § och 6 kap. 35 § kommunallagen", "dagar efter", 1, 60
+            "Justering senast", "Högst 14 dagar enligt 5 kap. 69 § och 6 kap. 35 § kommunallagen", "dagar efter", 1, 14
         ),
-        "attestation_reminder_days": SettingDescription("Påminnelse om justering", _CHOICE, "dagar efter", 1, 60),
+        "attestation_reminder_days": SettingDescription("Påminnelse om justering", _CHOICE, "dagar efter", 1, 14),
         "minutes_kept_at": SettingDescription("Protokollet förvaras hos", _CHARTER),
         "appeal_text": SettingDescription("Överklagandehänvisning", "13 kap. kommunallagen"),
         "appeal_court": SettingDescription("Förvaltningsrätten", "Den förvaltningsrätt som förbundets säte hör till"),
@@ -137,15 +137,16 @@ def _format_setting(value: object) -> str:
     return LOGIN_FACTOR_WORDS.get(str(value), str(value)) or "tomt"
 
 
-def check_charter(charter: Charter) -> None:
-    """Reject invalid settings.
+def check_charter(charter: Charter, stored: Charter | None = None) -> None:
+    """Reject invalid settings. A ``stored`` number that an earlier release allowed passes until it is changed.
 
     Raises:
         DomainError: naming the field: a number out of range, a pattern without its number, a
             day that does not exist.
     """
     for name, setting in SETTINGS.items():
-        if setting.unit and not setting.least <= getattr(charter, name) <= setting.most:
+        value = getattr(charter, name)
+        if setting.unit and not setting.least <= value <= setting.most and value != getattr(stored, name, None):
             raise DomainError("association.out_of_range", field=name, low=setting.least, high=setting.most)
     if charter.attestation_reminder_days > charter.attestation_days:
         raise DomainError(

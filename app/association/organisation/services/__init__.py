@@ -583,7 +583,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     Raises:
         DomainError: a setting that nothing could work with; names its field.
     """
-    settings.check_charter(charter)
+    settings.check_charter(charter, queries.get_charter(session))
     check_default_pattern_change(session, charter)
     check_case_pattern(charter.case_pattern)
     changes = list(settings.describe_changes(queries.get_charter(session), charter))

@@ -112,6 +112,19 @@ class TestSettings:
         assert page.words.count("Skriv ett heltal med siffror") == 2
         assert page.value("summons_days") == "sju"
 
+    def test_rule_k7_minutes_get_at_most_fourteen_days_and_a_stored_period_blocks_nothing(
+        self, client: HtmlClient, db_session: Session, office: Actor, clock: Clock
+    ) -> None:
+        db_session.add(Setting(name="attestation_days", value=30, changed_at=clock.move(hours=0)))
+        db_session.commit()
+        address, stored = "/forbundet/installningar", []
+
+        for typed in ({"summons_days": "8"}, {"attestation_days": "15"}, {"attestation_days": "14"}):
+            status = client.post(address, data=client.get(address).form() | typed).status_code
+            stored.append((status, queries.get_charter(db_session).attestation_days))
+
+        assert stored == [(303, 30), (422, 30), (303, 14)]
+
     def test_an_unknown_stored_setting_does_no_harm(self, db_session: Session, world: World, clock: Clock) -> None:
         moment = clock.move(hours=0)
         db_session.add(Setting(name="avskaffad", value=1, changed_at=moment))

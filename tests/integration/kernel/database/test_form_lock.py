@@ -25,7 +25,7 @@ def is_anybody_blocked(engine) -> bool:
 
 def test_two_who_save_different_settings_at_once_keep_both(app, db_session, world, as_user, monkeypatch):
     first, second = as_user(world.director), as_user(world.director)
-    base = {"summons_days": "8", "attestation_days": "15"}
+    base = {"summons_days": "8", "attestation_days": "12"}
     first.post(SETTINGS, data=first.get(SETTINGS).form() | base)
     forms = [browser.get(SETTINGS).form() for browser in (first, second)]
     db_session.commit()
@@ -42,7 +42,7 @@ def test_two_who_save_different_settings_at_once_keep_both(app, db_session, worl
     with ThreadPoolExecutor(2) as threads:
         saves = [threads.submit(first.post, SETTINGS, data=forms[0] | {"summons_days": "9"})]
         assert has_read.wait(TIMEOUT)
-        typed = forms[1] | {"attestation_days": "16"}
+        typed = forms[1] | {"attestation_days": "13"}
         saves.append(threads.submit(second.post, SETTINGS, data=typed))
         while not (saves[1].done() or is_anybody_blocked(app.extensions["engine"])):
             time.sleep(0.01)
@@ -50,4 +50,4 @@ def test_two_who_save_different_settings_at_once_keep_both(app, db_session, worl
 
     assert [save.result().status_code for save in saves] == [303, 303]
     stored = get_charter(db_session)
-    assert (stored.summons_days, stored.attestation_days) == (9, 16)
+    assert (stored.summons_days, stored.attestation_days) == (9, 13)
