@@ -1,27 +1,50 @@
-"""The e-mail that asks for a signature on a rättelse."""
+"""The e-mails that ask for a signature on a rättelse, and that say that it is called off."""
 
 from collections.abc import Iterable
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts.queries import PersonRow
 from app.association.organisation.queries import SeatRow
 from app.association.organisation.services import get_association_name
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.meetings.corrections.models import CorrectionProposal
 
 
 def queue_signature_requests(
     session: Session, proposal: CorrectionProposal, seats: Iterable[SeatRow], *, heading: str, link: str
 ) -> None:
-    email = render_email("meetings/corrections/email/sign.txt", heading=heading, link=link)
-    for seat in seats:
-        if seat.email:
+    _queue(session, proposal, seats, render_email("meetings/corrections/email/sign.txt", heading=heading, link=link))
+
+
+def queue_called_off(
+    session: Session,
+    proposal: CorrectionProposal,
+    people: Iterable[PersonRow],
+    *,
+    paragraph: str,
+    by: str,
+    is_replaced: bool,
+    link: str,
+) -> None:
+    template = "meetings/corrections/email/called_off.txt"
+    _queue(
+        session,
+        proposal,
+        people,
+        render_email(template, paragraph=paragraph, by=by, is_replaced=is_replaced, link=link),
+    )
+
+
+def _queue(session: Session, proposal: CorrectionProposal, people: Iterable[SeatRow | PersonRow], email: Email) -> None:
+    for person in people:
+        if person.email:
             queue_rendered(
                 session,
                 email,
                 sender=get_association_name(session),
-                address=seat.email,
-                name=seat.name,
+                address=person.email,
+                name=person.name,
                 subject_type=CorrectionProposal.__tablename__,
                 subject_id=proposal.id,
             )

@@ -21,6 +21,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
+from app.kernel.text.word_diff import diff_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
@@ -35,7 +36,7 @@ from app.meetings.corrections.forms import CorrectionForm, CountersignForm, Sign
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
-from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
+from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
@@ -250,6 +251,7 @@ def _render_waiting_page(meeting: Meeting, number: int, form: CountersignForm) -
         decision_first=version.data["beslut_forst"],
         proposal=proposal,
         d=services.build_unsigned_context(session, meeting, number, wording),
+        difference=diff_words(proposal.was, proposal.should_be),
         role_words=CORRECTOR_WORDS,
         awaited=describe_awaited(services.list_awaited_roles(proposal)),
         may_sign=services.find_awaited_role(session, actor, meeting, proposal) is not None,
@@ -273,9 +275,10 @@ def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwarg
     """Return a form, with the fields of the §'s ruling if that is in effect."""
     paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
     matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
-    if matter is None or not matter.accepts_ruling:
+    if matter is None or in_effect is None or not matter.accepts_ruling:
         return form_class(**form_kwargs)
-    fields = RulingFields(matter, meeting.held_on, in_effect, verdicts=SETTLING)
+    verdicts = services.list_correctable_verdicts(db.session(), paragraph, in_effect)
+    fields = RulingFields(matter, meeting.held_on, in_effect, verdicts=verdicts)
     return form_class.with_fields(fields.fields, data=fields.data, **form_kwargs)
 
 
@@ -308,6 +311,7 @@ def _render_review_page(
         meeting=meeting,
         number=number,
         d=prepared.context,
+        difference=diff_words(prepared.request.was, prepared.request.should_be),
         sha256=prepared.sha256,
         follows=prepared.request.ruling is not None,
         awaited=describe_awaited(prepared.needs),

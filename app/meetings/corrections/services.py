@@ -7,12 +7,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
 
+from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
+from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection, list_missing_correctors
-from app.association.register.domain.rulings import MatterRuling, RuledMatter
+from app.association.register.domain.rulings import MatterRuling, RuledMatter, Verdict
 from app.documents import kinds
 from app.documents.files import domain
 from app.documents.files import services as files
@@ -105,6 +107,15 @@ def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, Ma
     matter = register.find_matter(session, paragraph.case_id) if paragraph.record_id else None
     ruling = matter.find_ruling_in_effect(paragraph.record_id or 0) if matter else None
     return (matter, ruling) if matter and ruling else None
+
+
+def list_correctable_verdicts(session: Session, paragraph: Paragraph, in_effect: MatterRuling) -> list[Verdict]:
+    """List the verdict in effect. Releases 1-3 let a rättelse change it, and a new one may restore the §'s."""
+    signed = MatterRuling.from_json(paragraph.ruling)
+    may_be_changed = signed is None or signed.verdict is not in_effect.verdict
+    if may_be_changed and queries.map_corrections_by_paragraph(session, [paragraph.id]).get(paragraph.id):
+        return [Verdict.ADOPT, Verdict.REJECT]
+    return [in_effect.verdict]
 
 
 def _validate_correction(
@@ -255,7 +266,7 @@ def _propose(
     if earlier := queries.find_open_proposal(session, prepared.paragraph.id):
         if earlier.sha256 == prepared.sha256:
             return earlier
-        earlier.closed_at = clock.now()
+        _close_unmade(session, actor, meeting, earlier, is_replaced=True)
     correctors = map_correctors(session, meeting, number)
     role = next((role for seat, role in correctors.items() if seat.person_id == actor.person_id), None)
     request = prepared.request
@@ -347,10 +358,18 @@ def countersign_correction(
         kind=ItemKind.NOTIFICATION,
         heading=f"{rendered.context['rubrik']}, {rendered.context['paragraf_rubrik']}",
         case_id=prepared.paragraph.case_id,
-        source_label=f"gjord den {clock.today().isoformat()} av {made_by}",
+        source_label=_describe_for_board(session, prepared.paragraph, correction),
         origin=Origin(correction_id=correction.id),
     )
     return correction
+
+
+def _describe_for_board(session: Session, paragraph: Paragraph, correction: Correction) -> str:
+    """Say who made a rättelse and what it changed. The item that reports it has no secrecy mark."""
+    made = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
+    if paragraph.case_id and register_queries.get_case(session, paragraph.case_id).confidentiality_provision:
+        return made
+    return f"{made}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
 
 
 def call_off_correction(session: Session, *, actor: Actor, meeting: Meeting, number: int, sha256: str) -> None:
@@ -358,8 +377,31 @@ def call_off_correction(session: Session, *, actor: Actor, meeting: Meeting, num
     proposal = _lock_proposal(session, meeting, number, sha256)
     if not may_call_off(session, actor, meeting, proposal):
         raise DomainError("correction.not_yours")
-    proposal.closed_at = clock.now()
+    _close_unmade(session, actor, meeting, proposal, is_replaced=False)
     _record_audit(session, actor, meeting, "called_off", f"avbröt en rättelse av § {number}", sha256=sha256)
+
+
+def _close_unmade(
+    session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal, *, is_replaced: bool
+) -> None:
+    """Close a proposed rättelse, and tell the others who have signed it or been asked to.
+
+    Those who were only asked hear of a replacement by being asked again.
+    """
+    proposal.closed_at = clock.now()
+    number = proposal.paragraph.number or 0
+    awaited = [] if is_replaced else list_awaited_roles(proposal)
+    person_ids = {signature.person_id for signature in proposal.signatures}
+    person_ids |= {seat.person_id for seat, role in map_correctors(session, meeting, number).items() if role in awaited}
+    notifications.queue_called_off(
+        session,
+        proposal,
+        [accounts.get_person(session, person_id) for person_id in sorted(person_ids - {actor.person_id})],
+        paragraph=f"{get_attested_paragraph(session, meeting, number)[2]['nummer']} den {meeting.held_on.isoformat()}",
+        by=actor.name,
+        is_replaced=is_replaced,
+        link=f"{settings().base_url}/sammantraden/{meeting.day.slug}/rattelser",
+    )
 
 
 def may_call_off(session: Session, actor: Actor, meeting: Meeting, proposal: CorrectionProposal) -> bool:

@@ -169,6 +169,7 @@ def _add_item_from(
 
 
 NOTIFY_HEADING = "Anmälan av beslut på delegation"
+CORRECTIONS_HEADING = "Anmälan av rättelser"
 NOTIFY_CLAUSES = ("lägga anmälan till handlingarna",)
 _record_audit = audit_log.Recorder("waiting")
 
@@ -280,12 +281,13 @@ def _use_prepared_report_item(
 def _add_to_notification_item(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
 ) -> AgendaItem:
-    """Add a delegated decision as a bullet to the notification item, creating it if needed."""
+    """Add a bullet to the notification item, creating it if needed. Rättelser have an item of their own."""
+    is_correction = matter.correction_id is not None
     bullet = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
     item_ids = (
         other.agenda_item_id
         for other in queries.list_matters_on_agenda(session, meeting.id)
-        if other.reason is WaitingReason.NOTIFICATION
+        if other.reason is WaitingReason.NOTIFICATION and (other.correction_id is not None) == is_correction
     )
     item_id = next(item_ids, None)
     if item_id is None:
@@ -293,7 +295,7 @@ def _add_to_notification_item(
             session,
             actor=actor,
             meeting=meeting,
-            heading=NOTIFY_HEADING,
+            heading=CORRECTIONS_HEADING if is_correction else NOTIFY_HEADING,
             kind=ItemKind.NOTIFICATION,
             background=RichText.from_blocks([bullet]),
             clauses=NOTIFY_CLAUSES,

@@ -11,6 +11,7 @@ from app.association.register.domain.authority import CorrectorRole, SignedCorre
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters import queries
 from app.decisions.matters.services import find_matter, gate
+from app.decisions.matters.services.signed import check_correction
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.services import outside
 from app.funding.applications.domain import DecisionKind
@@ -19,11 +20,13 @@ from app.funding.ledger.queries import read_grants
 from app.funding.rulings.queries import frame as frames
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import WaitingReason
+from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
+from app.meetings.agenda.services import waiting
 from app.meetings.corrections.models import Correction
 from app.site.public import queries as public
 from tests.factories import board, cycle
+from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD
 from tests.integration.decisions.matters.checks import BUDGET_YEAR
 from tests.integration.decisions.matters.office import Office, create_association
@@ -68,7 +71,9 @@ def test_a_rattelse_does_not_overturn_a_rejection(db_session, sitting, applicati
     refused = review(sitting, office, **grant(150_000))
 
     assert refused.status_code == 422
-    assert format_error(DomainError("authority.other_verdict")) in refused.words
+    assert office.get(get_address(sitting)).tree.xpath("//input[@name='ruling_verdict']/@value") == ["reject"]
+    with pytest.raises(DomainError, match=r"authority\.other_verdict"):
+        check_correction(db_session, sitting.paragraph.id, sitting.paragraph.proposed_ruling)
     assert list_amounts(db_session, application) == [0, 0]
 
 
@@ -142,6 +147,8 @@ def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, 
     asked = db_session.scalars(select(OutboxMessage.recipient).filter_by(subject_type="correction_proposal"))
     assert sorted(asked) == sorted([chair.person.email, attester.person.email])
     assert f"{get_address(sitting)}/vantar" in as_user(attester).get("/", follow_redirects=True).text
+    marked = as_user(attester).get(f"{get_address(sitting)}/vantar").tree.xpath("//main//mark/text()")
+    assert [words in "|".join(marked) for words in ("400", application.name)] == [True, False], marked
     assert countersign(sitting, as_user(member), member, sha256).status_code == 422
     assert countersign(sitting, as_user(chair), chair, "0" * 64).status_code == 422
     assert countersign(sitting, as_user(chair), chair, sha256).status_code == 303
@@ -158,6 +165,17 @@ def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, 
     assert (reported.reason, reported.body_id) == (WaitingReason.NOTIFICATION, world.board.id)
     assert public.list_awards(db_session)[0].award.is_corrected
 
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    notification = {"reason": WaitingReason.NOTIFICATION, "kind": ItemKind.NOTIFICATION, "heading": "Hyresavtal"}
+    delegated = waiting.enqueue_matter(db_session, actor=None, body_id=world.board.id, **notification)
+    db_session.flush()
+    items = [
+        waiting.take_up_matter(db_session, actor=None, meeting=meeting, waiting_id=m.id) for m in (delegated, reported)
+    ]
+    assert [item.heading for item in items] == ["Anmälan av beslut på delegation", "Anmälan av rättelser"]
+    before, after = " ".join(items[1].background.split()).split("ska rätteligen vara")
+    assert ("600 000 kr" in before, "400 000 kr" in after) == (True, True)
+
 
 def test_the_justerare_calls_off_the_chairs_rattelse(db_session, world, sitting, application, as_user):
     sitting.attest()
@@ -168,6 +186,8 @@ def test_the_justerare_calls_off_the_chairs_rattelse(db_session, world, sitting,
 
     assert signer.post(action, data=signer.get(f"{get_address(sitting)}/vantar").form(action)).status_code == 303
 
+    told = db_session.scalars(select(OutboxMessage.recipient).where(OutboxMessage.heading.endswith("är avbruten")))
+    assert list(told) == [chair.person.email]
     assert countersign(sitting, signer, attester, sha256).status_code == 422
     assert list_amounts(db_session, application) == [600_000, 600_000]
 
