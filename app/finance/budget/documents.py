@@ -19,6 +19,11 @@ from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import capfirst, format_day
 
+# The books and the members change these figures, so a version of the budget cannot hold them.
+_FOR_INFORMATION = (
+    "Uppgifterna nedan är upplysningar och gällde när dokumentet skapades. De ingår inte i den budget som fastställs."
+)
+
 
 def _case_number(year: BudgetYear | None) -> str:
     return year.case.number if year and year.case else ""
@@ -28,12 +33,14 @@ def build_budget_document(session: Session, budget: Budget, plan: BudgetPlan | N
     """Build the document for a budget version, or its amended plan, with secret names masked (O3)."""
     plan = plan or queries.load_plan(session, budget)
     equity = None if plan.adopted else ledger_queries.project_equity(session, plan)
+    contributions = queries.build_contributions_table(session, budget.year)
     parts: list[str | Table | None] = [
         budget.comment,
         queries.build_revision_table(session, plan),
         plan.table,
+        _FOR_INFORMATION if not plan.adopted and (equity or contributions) else None,
         equity.words if equity else None,
-        queries.build_contributions_table(session, budget.year),
+        contributions,
     ]
     return WholeDocument(
         kind="Budget",

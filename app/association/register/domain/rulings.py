@@ -90,6 +90,7 @@ class TermField:
     default: int | str | None = None
     row: int = 0  # Amounts with the same row number are shown side by side.
     is_change: bool = False  # The terms hold it only if it differs from the default. It is folded away.
+    section: str = ""  # Such changes are folded once more under this heading, if they have one.
 
 
 @dataclass(frozen=True, slots=True)

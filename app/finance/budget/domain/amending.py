@@ -63,11 +63,19 @@ def list_fields(plan: BudgetPlan) -> tuple[TermField, ...]:
             TermType.MONEY,
             (Verdict.ADOPT,),
             default=cell.ore,
-            row=index // len(YEAR_OFFSETS),
+            row=index // len(YEAR_OFFSETS) if cell.year_offset else 0,
             is_change=True,
+            section=_name_section(plan, cell),
         )
         for index, (name, cell) in enumerate(map_cells(plan).items())
     )
+
+
+def _name_section(plan: BudgetPlan, cell: Cell) -> str:
+    """Return the heading that a cell is folded under; the year's money for applications has none."""
+    if cell.year_offset:
+        return f"Planen för {plan.year + 1}–{plan.year + 2}"
+    return "" if cell.item.line in FRAME_LINES and not cell.item.name else f"Övriga belopp för {plan.year}"
 
 
 def find_changes(plan: BudgetPlan, terms: Terms) -> dict[str, int]:

@@ -124,8 +124,11 @@ class BudgetMatter(Matter):
             raise DomainError("budget.empty", year=self.year.year)
 
     def summarize(self, ruling: MatterRuling) -> str:
-        """Return the result after the ruling's changes, or "" if it has none."""
-        return f"Resultatet blir {format_kronor(self._load_ruled(ruling).result())}" if ruling.terms else ""
+        """Return the frame and the result after an adoption's changes."""
+        if ruling.verdict is not Verdict.ADOPT:
+            return ""
+        plan = self._load_ruled(ruling)
+        return f"Ramen för ansökningar blir {format_kronor(plan.frame())} och resultatet {format_kronor(plan.result())}"
 
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         """Say so also of a version that an earlier release unlocked, as it may have been changed."""

@@ -115,6 +115,13 @@ class RulingFields:
         return data
 
     @property
+    def summary(self) -> str:
+        """What the stored ruling amounts to, or else the proposed one, for a page that does not autosave."""
+        lead, ruling = ("Med yrkandet", self.initial) if self.initial else ("Med förslaget", self.proposed)
+        text = self.matter.summarize(ruling) if ruling and ruling.verdict is Verdict.ADOPT else ""
+        return text and f"{lead}: {text}"
+
+    @property
     def is_answered(self) -> bool:
         """Whether the request has a verdict; without one the ruling is left alone."""
         return VERDICT_FIELD in request.form

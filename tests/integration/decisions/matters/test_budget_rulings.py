@@ -336,3 +336,12 @@ def test_a_version_from_before_the_upgrade_holds_until_the_budget_is_changed(upg
     upgraded.attest()
 
     assert upgraded.read_effect() == (1_000_000, [1_000_000, 3_000_000])
+
+
+def test_a_motion_shows_the_frame_and_folds_the_other_amounts(sitting):
+    page = sitting.office.get(f"{sitting.editor}/yrkande")
+
+    amounts = "//input[starts-with(@name, 'ruling_ore_')]"
+    shown = page.tree.xpath(f"{amounts}[not(ancestor::details[not(@open)])]/@name")
+    assert (len(page.tree.xpath(amounts)), [name.split("_")[2] for name in shown]) == (9, ["2018", "2018"])
+    assert "Med förslaget: Ramen för ansökningar blir 1 000 000 kr" in squeeze(page.words)
