@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.register import services as register
 from app.association.register.domain import authority
 from app.decisions.matters import cli, domain, routes
+from app.decisions.matters.queries import between
 from app.decisions.matters.routes import findings
 from app.decisions.matters.services import audit, lifecycle, signed
 from app.kernel.cli import audit_commands
@@ -12,6 +13,7 @@ from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
+from app.meetings.agenda.queries.sent import settled_between_meetings
 from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed
 
 
@@ -23,6 +25,7 @@ def init_app(app: Flask) -> None:
     register.decision_recorded.subscribe(signed.on_decision_recorded)
     register.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
     register.matter_called.subscribe(lifecycle.call_up_matter)
+    settled_between_meetings.subscribe(between.map_settled)
     ruling_correction_proposed.subscribe(signed.check_correction)
     ruling_corrected.subscribe(signed.on_corrected)
     hooks.tasks.subscribe(routes.list_tasks)

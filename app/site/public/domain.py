@@ -55,6 +55,15 @@ class Award(NamedTuple):
         return f"{self.name} får {format_kronor(self.granted_ore)}{applied_suffix}"
 
 
+def build_award(grant: open_data.PublicGrant) -> Award:
+    """Return a published grant as an award."""
+    is_change = grant.topic or grant.kind in domain.INHERITING
+    granted, applied = grant.granted_ore or 0, grant.applied_ore or 0
+    outcome = ApplicationOutcome.GRANTED_IN_PART if granted < applied else ApplicationOutcome.GRANTED
+    change = grant.kind_word if is_change else ""
+    return Award(grant.name, grant.applicant, outcome, granted, applied, grant.summary, change)
+
+
 def filter_disclosed_awards(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
     """Keep only the award details that the published § itself discloses (rule GDPR).
 

@@ -1,7 +1,7 @@
 """Queries for publicly shown decisions and their e-mail subscribers.
 
-They start from published minutes, or from grants whose notice has been posted, so a draft is never
-reachable (rule O5).
+They start from published minutes, or from grants that are announced or decided between meetings, so a
+draft is never reachable (rule O5).
 """
 
 from collections.abc import Collection, Sequence
@@ -12,8 +12,10 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.organisation.models import Body, NoticeBoard
+from app.association.register.domain.authority import BETWEEN_MEETINGS
 from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import Case, RecordFile
+from app.decisions.matters.models import SignedRuling
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
@@ -21,8 +23,9 @@ from app.funding.applications import domain
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import TOPIC
+from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.models import ApplicationDecision
-from app.funding.rulings.queries.open_data import extends_confidential_case
+from app.funding.rulings.queries.open_data import extends_confidential_case, list_public_grants
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text import sensitive
@@ -169,6 +172,17 @@ def list_awards(
         for row in db.fetch_all(session, AwardRow, statement)
         if not (row.change and extends_confidential_case(session.get_one(Application, row.application_id)))
     ]
+
+
+def list_grants_between_meetings(session: Session, *, since: date, until: date = date.max) -> list[PublicGrant]:
+    """List the grants that a delegate or a vote per capsulam decided, as the list of grants shows them."""
+    statement = (
+        select(Application.id)
+        .join(SignedRuling, SignedRuling.record_id == Application.decision_record_id)
+        .where(SignedRuling.origin.in_(sorted(BETWEEN_MEETINGS)), Application.decided_on.between(since, until))
+    )
+    ids = session.scalars(statement).all()
+    return [grant for grant in list_public_grants(session, among=ids) if grant.open] if ids else []
 
 
 class NoticeSubjectRow(NamedTuple):

@@ -1,11 +1,13 @@
-"""What has been asked or decided about a case between meetings, without settling its matter."""
+"""What has been asked or decided about a case between meetings."""
 
+from collections.abc import Collection
+from datetime import date
 from typing import NamedTuple
 
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from app.association.register.models import RecordFile
+from app.association.register.models import Case, RecordFile
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import SignedRuling
 from app.decisions.per_capsulam.domain import PcState
@@ -14,6 +16,9 @@ from app.kernel.text.swedish import format_day
 
 _UNLISTED = (PcState.DRAFT, PcState.WITHDRAWN)
 _ONLY_TEXT = "Beslutet finns bara som text och har inte avgjort ärendet i Klubba."
+_HAS_RULING = exists().where(
+    RecordFile.file_version_id == DelegatedDecision.file_version_id, SignedRuling.record_id == RecordFile.record_id
+)
 
 
 class Note(NamedTuple):
@@ -33,10 +38,7 @@ def is_being_asked(session: Session, case_id: int) -> bool:
 def list_notes(session: Session, case_id: int) -> list[Note]:
     """List the sent questions and the delegates' decisions in a case that put no ruling into effect."""
     questions = select(PerCapsulamDecision).filter_by(case_id=case_id).order_by(PerCapsulamDecision.id)
-    has_ruling = exists().where(
-        RecordFile.file_version_id == DelegatedDecision.file_version_id, SignedRuling.record_id == RecordFile.record_id
-    )
-    texts = select(DelegatedDecision).filter_by(case_id=case_id).where(~has_ruling).order_by(DelegatedDecision.id)
+    texts = select(DelegatedDecision).filter_by(case_id=case_id).where(~_HAS_RULING).order_by(DelegatedDecision.id)
     return [
         *(
             Note(True, row.id, _describe_question(row))
@@ -50,6 +52,39 @@ def list_notes(session: Session, case_id: int) -> list[Note]:
             for row in session.scalars(texts)
         ),
     ]
+
+
+def describe_mentions(session: Session, case_id: int, name: str, since: date) -> list[str]:
+    """Point out what has been asked or decided in words alone in other cases, and uses a matter's name.
+
+    A name may be there by chance, so this only warns.
+    """
+    questions = select(PerCapsulamDecision).where(
+        PerCapsulamDecision.state.not_in(_UNLISTED), PerCapsulamDecision.deadline >= since
+    )
+    texts = select(DelegatedDecision).where(DelegatedDecision.decided_on >= since, ~_HAS_RULING)
+    rows: list[tuple[str, PerCapsulamDecision | DelegatedDecision]] = [
+        ("Frågan per capsulam", row) for row in session.scalars(questions.order_by("id")) if not row.ruling
+    ]
+    rows += [(row.label, row) for row in session.scalars(texts.order_by("id"))]
+    return [
+        f"{label} ”{row.heading}” nämner {name}, men hör till ett annat ärende i diariet och avgör inte det här."
+        for label, row in rows
+        if row.case_id != case_id and name.casefold() in " ".join([row.heading, *row.clauses]).casefold()
+    ]
+
+
+def map_settled(session: Session, case_numbers: Collection[str]) -> dict[str, str]:
+    """Say, by case number, which decision between meetings has settled each case's matter."""
+    delegated = select(Case.number, DelegatedDecision).join(DelegatedDecision.case).where(_HAS_RULING)
+    asked = select(Case.number, PerCapsulamDecision).join(Case, Case.id == PerCapsulamDecision.case_id)
+    is_wanted = Case.number.in_(case_numbers)
+    rows = [*session.execute(delegated.where(is_wanted))]
+    rows += [pair for pair in session.execute(asked.where(is_wanted)) if pair[1].carried and pair[1].ruling]
+    return {
+        number: f"Ärendet avgjordes den {format_day(row.decided_on)} genom {row.label} och utgår från dagordningen."
+        for number, row in rows
+    }
 
 
 def _describe_question(question: PerCapsulamDecision) -> str:

@@ -12,7 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
-from app.decisions.matters.queries.between import list_notes
+from app.decisions.matters.queries.between import describe_mentions, list_notes
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 
@@ -75,7 +75,17 @@ class Matter(ABC):
         return None
 
     def describe_between_meetings(self) -> list[str]:
-        return [note.sentence for note in list_notes(self.session, self.case_id)] if self.is_undecided else []
+        if not self.is_undecided:
+            return []
+        sentences = [note.sentence for note in list_notes(self.session, self.case_id)]
+        if self.own_name and self.submitted_on:
+            sentences += describe_mentions(self.session, self.case_id, self.own_name, self.submitted_on)
+        return sentences
+
+    @property
+    def own_name(self) -> str:
+        """What people call it, if it has a name."""
+        return ""
 
     def find_proposed_ruling(self) -> MatterRuling | None:
         return None

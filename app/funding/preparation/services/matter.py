@@ -54,6 +54,10 @@ class ApplicationMatter(Matter):
         return f"ansökan {self.application.name}"
 
     @property
+    def own_name(self) -> str:
+        return self.application.name
+
+    @property
     def names(self) -> tuple[str, ...]:
         matter = queries.build_matter(self.application)
         return matter.applicant, matter.name

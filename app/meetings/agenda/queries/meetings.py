@@ -95,6 +95,7 @@ class ItemRow(NamedTuple):
     at: str = ""  # "ca kl. 10.15", as a summons says it
     references: tuple[Reference, ...] = ()
     ruled: int = 0  # how many of the first att-satser come from a proposed ruling
+    settled: str = ""  # of an item in a summons: the decision that has taken it off the agenda since
 
     @property
     def numbering(self) -> Numbering:
@@ -234,6 +235,7 @@ class SentPapers(NamedTuple):
     convened: Convened
     items: tuple[ItemRow, ...]
     annexes: tuple[AnnexRow, ...]  # also those that belong to no item
+    kept_count: int = 0  # how many items of the newest summons are still on the agenda
 
 
 class Papers(NamedTuple):

@@ -5,23 +5,28 @@ annexes are registered with it; nothing is copied for the readers.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from sqlalchemy import Select, Text, cast, select
+from sqlalchemy import Select, Text, cast, func, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
+from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
 from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
 from app.meetings.agenda.domain.changes import COLUMNS
-from app.meetings.agenda.models import Meeting, Summons
+from app.meetings.agenda.models import AgendaItem, Meeting, Summons
 from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
 from app.meetings.agenda.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
 
 _MAX_VERSION = 2**31 - 1  # a version that no sending reaches
+_IS_SENT = AgendaItem.sent_as != ""
+
+settled_between_meetings: Hook[[Session, Collection[str]], Mapping[str, str]] = Hook()
+"""Answers, by case number, with a sentence on each of these cases that was settled between meetings."""
 
 
 def format_time_and_place(meeting: Meeting) -> dict[str, str]:
@@ -55,10 +60,22 @@ def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers
     current_time = format_time_and_place(meeting)
     # Pages show the current day, so do not put another day's hours beside it.
     shown_time = sent.time if sent.time.get("dag") == current_time["dag"] else current_time
+    items = _mark_settled(session, meeting, sent.items) if sent.kept_count < len(sent.items) else sent.items
     if meeting.state in AGENDA_OPEN:
-        return Papers(sent.items, sent.annexes, shown_time, sent)
+        return Papers(items, sent.annexes, shown_time, sent)
     late_items = tuple(item for item in load_agenda(session, meeting.id, ()) if item.added_late)
-    return Papers((*sent.items, *late_items), sent.annexes, shown_time, sent)
+    return Papers((*items, *late_items), sent.annexes, shown_time, sent)
+
+
+def _mark_settled(session: Session, meeting: Meeting, items: Sequence[ItemRow]) -> tuple[ItemRow, ...]:
+    """Mark the sent items that have left the agenda, and whose cases were settled between meetings."""
+    kept_ids = set(session.scalars(select(AgendaItem.id).filter_by(meeting_id=meeting.id).where(_IS_SENT)))
+    numbers = {item.case_number for item in items if item.id not in kept_ids and item.case_number}
+    answers = settled_between_meetings(session, numbers) if numbers else []
+    sentences = {number: sentence for answer in answers for number, sentence in answer.items()}
+    return tuple(
+        item if item.id in kept_ids else item._replace(settled=sentences.get(item.case_number, "")) for item in items
+    )
 
 
 def find_sent_papers(session: Session, meeting: Meeting, version: int | None = None) -> SentPapers | None:
@@ -66,9 +83,9 @@ def find_sent_papers(session: Session, meeting: Meeting, version: int | None = N
     newest = session.execute(_select_summons_document(meeting.id, min(version or _MAX_VERSION, _MAX_VERSION))).first()
     if newest is None:
         return None
-    summons_version, file_id, context_json = newest
+    summons_version, file_id, context_json, kept_count = newest
     files = session.execute(_select_summons_files(meeting.case_id, file_id)).all()
-    return _parse_sent_papers(summons_version, context_json or "{}", files)
+    return _parse_sent_papers(summons_version, context_json or "{}", files)._replace(kept_count=kept_count)
 
 
 def get_annex_for_reader(
@@ -97,8 +114,9 @@ def find_sent_context_json(session: Session, meeting_id: int) -> str | None:
 
 def _select_summons_document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
     """Select the newest summons document up to a version, with its context as JSON."""
+    kept_count = select(func.count()).where(AgendaItem.meeting_id == meeting_id, _IS_SENT).scalar_subquery()
     return (
-        select(Summons.version, FileVersion.id, cast(FileVersion.data, Text).label("data"))
+        select(Summons.version, FileVersion.id, cast(FileVersion.data, Text).label("data"), kept_count)
         .join(FileVersion, FileVersion.id == Summons.file_version_id)
         .where(Summons.meeting_id == meeting_id, Summons.version <= version)
         .order_by(Summons.version.desc())

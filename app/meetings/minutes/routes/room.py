@@ -33,6 +33,7 @@ from app.meetings.minutes.queries.writing import find_room, get_wall_stamp, map_
 from app.meetings.minutes.routes import decisions, editor, immediate
 from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import access, outcomes
+from app.meetings.minutes.services.between_warnings import warn_of_decisions_between
 from app.meetings.minutes.services.frame_warnings import warn_of_frame
 from app.meetings.minutes.services.rulings import list_fallen_problems
 from app.meetings.reader import queries as reader_queries
@@ -286,6 +287,7 @@ def _build_chair_context(meeting: Meeting) -> dict[str, Any]:
         ],
         "problem_links": list_problem_links(meeting.day, problems, Severity.ERROR),
         "frame_warnings": [problem.sentence for problem in warn_of_frame(db.session(), facts, paragraph)],
+        "between_warnings": [each.sentence for each in warn_of_decisions_between(db.session(), facts, paragraph)],
         "undoable": may_undo(paragraph),
         "attesters": [attester.name for attester in facts.attesters]
         if paragraph.standing is StandingPart.ATTESTERS

@@ -15,6 +15,7 @@ from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
 from app.decisions.public_minutes.domain import build_anchor, masking
 from app.decisions.public_minutes.queries import NewestRow, PublishedDecision
+from app.funding.rulings.domain.open_data import PublicGrant
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
@@ -45,7 +46,8 @@ def start() -> ViewResponse:
     session, today = db.session(), clock.today()
     minutes = public_minutes.list_published_minutes(session, today, limit=_START_PAGE_MEETINGS)
     since = min((published.meeting_on for published in minutes), default=date(today.year, 1, 1))
-    decision_lines = build_decision_lines(session, today, minutes, queries.list_awards(session, since=since))
+    between = queries.list_grants_between_meetings(session, since=since)
+    decision_lines = build_decision_lines(session, today, minutes, queries.list_awards(session, since=since), between)
     return render_template(
         "site/public/start.html", lines=decision_lines[:_START_PAGE_LINES], **_build_sidebar_context(session, today)
     )
@@ -86,13 +88,14 @@ def _render_year_page(
     for year in candidate_years:
         minutes = public_minutes.list_published_minutes(session, today, year=year)
         awards = queries.list_awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
-        if minutes or awards:
+        between = queries.list_grants_between_meetings(session, since=date(year, 1, 1), until=date(year, 12, 31))
+        if minutes or awards or between:
             break
     return render_template(
         "site/public/index.html",
         year=year,
         years=years,
-        lines=build_decision_lines(session, today, minutes, awards),
+        lines=build_decision_lines(session, today, minutes, awards, between),
         **_build_sidebar_context(session, today),
     )
 
@@ -286,7 +289,11 @@ def filter_announced_grants(rows: Iterable[queries.AwardRow], appeal_periods: Ap
 
 
 def build_decision_lines(
-    session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[queries.AwardRow]
+    session: Session,
+    today: date,
+    minutes: Sequence[NewestRow],
+    awards: Sequence[queries.AwardRow],
+    between: Sequence[PublicGrant] = (),
 ) -> list[DecisionLine]:
     """Return a line for each decision, the latest meeting first and then in the order of the §§."""
     meeting_ids = {published.meeting_id for published in minutes} | {award.meeting_id for award in awards}
@@ -303,6 +310,9 @@ def build_decision_lines(
     sortable_lines += [
         (row.meeting_on, row.meeting_id, row.immediate or 0, _build_grant_line(row, appeal_periods, today))
         for row in filter_announced_grants(awards, appeal_periods)
+    ]
+    sortable_lines += [
+        (grant.decided_on, 0, 0, line) for grant in between if (line := _build_between_line(grant, today))
     ]
     sortable_lines.sort(key=lambda entry: (-entry[0].toordinal(), -entry[1], entry[2]))
     return [line for *_, line in sortable_lines]
@@ -342,6 +352,19 @@ def _build_grant_line(row: queries.AwardRow, appeal_periods: AppealPeriods, toda
         href=build_decision_url(row.meeting_on, row.label),
         note=(_CORRECTED if row.corrected_at else "") + domain.format_decision_note((), [row.award]),
         **describe_paragraph_appeal(appeal_periods, row.meeting_id, row.immediate, today)._asdict(),
+    )
+
+
+def _build_between_line(grant: PublicGrant, today: date) -> DecisionLine | None:
+    """Return the line of a grant that no minutes hold; it leads to the list of grants."""
+    award = domain.build_award(grant)
+    if grant.declined_on or not award.headline:
+        return None
+    return DecisionLine(
+        when=_format_date_and_label(grant.decided_on, "", today).strip(),
+        text=award.headline,
+        href=url_for("grants.index", ar=grant.decided_on.year),
+        note=f"{grant.paragraph_label}. {domain.format_decision_note((), [award])}",
     )
 
 

@@ -22,9 +22,11 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
+from app.meetings.minutes.services import access
 from app.meetings.minutes.services.session import close_meeting
 from tests.conftest import NOON
 from tests.factories import board, cycle
+from tests.factories.meetings import send_summons
 from tests.factories.people import PASSWORD
 from tests.integration.decisions.matters.office import Office, create_association
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant
@@ -87,10 +89,12 @@ def open_meeting(session, world, meeting):
 
 
 def list_warned(session, world, office, placed, warning):
-    """Hold the meeting, and tell whether the application's page, the § and the lock have a warning."""
+    """Hold the meeting, and tell whether the application's page, the §, the chair and the lock have a warning."""
     application, meeting = placed
     sitting = Sitting(session, world, office, open_meeting(session, world, meeting), application.case_id)
-    pages = [read(office, f"/ansokningar/{application.id}"), read(office, sitting.opened)]
+    access.set_current_paragraph(session, actor=None, meeting=sitting.meeting, paragraph_id=sitting.paragraph.id)
+    addresses = (f"/ansokningar/{application.id}", sitting.opened, f"{sitting.home}/motet/led")
+    pages = [read(office, address) for address in addresses]
     close_meeting(session, actor=cycle.office(world), meeting=sitting.meeting, closed_at=time(14))
     return [warning in page for page in (*pages, read(office, f"{sitting.home}/las"))]
 
@@ -217,7 +221,7 @@ def test_a_proposal_that_falls_leaves_the_application_on_the_agenda(db_session, 
     assert list_findings(db_session) == []
     assert is_on_agenda(db_session, application, meeting)
     warning = "Styrelsen röstade ned förslaget i Per capsulam 1/2017, ”Vägen vidare”"
-    assert list_warned(db_session, world, office, placed, warning) == [True] * 3
+    assert list_warned(db_session, world, office, placed, warning) == [True] * 4
 
 
 def test_a_question_ends_without_a_decision_when_a_meeting_has_begun(db_session, world, placed, office, as_user):
@@ -260,7 +264,7 @@ def test_an_open_question_is_shown_wherever_the_matter_is_handled(db_session, wo
     send(office, address)
 
     assert warning not in read(as_user(world.group_users[0]), page)
-    assert list_warned(db_session, world, office, placed, warning) == [True] * 3
+    assert list_warned(db_session, world, office, placed, warning) == [True] * 4
 
 
 @pytest.mark.parametrize("kind", ["delegated", "urgent"])
@@ -346,3 +350,57 @@ def test_a_decision_in_words_is_shown_on_a_pending_budget_or_report(db_session, 
     office.post(DELEGATION, data=form | {"ruling_verdict": "none", "clauses-0": "inhämta ett yttrande"})
 
     assert "Beslutet finns bara som text" in read(office, page)
+
+
+def test_a_question_in_words_is_saved_only_when_it_says_that_it_leaves_the_matter(
+    db_session, world, placed, office, as_user
+):
+    application, _ = placed
+    form = choose_case(office, QUESTION, application.case_id) | {"clauses-0": "avslå ansökan"}
+    assert office.post(QUESTION, data=form).status_code == 422
+    assert says(office.post(QUESTION, data=form | REJECT), "matter.own_clauses")
+    assert count_rows(db_session, PerCapsulamDecision) == 0
+
+    question, address = ask(db_session, office, application, ruling_verdict="none", **{"clauses-0": "avslå ansökan"})
+    assert "beviljar eller avslår ingen ansökan" in read(office, f"{address}/skicka")
+    send(office, address)
+    answer(db_session, as_user, address, world.board_users[:5])
+
+    assert (question.carried, application.outcome) == (True, None)
+    assert list_warned(db_session, world, office, placed, "Beslutet finns bara som text") == [True] * 4
+
+
+@pytest.mark.parametrize("names_it", [True, False])
+def test_a_free_question_that_names_a_pending_application_is_pointed_out(db_session, world, placed, office, names_it):
+    application, _ = placed
+    clause = f"avslå ansökan om {application.name.upper()}" if names_it else "teckna hyresavtalet"
+    typed = {"heading": "Fråga", "reason": "Bråttom.", "deadline": "2017-02-22", "considered": "y", "do": "save"}
+    office.post(QUESTION, data=office.get(QUESTION).form() | typed | {"clauses-0": clause})
+    question = db_session.scalars(select(PerCapsulamDecision)).one()
+
+    assert send(office, f"/per-capsulam/{question.id}").status_code == 303
+
+    assert question.case_id != application.case_id
+    warning = f"Frågan per capsulam ”Fråga” nämner {application.name}"
+    assert list_warned(db_session, world, office, placed, warning) == [False, *[names_it] * 3]
+
+
+def test_members_and_the_public_see_a_grant_between_meetings(db_session, world, placed, office, as_user, new_client):
+    application, meeting = placed
+    send_summons(db_session, world, meeting)
+    member, home = as_user(world.board_users[2]), f"/sammantraden/{meeting.day.slug}"
+    pages = (home, f"{home}/dagordning", f"{home}/las-handlingar")
+    assert not any("Redan avgjort" in read(member, page) for page in pages)
+    form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
+
+    office.post(DELEGATION, data=form | grant(22_500))
+
+    note = "genom Delegationsbeslut 1/2017 och utgår från dagordningen."
+    assert [read(member, page).count(note) for page in pages] == [1, 1, 1]
+    line = f"{application.name} får 90 000 kr av sökta 600 000 kr Delegationsbeslut 1/2017."
+    assert [line in read(new_client(), page) for page in ("/", "/beslut")] == [True, True]
+    case = application.case
+    case.confidentiality_provision, case.confidentiality_on = "21 kap. 1 § OSL", clock.today()
+    case.confidentiality_by = "Kansliet"
+    db_session.commit()
+    assert application.name not in read(new_client(), "/beslut")
