@@ -27,13 +27,10 @@ def queue_called_off(
     is_replaced: bool,
     link: str,
 ) -> None:
-    template = "meetings/corrections/email/called_off.txt"
-    _queue(
-        session,
-        proposal,
-        people,
-        render_email(template, paragraph=paragraph, by=by, is_replaced=is_replaced, link=link),
+    email = render_email(
+        "meetings/corrections/email/called_off.txt", paragraph=paragraph, by=by, is_replaced=is_replaced, link=link
     )
+    _queue(session, proposal, people, email)
 
 
 def _queue(session: Session, proposal: CorrectionProposal, people: Iterable[SeatRow | PersonRow], email: Email) -> None:

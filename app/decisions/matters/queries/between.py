@@ -79,11 +79,10 @@ def map_settled(session: Session, case_numbers: Collection[str]) -> dict[str, st
     delegated = select(Case.number, DelegatedDecision).join(DelegatedDecision.case).where(_HAS_RULING)
     asked = select(Case.number, PerCapsulamDecision).join(Case, Case.id == PerCapsulamDecision.case_id)
     is_wanted = Case.number.in_(case_numbers)
-    rows = [*session.execute(delegated.where(is_wanted))]
-    rows += [pair for pair in session.execute(asked.where(is_wanted)) if pair[1].carried and pair[1].ruling]
+    carried = [(number, row) for number, row in session.execute(asked.where(is_wanted)) if row.carried and row.ruling]
     return {
         number: f"Ärendet avgjordes den {format_day(row.decided_on)} genom {row.label} och utgår från dagordningen."
-        for number, row in rows
+        for number, row in (*session.execute(delegated.where(is_wanted)), *carried)
     }
 
 

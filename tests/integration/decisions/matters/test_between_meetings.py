@@ -9,6 +9,7 @@ from sqlalchemy import func, select, text
 
 from app.association.organisation.models import Setting
 from app.decisions.delegated.models import DelegatedDecision
+from app.decisions.matters.queries.between import map_settled
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -206,6 +207,7 @@ def test_a_rejection_per_capsulam_settles_the_application(db_session, world, pla
 
     assert (application.outcome, application.granted_ore) == (ApplicationOutcome.REJECTED, 0)
     assert application.paragraph_label == "Per capsulam 1/2017"
+    assert "genom Per capsulam 1/2017" in map_settled(db_session, [application.case.number])[application.case.number]
     assert not is_on_agenda(db_session, application, meeting)
     assert list_findings(db_session) == []
 
@@ -400,7 +402,7 @@ def test_members_and_the_public_see_a_grant_between_meetings(db_session, world, 
     line = f"{application.name} får 90 000 kr av sökta 600 000 kr Delegationsbeslut 1/2017."
     assert [line in read(new_client(), page) for page in ("/", "/beslut")] == [True, True]
     case = application.case
-    case.confidentiality_provision, case.confidentiality_on = "21 kap. 1 § OSL", clock.today()
-    case.confidentiality_by = "Kansliet"
+    case.confidentiality_provision, case.confidentiality_marked_on = "21 kap. 1 § OSL", clock.today()
+    case.confidentiality_authority = "Kansliet"
     db_session.commit()
     assert application.name not in read(new_client(), "/beslut")
