@@ -23,8 +23,10 @@ from app.funding.preparation import queries
 from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period, get_office_signatory
-from app.funding.rulings.domain import Ruling, build_clauses
+from app.funding.rulings.domain import Ruling, build_clauses, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
+from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock, money
 from app.kernel.text.notation import Notation
 from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
@@ -165,7 +167,12 @@ def format_position_clause(preparation: Preparation, name: str) -> str:
 
 
 def build_brief_context(
-    session: Session, application: Application, *, frame: Iterable[FrameImpact], clauses: Sequence[str]
+    session: Session,
+    application: Application,
+    *,
+    frame: Iterable[FrameImpact],
+    clauses: Sequence[str],
+    proposed: Ruling | None = None,
 ) -> Context:
     """Build the BEREDNINGSUNDERLAG template data for the brief to the board.
 
@@ -183,9 +190,19 @@ def build_brief_context(
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
         **_build_preparation_context(preparation),
         "ram": [_build_brief_frame_row(frame_year) for frame_year in frame],
+        "avvikelse": _describe_deviation(get_position(preparation), proposed),
         "forslag_inledning": _get_proposal_lead_in(session) if clauses else "",
         "forslag": list(clauses),
     }
+
+
+def _describe_deviation(position: Position | None, proposed: Ruling | None) -> str:
+    if position is None or proposed is None or not position.differs_from(proposed):
+        return ""
+    return (
+        f"Kansliets förslag avviker från gruppens ställningstagande. {position.sentence} "
+        f"Kansliet föreslår: {summarize_ruling(proposed)}."
+    )
 
 
 def _get_proposal_lead_in(session: Session) -> str:
@@ -299,7 +316,9 @@ def _build_brief_frame_row(year: FrameImpact) -> dict[str, str]:
         "ar": str(year.year),
         "ram": _format_optional_kronor(year.frame),
         "kvar": _format_optional_kronor(year.before),
-        "efter": _format_optional_kronor(year.after),
+        "foreslaget": _format_optional_kronor(year.proposed),
+        "enligt_forslaget": _format_optional_kronor(year.after_proposal),
+        "efter": _format_optional_kronor(year.after_full_grant),
         "anmarkning": year.warning,
     }
 

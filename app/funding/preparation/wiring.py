@@ -10,12 +10,13 @@ from app.funding.preparation.queries import list_marked_reports, select_attached
 from app.funding.preparation.routes import agenda, assigning, by_link, group_meetings, opinions, recording, rounds
 from app.funding.preparation.services import agenda as agenda_services
 from app.funding.preparation.services import rounds as round_services
+from app.funding.preparation.services.briefs import renew_briefs
 from app.funding.preparation.services.handover import attach_report
 from app.funding.preparation.services.matter import find_application_matter
 from app.funding.preparation.services.offers import offer_group_reports
 from app.kernel.core import errors
 from app.kernel.mail.templating import secret_cases
-from app.meetings.agenda.services import annex_offers, marked_documents, matter_taken_up
+from app.meetings.agenda.services import annex_offers, marked_documents, matter_taken_up, summons_leaving
 
 
 def init_app(app: Flask) -> None:
@@ -28,5 +29,6 @@ def init_app(app: Flask) -> None:
     register.recusal_hints.subscribe(round_services.list_board_recusal_hints)
     annex_offers.subscribe(offer_group_reports)
     matter_taken_up.subscribe(attach_report)
+    summons_leaving.subscribe(renew_briefs)
     marked_documents.subscribe(list_marked_reports)
     outgoing_files.subscribe(select_attached_file_ids)

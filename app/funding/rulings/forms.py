@@ -43,7 +43,7 @@ class RulingForm(NumbersForm, forms.EditForm):
         "Skäl",
         plain="reason",
         limit=_MAX_TEXT_LENGTH,
-        description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
+        description="Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet, också vid delvis bifall.",
     )
     refer_to = forms.LongTextField(
         "Syftet med återremissen",

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from decimal import Decimal
 
 from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.wording import word_as_release_3
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import join_words
 
@@ -31,7 +32,9 @@ def sum_terms(ruling: MatterRuling) -> int:
 
 def list_other_amounts(texts: Iterable[str], ruling: MatterRuling) -> list[int]:
     """List the amounts that texts name, and that are neither in the ruling nor its sum."""
-    own = {*list_named_amounts(ruling.clauses), *ruling.terms.values(), sum_terms(ruling)}
+    # The reasons for a partial grant may name the very amount that it refuses.
+    granting = word_as_release_3(ruling.clauses, str(ruling.terms.get("reasons") or ""))
+    own = {*list_named_amounts(granting), *ruling.terms.values(), sum_terms(ruling)}
     return [ore for ore in list_named_amounts(texts) if ore not in own]
 
 

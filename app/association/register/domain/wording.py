@@ -1,10 +1,15 @@
-"""How typed words join a generated att-sats, now and in releases 1 and 2. Pure."""
+"""How typed words join a generated att-sats, now and in earlier releases. Pure."""
 
 import re
 from collections.abc import Sequence
 
 CONDITION_LEAD = "beslutet gäller på villkor att "
 _CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
+PARTIAL_REJECTIONS = ("och i övrigt avslå den", "i övrigt avslå ansökan")
+"""How a partial grant rejects the rest: of a new application, and of a change. The reasons follow."""
+
+ONLY_YEAR_LEAD = ", varav hela beloppet avser "
+_ONLY_YEAR = re.compile(rf"{ONLY_YEAR_LEAD}\d{{4}}(?=, {PARTIAL_REJECTIONS[0]}$)")
 
 # Common first words that are not names, and so are lower-cased inside another sentence.
 _STARTERS = re.compile(
@@ -30,9 +35,30 @@ def format_reasons_clause(reasons: str) -> str:
     return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
 
 
+def format_advice(board: str, clauses: Sequence[str]) -> tuple[str, ...]:
+    """Word att-satser as the advice of a body that only prepares."""
+    return tuple(f"föreslå {board} att {clause}" for clause in clauses)
+
+
+def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str, ...]]:
+    """List generated att-satser as they are worded now and were in earlier releases, the newest first."""
+    wordings = (tuple(generated), word_as_release_3(generated, reasons), word_as_release_2(generated, reasons))
+    return list(dict.fromkeys(wordings))
+
+
+def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
+    """Return generated att-satser as release 3 worded them: a partial grant without its reasons and only year."""
+    return tuple(_word_clause_as_release_3(clause, reasons) for clause in generated)
+
+
+def _word_clause_as_release_3(clause: str, reasons: str) -> str:
+    bare = clause.removesuffix(f" {format_reasons_clause(reasons)}")
+    return _ONLY_YEAR.sub("", bare) if bare.endswith(PARTIAL_REJECTIONS) else clause
+
+
 def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
     """Return generated att-satser as releases 1 and 2 worded them, to recognise stored ones."""
-    return tuple(_word_clause_as_release_2(clause, reasons) for clause in generated)
+    return tuple(_word_clause_as_release_2(clause, reasons) for clause in word_as_release_3(generated, reasons))
 
 
 def _word_clause_as_release_2(clause: str, reasons: str) -> str:

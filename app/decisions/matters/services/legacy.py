@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
-from app.association.register.domain.wording import word_as_release_2
+from app.association.register.domain.wording import list_wordings
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.domain import FindingKind
@@ -150,7 +150,7 @@ def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
     """List the accepted wordings of a ruling; a postponement may use the §'s outcome."""
     if not ruling.verdict.postpones:
         reasons = str(ruling.terms.get("reasons") or "")
-        return [ruling.clauses, word_as_release_2(ruling.clauses, reasons)]
+        return list_wordings(ruling.clauses, reasons)
     ending = Ending.from_ruling(ruling)
     variants = (ending, replace(ending, at_meeting=False))
     return [ruling.clauses, *((endings.outcome_clause(variant),) for variant in variants)]

@@ -9,6 +9,7 @@ from app.association.organisation.domain import format_mid_sentence
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS
 from app.association.register.domain.rulings import MatterStage
+from app.association.register.domain.wording import format_advice
 from app.decisions.matters import queries
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -47,8 +48,7 @@ def place_on_agenda(matter: Matter, *, actor: Actor, meeting_id: int, proposal: 
     if not matter.is_decided_by(agenda_queries.get_meeting(session, meeting_id).body_id):
         board = format_mid_sentence(organisation.get_board(session).name)
         ruled = proposal.ruling.clauses if proposal.ruling else ()
-        advice = tuple(f"föreslå {board} att {text}" for text in ruled)
-        prepared = replace(proposal, ruling=None, clauses=advice)
+        prepared = replace(proposal, ruling=None, clauses=format_advice(board, ruled))
         agenda_services.put_case_on_agenda(session, actor, meeting_id, prepared)
         return
     begun = [treatment for treatment in list_deciding(matter) if treatment.meeting.state not in AGENDA_OPEN]

@@ -63,6 +63,7 @@ _WITH_THE_OFFICE = (
     domain.ApplicationState.SUBMITTED,
     domain.ApplicationState.REGISTERED,
     domain.ApplicationState.READY_FOR_BOARD,
+    domain.ApplicationState.ON_AGENDA,  # if its proposal has changed
 )
 
 
@@ -70,6 +71,7 @@ def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
     """Select waiting applications, with a row per open or unread completion request."""
     unread = and_(CompletionRequest.state == domain.CompletionState.ANSWERED, CompletionRequest.read_at.is_(None))
     waits = or_(CompletionRequest.state == domain.CompletionState.OPEN, unread)
+    waits &= Application.state != domain.ApplicationState.ON_AGENDA
     return (
         select(
             Application.id.label("application_id"),

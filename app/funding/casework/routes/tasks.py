@@ -25,6 +25,7 @@ from app.funding.casework.queries.tasks import (
 )
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.routes import differences
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.core.days import next_working_day
@@ -42,7 +43,11 @@ def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Tas
     """List the office's tasks on applications, and an applicant's open completions."""
     tasks: list[Task] = []
     if actor.may(HANDLE_APPLICATION):
-        office_tasks = [_build_office_task(session, row, today) for row in list_waiting_applications(session)]
+        rows = list_waiting_applications(session)
+        waiting = [row for row in rows if row.state is not ApplicationState.ON_AGENDA]
+        if len(waiting) < len(rows):
+            tasks += differences.list_tasks(session)
+        office_tasks = [_build_office_task(session, row, today) for row in waiting]
         tasks += [task for task in office_tasks if task is not None]
         tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
     if is_applicant(actor, None):

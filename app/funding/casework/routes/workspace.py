@@ -45,9 +45,9 @@ from app.funding.preparation.routes.reading import build_document
 from app.funding.preparation.services import opinions
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
+from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import compose_stored_clauses
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink
@@ -240,13 +240,15 @@ def render_board_panel(session: Session, application: Application, access: Acces
             DecisionKind.GRANT, get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
         )
     on_agenda = application.state is ApplicationState.ON_AGENDA
+    may_manage = actor.may(policies.HANDLE_APPLICATION, access)
     return ui.render_partial(
         "funding/casework/_board_panel.html",
         between=() if application.outcome else list_between_notes(session, application.case_id),
         application=application,
         place=_find_decision_url(session, application, actor),
-        may_manage=actor.may(policies.HANDLE_APPLICATION, access),
-        proposed=compose_stored_clauses(session, application, proposal),
+        may_manage=may_manage,
+        proposed=placed_queries.list_shown_clauses(session, application, for_office=may_manage),
+        difference=placed_queries.find_difference(session, application) if may_manage else None,
         row=proposal,
         in_effect=in_effect,
         paragraph=paragraph,
@@ -283,7 +285,10 @@ def _build_office_links(session: Session, application: Application) -> list[Pane
     links = []
     if proposal is not None:
         href = url_for("applications.proposal", application_id=application.id)
-        links.append(PanelLink("Förslaget", href, note=summarize_ruling(ruling_queries.read_ruling(proposal))))
+        note = summarize_ruling(ruling_queries.read_ruling(proposal))
+        if difference := placed_queries.find_difference(session, application):
+            note = f"{summarize_ruling(difference.placed)}. Kansliet har därefter sparat ett annat förslag."
+        links.append(PanelLink("Förslaget", href, note=note))
     return links
 
 

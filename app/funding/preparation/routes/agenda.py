@@ -13,9 +13,9 @@ from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda, briefs
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries.agenda import find_difference
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import build_agenda_notices, compose_stored_clauses
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
@@ -52,8 +52,9 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
         message = "Ärendet står på dagordningen med förslaget."
         if application.state is not ApplicationState.ON_AGENDA:
             message = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
-        for text, category in build_agenda_notices(db.session(), application, message, placed=True):
-            flash(text, category)
+        flash(message, "success")
+        if any(meeting.summoned and meeting.meeting_id == form.meeting_id.data for meeting in upcoming_meetings):
+            flash("Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse.", "warning")
         return redirect_to("applications.put_on_agenda", application_id=application.id)
     proposal = ruling_queries.find_proposal(session, application.id)
     ruling = ruling_queries.read_ruling(proposal) if proposal else None
@@ -68,7 +69,8 @@ def put_on_agenda(application: Application, access: Access) -> ViewResponse:
         row=proposal,
         saved=ruling,
         position=get_position(latest_round),
-        clauses=compose_stored_clauses(session, application, proposal),
+        clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
+        difference=find_difference(session, application),
         placements=placements,
         on_agenda=on_agenda,
         open_round=open_round,

@@ -9,7 +9,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATI
 from app.funding.preparation import queries
 from app.funding.preparation.forms import ReasonForm
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.briefs import build_brief, make_brief
+from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
 from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -94,13 +94,15 @@ def preparation_brief(application_id: int) -> ViewResponse:
     if can_handle and form.run_on_submit(make_brief, application_id=application_id):
         message = "Underlaget är upprättat och registrerat i ärendet."
         return routes.redirect_to_page("applications.preparation_brief", application_id, message)
-    stored_brief = queries.find_stored_brief(session, application.case_id or 0)
-    context = build_brief(session, application)
+    sent_brief = find_sent_brief(session, application)
+    stored_brief = sent_brief or queries.find_stored_brief(session, application.case_id or 0)
+    context = sent_brief.data if sent_brief else build_brief(session, application)
     return form.render(
         "funding/preparation/brief.html",
         application=application,
         d=context,
         stored=stored_brief,
+        is_sent=sent_brief is not None,
         is_up_to_date=stored_brief is not None and stored_brief.data == context,
         office=can_handle,
     )
@@ -121,6 +123,7 @@ def _get_for_brief_or_404(application_id: int) -> tuple[Application, Access]:
 @routes.pages.get(f"{_PAGE}/underlag.docx")
 @requires(READ_PREPARATION)
 def preparation_document(application_id: int) -> ViewResponse:
-    """Download the latest stored brief."""
+    """Download the brief as it was sent, or else the latest stored one."""
     application, _ = _get_for_brief_or_404(application_id)
-    return routes.download_file_or_404(queries.find_stored_brief(db.session(), application.case_id or 0))
+    sent_brief = find_sent_brief(db.session(), application)
+    return routes.download_file_or_404(sent_brief or queries.find_stored_brief(db.session(), application.case_id or 0))

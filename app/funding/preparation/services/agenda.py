@@ -20,6 +20,7 @@ from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import build_comparison
+from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.services.proposals import list_open_meetings, to_matter_ruling
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -88,6 +89,9 @@ def put_on_agenda(
         meeting_id=meeting.meeting_id,
         proposal=matter,
     )
+    # A brief that was made a moment ago shows what the item proposed until now.
+    if is_on_agenda and (placement := find_placement(session, application)):
+        briefs.renew_attached_brief(session, actor, application, placement.item)
     return proposal
 
 

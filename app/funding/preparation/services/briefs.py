@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -18,13 +19,16 @@ from app.funding.applications.services import record_audit
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import GRANTING, Ruling, build_clauses, frame, get_full_amounts
+from app.funding.rulings.domain import Ruling, frame, get_full_amounts
+from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.services import attach_stored_files
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+    from app.meetings.agenda.models import AgendaItem, Meeting
 
 
 def build_official_letter(session: Session, application: Application) -> Context:
@@ -47,33 +51,85 @@ _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
 def build_brief(session: Session, application: Application) -> Context:
     """Build the brief's template data; once decided, return what the board had.
 
-    The frame shows what the proposed grant would take, or a grant in full when none is proposed
-    (rule FRAME).
+    On an agenda it shows what the item proposes, whatever the office has saved since.
     """
     if application.state in _DECIDED:
         stored = queries.find_stored_brief(session, application.case_id or 0)
         if stored is not None and stored.data:
             return stored.data
-    lines = ruling_queries.list_applied_lines(session, application.id)
     proposal = ruling_queries.find_proposal(session, application.id)
-    proposed = ruling_queries.read_ruling(proposal) if proposal else None
-    granting_ruling = proposed if proposed and proposed.kind in GRANTING else None
-    assumed_ruling = granting_ruling or Ruling(DecisionKind.GRANT, get_full_amounts(lines))
-    frame_years = frame_queries.load_frame_years(session, application=application, ruling=assumed_ruling)
-    takes = counted = frame_queries.compute_frame_usage(session, application, assumed_ruling)
-    if application.state is ApplicationState.ON_AGENDA:
-        counted = takes if granting_ruling else {}
-    elif application.state not in domain.PENDING:
-        takes = counted = ruling_queries.sum_granted_by_year(session, [application.id])
-    matter = ruling_queries.build_matter(application)
+    saved = proposed = ruling_queries.read_ruling(proposal) if proposal else None
+    if placement := placed_queries.find_placement(session, application):
+        proposed = placed_queries.read_placed_ruling(session, placement) if placement.differs else saved
     return preparation_documents.build_brief_context(
         session,
         application,
-        frame=frame.compute_frame_impact(frame_years, takes=takes, counted=counted)
-        if any(year.frame is not None for year in frame_years)
-        else (),
-        clauses=build_clauses(proposed, matter, lines) if proposed else (),
+        frame=_compute_frame_impact(session, application, saved, proposed),
+        clauses=placed_queries.list_shown_clauses(session, application, for_office=True),
+        proposed=proposed,
     )
+
+
+def _compute_frame_impact(
+    session: Session, application: Application, saved: Ruling | None, proposed: Ruling | None
+) -> list[frame.FrameImpact]:
+    """Compute what is left in the application's years if the board follows every agenda (rule FRAME)."""
+    whole = Ruling(DecisionKind.GRANT, get_full_amounts(ruling_queries.list_applied_lines(session, application.id)))
+    years = frame_queries.load_frame_years(
+        session, application=application, ruling=saved or whole, extra_years=whole.by_year
+    )
+    if all(year.frame is None for year in years):
+        return []
+    if application.state in domain.PENDING or (saved and application.state is ApplicationState.ON_AGENDA):
+        counted = Counter(frame_queries.compute_frame_usage(session, application, saved or whole))
+    else:
+        counted = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
+    # The frame counts what the office has saved for the others, but the board reads their items.
+    for other in placed_queries.list_placements(session):
+        if other.application.id != application.id and other.differs:
+            theirs, placed = (
+                ruling_queries.read_ruling(other.proposal),
+                placed_queries.read_placed_ruling(session, other),
+            )
+            counted.update(frame_queries.compute_frame_usage(session, other.application, theirs))
+            counted.subtract(frame_queries.compute_frame_usage(session, other.application, placed))
+    return frame.compute_frame_impact(
+        years,
+        applied=frame_queries.compute_frame_usage(session, application, whole),
+        proposed=frame_queries.compute_frame_usage(session, application, proposed) if proposed else None,
+        counted=counted,
+    )
+
+
+def find_sent_brief(session: Session, application: Application) -> FileVersion | None:
+    """Return the brief that the newest summons sent, while the application is up for a decision."""
+    placement = placed_queries.find_placement(session, application)
+    sent_item = placed_queries.find_sent_item(session, placement.item) if placement else None
+    return placed_queries.find_sent_brief(session, sent_item) if sent_item else None
+
+
+def renew_attached_brief(session: Session, actor: Actor | None, application: Application, item: AgendaItem) -> None:
+    """Make an item's brief anew, if it has one and that would say anything else today."""
+    attached = placed_queries.find_attached_brief(session, item.id)
+    stored = attached and queries.find_stored_brief(session, application.case_id or 0)
+    if attached is None or stored is None or attached.document_id != stored.document_id:
+        return
+    context = build_brief(session, application)
+    if not _says_the_same(attached, context):
+        brief = _store_brief(session, actor, application, context)
+        papers = [("Beredningsunderlag", brief.id, "")]
+        attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+
+
+def renew_briefs(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Make the briefs of an agenda anew as its summons is sent, so that all show the same money left."""
+    for item, application in placed_queries.list_application_items(session, meeting.id):
+        renew_attached_brief(session, actor, application, item)
+
+
+def _says_the_same(brief: FileVersion, context: Context) -> bool:
+    """Compare all but the date: a new one alone would make a revised summons report a changed annex."""
+    return {**(brief.data or {}), "datum": ""} == {**context, "datum": ""}
 
 
 def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVersion:
@@ -88,8 +144,12 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
     application = application_queries.get_application(session, application_id)
     if application.case_id is None:
         raise DomainError("preparation.no_case")
-    context = build_brief(session, application)
-    earlier = queries.find_stored_brief(session, application.case_id)
+    return _store_brief(session, actor, application, build_brief(session, application))
+
+
+def _store_brief(session: Session, actor: Actor | None, application: Application, context: Context) -> FileVersion:
+    case_id = application_queries.get_case_id(application)
+    earlier = queries.find_stored_brief(session, case_id)
     if earlier is not None and earlier.data == context:
         return earlier
     brief_file = files.render_and_store(
@@ -103,7 +163,7 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
     register.register_record(
         session,
         actor=actor,
-        case_id=application.case_id,
+        case_id=case_id,
         content=f"Beredningsunderlag, {application.name}",
         file_version_ids=[brief_file.id],
     )

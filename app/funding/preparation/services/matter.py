@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
-from app.association.register.domain.wording import word_as_release_2
+from app.association.register.domain.wording import list_wordings
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
@@ -120,7 +120,8 @@ class ApplicationMatter(Matter):
     def check_ruling(self, ruling: MatterRuling) -> None:
         """Raise if the ruling is invalid, outdated or not allowed as a revision."""
         application_ruling = self._to_application_ruling(ruling)
-        if not self._to_matter_ruling(application_ruling).has_same_effect(ruling):
+        effect = self._to_matter_ruling(application_ruling)
+        if not (effect.has_same_effect(ruling) and terms.shows_amounts(ruling, effect)):
             raise DomainError("matter.outdated")
         try:
             checked = proposals.validate_proposed_ruling(self.session, self.application, application_ruling)
@@ -151,9 +152,8 @@ class ApplicationMatter(Matter):
         current, *former = self._list_wordings(queries.read_ruling(decision))
         # A rättelse quotes and protects the att-satser, so they must read as the § has them.
         if former and (effect := queries.find_decision_with_paragraph(self.session, self.application.id)):
-            former_only_clauses = set(former[0].clauses) - set(current.clauses)
-            if former_only_clauses & set(queries.get_clauses(*effect)):
-                return former[0]
+            signed = set(queries.get_clauses(*effect))
+            return max([current, *former], key=lambda wording: len(signed.intersection(wording.clauses)))
         return current
 
     def lock(self) -> None:
@@ -235,8 +235,7 @@ class ApplicationMatter(Matter):
     def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
         """Return the ruling as it is worded now, and as earlier releases did if that differs."""
         current = self._to_matter_ruling(ruling)
-        former = replace(current, clauses=word_as_release_2(current.clauses, ruling.reasons))
-        return [current] if former == current else [current, former]
+        return [replace(current, clauses=clauses) for clauses in list_wordings(current.clauses, ruling.reasons)]
 
     def list_printed_rulings(self) -> list[MatterRuling]:
         stated = queries.find_decision(self.session, self.application.id)

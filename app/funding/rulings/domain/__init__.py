@@ -13,7 +13,13 @@ from datetime import date
 from enum import StrEnum
 from types import MappingProxyType
 
-from app.association.register.domain.wording import CONDITION_LEAD, format_as_subclause, format_reasons_clause
+from app.association.register.domain.wording import (
+    CONDITION_LEAD,
+    ONLY_YEAR_LEAD,
+    PARTIAL_REJECTIONS,
+    format_as_subclause,
+    format_reasons_clause,
+)
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, changes
 from app.funding.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBudget
@@ -350,7 +356,7 @@ def build_clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] =
     if matter.change and ruling.kind in GRANTING:
         after = compute_grant_after(matter.change, matter, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
-        rejection = ["i övrigt avslå ansökan"] if in_part else []
+        rejection = [_add_reasons(PARTIAL_REJECTIONS[1], ruling)] if in_part else []
         return (*_iter_change_clauses(matter.change, after, matter.name), *rejection, *_iter_condition_clauses(ruling))
     writers = {
         DecisionKind.GRANT: _iter_grant_clauses,
@@ -416,10 +422,22 @@ def _iter_partial_grant_clauses(ruling: Ruling, matter: Matter, lines: Sequence[
     yield (
         f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
         "till en del, med högst "
-        f"{format_kronor(ruling.total)}{_format_period(matter)}{_format_yearly_split(ruling)}, "
-        "och i övrigt avslå den"
+        f"{format_kronor(ruling.total)}{_format_period(matter)}{_format_yearly_split(ruling)}"
+        f"{_format_only_year(ruling, matter)}, {_add_reasons(PARTIAL_REJECTIONS[0], ruling)}"
     )
     yield from _iter_allocation_and_conditions(ruling, lines)
+
+
+def _format_only_year(ruling: Ruling, matter: Matter) -> str:
+    """Name the one year that gets money, unless the period has said it."""
+    years = set(ruling.by_year)
+    period = {day.year for day in (matter.starts_on, matter.ends_on) if day}
+    is_said = matter.starts_on and matter.ends_on and years == period
+    return f"{ONLY_YEAR_LEAD}{years.pop()}" if len(years) == 1 and not is_said else ""
+
+
+def _add_reasons(rejection: str, ruling: Ruling) -> str:
+    return f"{rejection} {format_reasons_clause(ruling.reasons)}" if ruling.reasons else rejection
 
 
 def _iter_extension_clauses(matter: Matter) -> Iterable[str]:

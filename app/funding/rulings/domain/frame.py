@@ -90,35 +90,54 @@ def _compute_frame_year(facts: FrameFacts, year: int) -> FrameYear:
 
 @dataclass(frozen=True, slots=True)
 class FrameImpact:
-    """One year's remaining frame before and after an application.
+    """What one year's frame has left before an application, and what that would take of it.
 
-    What is decided, reserved or on an agenda for others is deducted in both.
+    What is decided, reserved or on an agenda for others is deducted in ``before``. ``proposed`` is
+    None while there is no proposal.
     """
 
     year: int
     frame: int | None
     before: int | None
-    after: int | None
-    warning: str
+    applied: int
+    proposed: int | None
+
+    @property
+    def after_proposal(self) -> int | None:
+        return None if self.before is None or self.proposed is None else self.before - self.proposed
+
+    @property
+    def after_full_grant(self) -> int | None:
+        return None if self.before is None else self.before - self.applied
+
+    @property
+    def warning(self) -> str:
+        if self.before is None:
+            return "Ram saknas"
+        if self.before < 0:
+            return "Överskriden"
+        return "Räcker inte" if self.before < (self.applied if self.proposed is None else self.proposed) else ""
 
 
 def compute_frame_impact(
-    frame_rows: Iterable[FrameYear], *, takes: Mapping[int, int], counted: Mapping[int, int]
+    frame_years: Iterable[FrameYear],
+    *,
+    applied: Mapping[int, int],
+    proposed: Mapping[int, int] | None,
+    counted: Mapping[int, int],
 ) -> list[FrameImpact]:
-    """Compute each year's remaining frame before and after an application (rule FRAME).
+    """Compute the impact in each year that an application touches (rule FRAME).
 
-    ``takes`` is the application's öre by year; ``counted`` is the part already deducted in
-    ``if_here``.
+    ``counted`` is what ``if_here`` has deducted that is to be given back first.
     """
     return [
-        _compute_year_impact(frame_year, takes.get(frame_year.year, 0), counted.get(frame_year.year, 0))
-        for frame_year in frame_rows
+        FrameImpact(
+            year=row.year,
+            frame=row.frame,
+            before=None if row.if_here is None else row.if_here + counted.get(row.year, 0),
+            applied=applied.get(row.year, 0),
+            proposed=None if proposed is None else proposed.get(row.year, 0),
+        )
+        for row in frame_years
+        if applied.get(row.year) or (proposed or {}).get(row.year)
     ]
-
-
-def _compute_year_impact(frame_year: FrameYear, takes: int, counted: int) -> FrameImpact:
-    if frame_year.if_here is None:
-        return FrameImpact(frame_year.year, frame_year.frame, None, None, frame_year.warning)
-    before = frame_year.if_here + counted
-    warning = "Överskriden" if before < 0 else "Räcker inte" if before < takes else ""
-    return FrameImpact(frame_year.year, frame_year.frame, before, before - takes, warning)

@@ -3,7 +3,9 @@
 from collections.abc import Sequence
 from datetime import date
 
+from app.association.register.domain.amounts import list_named_amounts
 from app.association.register.domain.rulings import MatterRuling, TermField, Terms, TermType, Verdict
+from app.association.register.domain.wording import format_reasons_clause, word_as_release_3
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import domain
 from app.funding.rulings.domain import AppliedLine, Matter, Ruling
@@ -50,7 +52,7 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
             "Skäl",
             TermType.TEXT,
             (Verdict.ADOPT, Verdict.REJECT),
-            "Behövs vid avslag. Står i beslutsmeddelandet, också när mindre än det sökta beviljas.",
+            "Behövs vid avslag. Står i att-satsen och i beslutsmeddelandet, också när mindre än det sökta beviljas.",
         ),
     )
 
@@ -87,6 +89,34 @@ def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine
         terms |= {"conditions": "\n".join(ruling.conditions)}
         terms |= {"ends_on": _format_day(ruling.ends_on or matter.new_end)}
     return MatterRuling(verdict, terms, domain.build_clauses(ruling, matter, lines))
+
+
+def is_same(placed: MatterRuling, proposed: Ruling, matter: Matter) -> bool:
+    """Return whether an agenda item's ruling is a proposal, without looking up what is applied for."""
+    own = to_matter_ruling(proposed, matter, ())
+    amounts = {name: ore for name, ore in placed.terms.items() if isinstance(ore, int)}
+    words = {name: term for name, term in placed.terms.items() if name not in amounts}
+    own_amounts = {domain.get_cell_field_name(*cell): ore for cell, ore in proposed.amounts.items() if ore}
+    # What cannot be granted in part has no amounts among its terms.
+    has_same_amounts = not amounts or own_amounts == {name: ore for name, ore in amounts.items() if ore}
+    return (placed.verdict, words) == (own.verdict, own.terms) and has_same_amounts
+
+
+def lacks_reasons(placed: MatterRuling) -> bool:
+    """Return whether a ruling has reasons that its att-satser leave out, as release 3 did for a partial grant."""
+    reasons = str(placed.terms.get("reasons") or "")
+    is_grant = placed.verdict is Verdict.ADOPT
+    return is_grant and bool(reasons) and not any(c.endswith(format_reasons_clause(reasons)) for c in placed.clauses)
+
+
+def shows_amounts(stored: MatterRuling, effect: MatterRuling) -> bool:
+    """Return whether stored att-satser name every amount that their ruling would grant today.
+
+    Equal terms are not enough: the amounts of a change that moves money are not among them.
+    """
+    reasons = str(effect.terms.get("reasons") or "")
+    shown, granted = (list_named_amounts(word_as_release_3(each.clauses, reasons)) for each in (stored, effect))
+    return effect.verdict is not Verdict.ADOPT or set(granted) <= set(shown)
 
 
 def summarize(ruling: Ruling, lines: Sequence[AppliedLine]) -> str:

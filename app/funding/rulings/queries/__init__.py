@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
+from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_by_delegate, is_ruled
 from app.funding.applications.domain import DecisionKind, changes, form
@@ -18,7 +19,7 @@ from app.funding.applications.domain.form import Content, DisplayTable
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_section_row, get_effective_answers
 from app.funding.rulings import domain, models
-from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after
+from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -182,6 +183,11 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
 def build_matter(application: Application) -> domain.Matter:
     """Build the facts about an application that a ruling's wording names."""
     return db.from_row(domain.Matter, application, change=application.form.change)
+
+
+def build_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
+    """Convert a normalised ruling to the form that an agenda item or a § holds."""
+    return terms.to_matter_ruling(ruling, build_matter(application), list_applied_lines(session, application.id))
 
 
 def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:

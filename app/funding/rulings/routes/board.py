@@ -1,25 +1,25 @@
 """The page for the office's proposal, and the redirect to the § that decides."""
 
-from flask import flash, request, url_for
+from flask import request, url_for
 
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access
+from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
-from app.funding.applications.routes import ONE, application_view
+from app.funding.applications.routes import ONE, application_view, redirect_to_page
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import Position, draft_proposal
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
+from app.funding.rulings.queries.agenda import find_difference, find_placement
 from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import build_agenda_notices
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
-from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
+from app.kernel.http.web import GET_POST, ViewResponse
 
 
 @application_view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
@@ -29,16 +29,31 @@ def proposal(application: Application, _: Access) -> ViewResponse:
     position = find_position(db.session(), application.id)
     form = _build_form(application, proposal_row, position)
     if _is_save_requested(form) and form.save_on_submit(proposals.save_proposal, application) is not None:
-        message = "Förslaget är sparat."
-        for text, category in build_agenda_notices(db.session(), application, message):
-            flash(text, category)
-        return redirect_to("applications.put_on_agenda", application_id=application.id)
+        return _redirect_after_saving(application)
     can_propose = application.state in proposals.PROPOSABLE
     saved = queries.read_ruling(proposal_row) if proposal_row else None
     template = "funding/rulings/proposal.html"
     return _render_ruling_page(
-        template, application, form, may=can_propose, row=proposal_row, saved=saved, position=position
+        template,
+        application,
+        form,
+        may=can_propose,
+        row=proposal_row,
+        saved=saved,
+        position=position,
+        difference=find_difference(db.session(), application),
     )
+
+
+def _redirect_after_saving(application: Application) -> ViewResponse:
+    if application.state is not ApplicationState.ON_AGENDA:
+        return redirect_to_page("applications.put_on_agenda", application.id, "Förslaget är sparat.")
+    if find_difference(db.session(), application):
+        return redirect_to_page("applications.proposal", application.id, "Förslaget är sparat.")
+    message = "Förslaget är sparat och står på dagordningen."
+    if find_placement(db.session(), application) is None:  # an item in words, which may have been left as it was
+        return redirect_to_page("applications.put_on_agenda", application.id, "Förslaget är sparat.")
+    return redirect_to_page("applications.workspace", application.id, message)
 
 
 def _is_save_requested(form: RulingForm) -> bool:

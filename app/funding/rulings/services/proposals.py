@@ -12,8 +12,10 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import IN_DECISION, record_audit, require_no_personal_numbers
 from app.funding.rulings import domain, queries
-from app.funding.rulings.domain import Ruling, Stage, terms
+from app.funding.rulings.domain import Ruling, Stage
 from app.funding.rulings.models import ApplicationDecision, GrantLine
+from app.funding.rulings.queries.agenda import find_placement, read_placed_ruling
+from app.funding.rulings.services import following
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -29,7 +31,7 @@ def save_proposal(
 ) -> ApplicationDecision:
     """Save the office's proposal; amounts are öre by (year, applied line).
 
-    An item already on an agenda is not updated: put it there again.
+    An agenda item that no summons has sent follows it, with its brief.
 
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4); ``board.no_proposal_now``.
@@ -40,10 +42,23 @@ def save_proposal(
         raise DomainError("board.no_proposal_now")
 
     ruling = validate_proposed_ruling(session, application, proposed_ruling)
+    former_row = queries.find_proposal(session, application.id)
+    former = queries.read_ruling(former_row) if former_row else None
     proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
+    following.follow_proposal(session, actor, application, ruling, former)
     clause_texts = list(compose_clauses(session, application, ruling))
     record_audit(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts)
     return proposal
+
+
+def restore_placed_proposal(session: Session, *, actor: Actor, application_id: int) -> None:
+    """Make the proposal what its agenda item says again."""
+    placement = find_placement(session, application_queries.get_application(session, application_id))
+    if placement is None:
+        raise DomainError("board.not_on_agenda")
+    placed = read_placed_ruling(session, placement)
+    version = placement.proposal.version_id
+    save_proposal(session, actor=actor, application_id=application_id, version=version, proposed_ruling=placed)
 
 
 def validate_proposed_ruling(session: Session, application: Application, proposed: Ruling) -> Ruling:
@@ -144,29 +159,6 @@ def meeting_has_begun(session: Session, application: Application) -> bool:
     return bool(placed_ids) and not placed_ids & open_ids
 
 
-def compose_stored_clauses(
-    session: Session, application: Application, row: ApplicationDecision | None
-) -> tuple[str, ...]:
-    """Return the att-satser of a stored ruling, without the word "att"; none without one."""
-    return compose_clauses(session, application, queries.read_ruling(row)) if row else ()
-
-
-def build_agenda_notices(
-    session: Session, application: Application, message: str, *, placed: bool = False
-) -> list[tuple[str, str]]:
-    """Build (text, category) flash messages, warning where an older proposal is shown."""
-    open_meetings = list_open_meetings(session)
-    placements = [meeting for meeting in list_meetings_with_case(session, application) if meeting in open_meetings]
-    if placements and not placed:
-        message += " Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
-    notices = [(message, "success")]
-    if any(meeting.summoned for meeting in placements):
-        warning = "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
-        notices.append((warning, "warning"))
-    return notices
-
-
 def to_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
     """Convert a normalised ruling to the form that an agenda item or a § holds."""
-    lines = queries.list_applied_lines(session, application.id)
-    return terms.to_matter_ruling(ruling, queries.build_matter(application), lines)
+    return queries.build_matter_ruling(session, application, ruling)

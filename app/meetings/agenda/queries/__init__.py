@@ -5,6 +5,7 @@ from app.meetings.agenda.queries.agenda import (
     find_item_about_case,
     find_matter_by_origin,
     list_budget_item_ids,
+    list_items_about_case,
     list_matters_of_item,
     list_matters_on_agenda,
     list_meetings_about_case,
@@ -12,6 +13,7 @@ from app.meetings.agenda.queries.agenda import (
     list_meetings_for_case,
     list_meetings_with_open_agenda,
     list_waiting_matters,
+    load_agenda,
     map_case_choices,
 )
 from app.meetings.agenda.queries.budget import budget_cases

@@ -185,6 +185,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         convenee for convenee in audience.to_email if convenee.email and convenee.person_id not in ids_with_login
     ]
     document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
+    panels = services.workspace_panels(session, meeting, require_actor())
+    panel_lacks = [lack for panel in panels for lack in panel.lacks]
     packet_obstacle = by_link.find_packet_obstacle(session, meeting, context, if_approved=True)
     return form.render(
         "meetings/agenda/summons.html",
@@ -201,10 +203,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         button_label=(f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"),
         recipients=audience.to_email,
         removed=audience.removed,
-        missing=[
-            *parts.add_fix_links(meeting, journey.check_before_sending(facts)),
-            *(lack for panel in services.workspace_panels(session, meeting, require_actor()) for lack in panel.lacks),
-        ],
+        missing=[*parts.add_fix_links(meeting, journey.check_before_sending(facts) if changed else []), *panel_lacks],
         renumbered=parts.add_fix_links(meeting, journey.list_renumbered_references(facts)),
         # Those without an address are already in the list of what is missing.
         send_check=check_before_send(

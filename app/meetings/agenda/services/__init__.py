@@ -11,6 +11,7 @@ from app.meetings.agenda.notifications import build_calendar_event
 from app.meetings.agenda.queries.by_link import marked_documents
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
+    edit_item,
     notify_case_of_agenda_change,
     previous_changed,
     requeue_matters,
@@ -20,7 +21,12 @@ from app.meetings.agenda.services.annexes import attach_stored_files, set_ruling
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
-from app.meetings.agenda.services.summoning import build_draft_context, render_draft_summons, summons_sent
+from app.meetings.agenda.services.summoning import (
+    build_draft_context,
+    render_draft_summons,
+    summons_leaving,
+    summons_sent,
+)
 from app.meetings.agenda.services.waiting import (
     drop_matter,
     enqueue_matter,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime, time
 from types import MappingProxyType
@@ -49,6 +49,9 @@ from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_repli
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
+
+summons_leaving: Hook[[Session, Actor | None, Meeting], None] = Hook()
+"""Called just before a summons is frozen, to renew the annexes that Klubba has made."""
 
 summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when a summons, a revised one or a cancellation has been sent, here or outside."""
@@ -130,7 +133,7 @@ def send_summons(
     link: str = "",
     reply_link: ReplyUrlBuilder | None = None,
     release_reason: str = "",
-    unseen_files: Container[str] = (),
+    unseen_files: Collection[str] = (),
     with_packet: bool = False,
 ) -> Summons:
     """Freeze, register and e-mail the summons, ask for replies, mark the meeting summoned.
@@ -156,6 +159,10 @@ def send_summons(
     context = documents.build_summons_context(session, meeting, previous_summons)
     if previous_summons and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
+    # A summons that only adds or removes people goes to them alone, so its papers must stay.
+    if previous_summons is None or not changes.only_convened_changed(previous_summons.data, context):
+        unseen_files = _renew_annexes(session, actor, meeting, unseen_files)
+        context = documents.build_summons_context(session, meeting, previous_summons)
     convened = sending.load_convened(session, meeting)
     audience = compute_audience(convened.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
@@ -186,6 +193,24 @@ def send_summons(
             notifications.queue_summons(session, meeting=meeting, mailing=cancellation, person=person, summons=summons)
     summons_sent(session, actor, meeting)
     return summons
+
+
+def _renew_annexes(session: Session, actor: Actor | None, meeting: Meeting, unseen_files: Collection[str]) -> set[str]:
+    """Let annexes be made anew, and add to the unseen files those with a finding that the sender was not shown."""
+    shown = {annex.id: annex.sha256 for annex in agenda.list_annexes(session, meeting.id)}
+    summons_leaving(session, actor, meeting)
+    unseen = set(unseen_files)
+    for annex in agenda.list_annexes(session, meeting.id):
+        former = shown.get(annex.id, "")
+        if former != annex.sha256:
+            seen = set() if former in unseen else _list_found(session, former)
+            if not _list_found(session, annex.sha256) <= seen:
+                unseen.add(annex.sha256)
+    return unseen
+
+
+def _list_found(session: Session, sha256: str) -> set[tuple[str, str]]:
+    return {(finding.what, finding.text) for finding in screening_queries.list_file_findings(session, {sha256: ""})}
 
 
 def _delay_emails_for_packet(session: Session, actor: Actor | None, meeting: Meeting, summons: Summons) -> None:

@@ -1,0 +1,79 @@
+"""Tells the office that its proposal is not the agenda's, and lets it choose one of them."""
+
+from collections.abc import Callable
+
+from flask import flash, url_for
+from sqlalchemy.orm import Session
+
+from app.funding.applications.domain import Access
+from app.funding.applications.models import Application
+from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page
+from app.funding.rulings import queries
+from app.funding.rulings.queries.agenda import Placement, list_placements
+from app.funding.rulings.services import following, proposals
+from app.kernel.core.actor import Actor
+from app.kernel.core.hooks import Task
+from app.kernel.database import db
+from app.kernel.http import ui
+from app.kernel.http.authz import require_actor
+from app.kernel.http.forms import VersionForm
+from app.kernel.http.web import ViewResponse, redirect_to
+from app.meetings.agenda.domain import NOT_OVER, Panel, PanelLack
+from app.meetings.agenda.models import Meeting
+from app.meetings.agenda.queries import load_agenda
+
+
+def _describe(placement: Placement) -> str:
+    return f"Förslaget om {placement.application.name} är ett annat än det på dagordningen"
+
+
+def _build_url(placement: Placement) -> str:
+    return url_for("applications.proposal", application_id=placement.application.id)
+
+
+def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+    """List the differences on the meeting's page and beside its summons."""
+    if meeting.state not in NOT_OVER or not actor.may(HANDLE_APPLICATION):
+        return Panel()
+    if not any(item.ruled for item in load_agenda(session, meeting.id, ())):  # which the page has loaded
+        return Panel()
+    differing = [placement for placement in list_placements(session, meeting.id) if placement.differs]
+    return Panel(lacks=tuple(PanelLack(_describe(each), _build_url(each), "warning") for each in differing))
+
+
+def list_tasks(session: Session) -> list[Task]:
+    return [
+        Task(
+            text=f"Välj vilket förslag om {placement.application.name} som gäller",
+            href=_build_url(placement),
+            due=placement.item.meeting.held_on,
+            rule=f"dagordningen {ui.short_date(placement.item.meeting.held_on)} har ett annat förslag",
+        )
+        for placement in list_placements(session)
+        if placement.item.meeting.state in NOT_OVER and placement.differs
+    ]
+
+
+@application_view(f"{ONE}/forslag/till-dagordningen", HANDLE_APPLICATION, POST)
+def proposal_to_agenda(application: Application, _: Access) -> ViewResponse:
+    """Put the changed proposal in the place of the one that was sent."""
+    message = "Dagordningen har det nya förslaget. Skicka en reviderad kallelse, så får de kallade läsa det."
+    return _settle(application, following.update_item, message)
+
+
+@application_view(f"{ONE}/forslag/aterga", HANDLE_APPLICATION, POST)
+def proposal_from_agenda(application: Application, _: Access) -> ViewResponse:
+    """Give up the changed proposal for the one on the agenda."""
+    return _settle(application, proposals.restore_placed_proposal, "Förslaget är åter det som står på dagordningen.")
+
+
+def _settle(application: Application, service: Callable[..., None], message: str) -> ViewResponse:
+    proposal = db.or_404(queries.find_proposal(db.session(), application.id))
+    form = VersionForm(version=proposal.version_id)
+    if not (form.validate_on_submit() and form.expected_version == proposal.version_id):
+        flash("Förslaget har ändrats sedan sidan visades. Läs det och välj igen.", "warning")
+        return redirect_to("applications.proposal", application_id=application.id)
+    with db.transaction() as session:
+        service(session, actor=require_actor(), application_id=application.id)
+    return redirect_to_page("applications.proposal", application.id, message)

@@ -1,0 +1,222 @@
+"""The agenda item, its brief and the pages show one proposal."""
+
+import ast
+from dataclasses import replace
+from datetime import timedelta
+from io import BytesIO
+from pathlib import Path
+
+import docx
+import pytest
+
+import app
+from app.association.register.domain.wording import word_as_release_3
+from app.decisions.matters.services import find_matter
+from app.documents.files import services as files
+from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.preparation import queries as preparation_queries
+from app.funding.preparation.services import briefs
+from app.funding.rulings import queries
+from app.funding.rulings.models import FundFrame
+from app.funding.rulings.queries.agenda import find_attached_brief, find_difference, find_placement
+from app.funding.rulings.services import following, letters
+from app.kernel.core.clock import now
+from app.kernel.core.errors import DomainError
+from tests.factories import board, cycle
+from tests.factories.meetings import create_meeting, send_summons
+from tests.factories.people import create_world
+from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
+
+pytestmark = pytest.mark.usefixtures("clock")
+KR = 100
+REASON = "Ramen räcker inte till mer."
+
+
+@pytest.fixture
+def world(db_session):
+    db_session.add(FundFrame(year=2017, ore=850_000 * KR))
+    return create_world(db_session)
+
+
+def propose_part(session, world, application, kronor):
+    amounts = {(2017, 0): kronor * KR}
+    board.propose(session, world, application, DecisionKind.GRANT_IN_PART, amounts=amounts, reasons=REASON)
+
+
+def place(session, world, meeting, kronor):
+    """Put an application for 150 000 kr a year on an agenda with its brief; without kronor, to be rejected."""
+    application = board.create_ready_application(session, world)
+    if kronor:
+        propose_part(session, world, application, kronor)
+    else:
+        board.propose(session, world, application, DecisionKind.REJECT, reasons=REASON)
+    find_matter(session, application.case_id).call_up(cycle.office(world), meeting.id)
+    return application
+
+
+def get_item(session, application):
+    return find_placement(session, application).item
+
+
+def read_money(session, application):
+    """Return the row for 2017 in the Word file that is the item's annex, in kronor by heading."""
+    brief = find_attached_brief(session, get_item(session, application).id)
+    head, row = docx.Document(BytesIO(files.read_content(brief))).tables[-1].rows[:2]
+    cells = zip(head.cells[1:-1], row.cells[1:-1], strict=True)
+    return {label.text: int("".join(cell.text.split()).removesuffix("kr")) for label, cell in cells}
+
+
+def test_the_item_and_its_brief_follow_the_proposal_until_the_summons(db_session, world):
+    application = place(db_session, world, create_meeting(db_session, world), 140_000)
+
+    propose_part(db_session, world, application, 120_000)
+
+    assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
+    assert find_difference(db_session, application) is None
+    assert read_money(db_session, application) == {
+        "Ram": 850_000,
+        "Kvar före ansökan": 850_000,
+        "Föreslaget belopp": 120_000,
+        "Kvar enligt förslaget": 730_000,
+        "Kvar om allt sökt beviljas": 700_000,
+    }
+
+
+def test_the_briefs_of_one_summons_leave_the_same_money(db_session, world, clock):
+    meeting = create_meeting(db_session, world)
+    applications = [place(db_session, world, meeting, kronor) for kronor in (140_000, 90_000, 0)]
+
+    def list_left():
+        return [read_money(db_session, application)["Kvar enligt förslaget"] for application in applications]
+
+    assert list_left() == [710_000, 620_000, 620_000]  # adding one remakes no other
+    clock.stop(now() + timedelta(days=1))
+    send_summons(db_session, world, meeting)
+
+    assert list_left() == [620_000] * 3
+    assert [briefs.find_sent_brief(db_session, application).number for application in applications] == [2, 1, 1]
+
+    # A proposal that has not reached the agenda is in no brief of a revised summons.
+    propose_part(db_session, world, applications[0], 10_000)
+    propose_part(db_session, world, applications[1], 50_000)
+    following.update_item(db_session, actor=cycle.office(world), application_id=applications[1].id)
+    send_summons(db_session, world, meeting, after_version=1)
+
+    assert list_left() == [660_000] * 3
+
+
+@pytest.mark.parametrize(("choice", "kronor"), [("till-dagordningen", 120_000), ("aterga", 140_000)])
+def test_after_the_summons_readers_see_what_was_sent_and_the_office_must_choose(
+    db_session, world, new_client, sign_in, choice, kronor
+):
+    meeting = create_meeting(db_session, world)
+    application = place(db_session, world, meeting, 140_000)
+    send_summons(db_session, world, meeting)
+    propose_part(db_session, world, application, 120_000)
+    db_session.commit()
+    office, member = new_client(), new_client()
+    sign_in(office, world.director)
+    sign_in(member, world.board_users[2])
+    address, day = f"/ansokningar/{application.id}", f"/sammantraden/{meeting.held_on}"
+
+    def list_told():
+        return [
+            f'href="{address}/forslag"' in office.get(page).text
+            for page in ("/oversikt/att-gora", day, f"{day}/kallelse")
+        ]
+
+    def list_read():
+        pages = [member.get(page).words.replace("\xa0", " ") for page in (address, f"{address}/beredning/underlag")]
+        return [("högst 140 000 kr" in page, "120 000" in page) for page in pages]
+
+    assert list_told() == [True] * 3
+    assert list_read() == [(True, False)] * 2
+
+    version = queries.find_proposal(db_session, application.id).version_id
+    office.post(f"{address}/forslag/{choice}", data={"version": version + 1})
+    assert f"{address}/forslag/{choice}" in office.get(f"{address}/forslag").text
+    office.post(f"{address}/forslag/{choice}", data={"version": version})
+
+    db_session.expire_all()
+    assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == kronor * KR
+    assert queries.read_ruling(queries.find_proposal(db_session, application.id)).total == kronor * KR
+    assert list_told() == [False] * 3
+    assert list_read() == [(True, False)] * 2
+
+
+def test_the_board_decides_what_was_sent_with_its_reason_and_year(db_session, world):
+    meeting = create_meeting(db_session, world)
+    application = place(db_session, world, meeting, 140_000)
+    board.summon_and_open(db_session, world, meeting)
+    propose_part(db_session, world, application, 120_000)
+    with pytest.raises(DomainError, match=r"board\.meeting_begun"):
+        following.update_item(db_session, actor=cycle.office(world), application_id=application.id)
+
+    board.close_and_attest(db_session, world, meeting)
+
+    (clause,) = board.get_case_clauses(db_session, meeting, application.case_id)
+    assert clause.replace("\xa0", " ").endswith(
+        "med högst 140 000 kr under perioden 2017–2020, varav hela beloppet avser 2017, och i övrigt avslå den "
+        "med följande motivering: Ramen räcker inte till mer"
+    )
+    assert application.granted_ore == 140_000 * KR
+    assert letters.get_decision_and_letter(db_session, application)[1]["beslut"] == [clause]
+
+
+def test_a_ruling_in_the_words_of_release_3_is_signed_and_read_as_it_was(db_session, world):
+    meeting = create_meeting(db_session, world)
+    application = place(db_session, world, meeting, 140_000)
+    matter = find_matter(db_session, application.case_id)
+    proposed = matter.find_proposed_ruling()
+    former = replace(proposed, clauses=word_as_release_3(proposed.clauses, REASON))
+    assert former.clauses[0].endswith("140\xa0000\xa0kr under perioden 2017–2020, och i övrigt avslå den")
+    item = get_item(db_session, application)
+    item.ruling, item.clauses[0].text = former.to_json(), former.clauses[0]
+    assert not find_difference(db_session, application).can_be_restored  # the office is asked to add the reason
+
+    board.close_and_attest(db_session, world, board.summon_and_open(db_session, world, meeting))
+
+    assert application.granted_ore == 140_000 * KR
+    assert matter.find_ruling_in_effect(application.decision_record_id) == former
+
+
+def test_no_ruling_takes_effect_with_an_amount_that_its_words_do_not_show(db_session, world):
+    application = place(db_session, world, create_meeting(db_session, world), 140_000)
+    matter = find_matter(db_session, application.case_id)
+    proposed = matter.find_proposed_ruling()
+    matter.check_ruling(proposed)
+
+    with pytest.raises(DomainError, match=r"matter\.outdated"):
+        matter.check_ruling(replace(proposed, terms={**proposed.terms, "ore_2017_0": 40_000 * KR}))
+
+
+def test_the_brief_shows_both_when_the_office_differs_from_the_group(db_session, world):
+    application = create_application_in_preparation(db_session, world)
+    round_ = preparation_queries.find_latest_round(db_session, application.id)
+    round_.position_at = now()
+    round_.position, round_.position_ore = Stance.GRANT_IN_PART, 140_000 * KR
+    propose_part(db_session, world, application, 140_000)
+    assert briefs.build_brief(db_session, application)["avvikelse"] == ""
+
+    propose_part(db_session, world, application, 120_000)
+
+    brief = briefs.make_brief(db_session, actor=cycle.office(world), application_id=application.id)
+    texts = [paragraph.text for paragraph in docx.Document(BytesIO(files.read_content(brief))).paragraphs]
+    deviation = texts[texts.index("Förslag till beslut") + 1].replace("\xa0", " ")
+    assert "140 000 kr. Kansliet föreslår: Bevilja delvis, 120 000 kr." in deviation
+    assert [row["ar"] for row in brief.data["ram"]] == ["2017", "2018", "2019", "2020"]
+
+
+def test_only_the_gate_writes_a_proposal():
+    """Find the callers of write_ruling: each must pass the gate, or write what is on no agenda."""
+    root = Path(app.__file__).parent
+    callers = {}
+    for path in root.rglob("*.py"):
+        source = path.read_text()
+        functions = ast.walk(ast.parse(source)) if "write_ruling(" in source else ()
+        for function in (node for node in functions if isinstance(node, ast.FunctionDef)):
+            calls = [ast.unparse(node) for node in ast.walk(function) if isinstance(node, ast.Call)]
+            if any("write_ruling(" in call and "Stage.DECISION" not in call for call in calls):
+                callers[function.name] = any("follow_proposal(" in call for call in calls)
+
+    assert callers == {"save_proposal": True, "_propose_again": False}  # a tabled matter has left its agenda
