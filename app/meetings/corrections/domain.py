@@ -146,7 +146,7 @@ def build_ruling_correction(
     if correction.was or correction.should_be:
         raise DomainError("correction.text_and_ruling", field="was")
     was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
-    if was == should_be:  # the reasons of a grant are not among its att-satser
+    if was == should_be:  # reasons that differ only in what an att-sats leaves out
         was, should_be = (f"Skäl: {_normalize_space(str(r.terms.get('reasons') or '–'))}" for r in (before, after))
     if was == should_be:
         raise DomainError("correction.same", field="ruling_verdict")

@@ -121,7 +121,9 @@ def test_one_person_corrects_the_reasons_of_a_partial_grant(db_session, world, s
 
     write_and_sign(sitting, office, world.director, ruling_reasons="Ramen räcker inte till mer.")
 
-    assert db_session.scalars(select(Correction.should_be)).one() == "Skäl: Ramen räcker inte till mer."
+    was, should_be = db_session.execute(select(Correction.was, Correction.should_be)).one()
+    assert was.endswith("avslå den med följande motivering: Ramen reker inte")
+    assert should_be == was.replace("reker inte", "räcker inte till mer")
     assert find_matter(db_session, application.case_id).find_latest_ruling().terms["reasons"].startswith("Ramen räcker")
     assert list_amounts(db_session, application) == [400_000, 400_000]
 
