@@ -12,11 +12,10 @@ from app.association.organisation import queries as organisation
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.shares import divide_over_lines
-from app.funding.applications.models import GroupMeeting, Preparation
+from app.funding.applications.models import Application, GroupMeeting, Preparation
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
-from app.funding.preparation.services import meetings, rounds, sheet
-from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.preparation.services import agenda, meetings, rounds, sheet
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import draft_proposal
@@ -76,16 +75,45 @@ def hand_over(
             ready.append(round_)
     deliver_report(session, actor=actor, meeting_id=meeting_id, board_meeting_id=board_meeting_id, again=bool(ready))
     for round_ in ready:
-        try:
-            _propose(session, actor, round_, replaces=round_.id in replacing)
-            if board_meeting_id is not None:
-                ApplicationMatter(session, round_.application).call_up(actor, board_meeting_id)
-            elif round_.open:
-                rounds.close_round(session, actor=actor, application_id=round_.application_id)
-        except DomainError as error:
-            reasons = " ".join(format_reasons(error))
-            raise DomainError("group.not_proposed", name=round_.application.name, reasons=reasons) from error
+        _send_on(session, actor, round_, board_meeting_id, replaces=round_.id in replacing)
+    if board_meeting_id is not None:  # last, so that every brief has counted all the proposals
+        for round_ in ready:
+            _attach_papers(session, actor, round_.application, board_meeting_id)
     return handover
+
+
+def _send_on(
+    session: Session, actor: Actor, round_: Preparation, board_meeting_id: int | None, *, replaces: bool
+) -> None:
+    """Propose, and put the application on the agenda or leave it waiting; a refusal names the application."""
+    try:
+        _propose(session, actor, round_, replaces=replaces)
+        if board_meeting_id is not None:
+            agenda.put_on_agenda(
+                session,
+                actor=actor,
+                application_id=round_.application_id,
+                meeting_id=board_meeting_id,
+                background=agenda.build_default_background(session, round_.application),
+            )
+        elif round_.open:
+            rounds.close_round(session, actor=actor, application_id=round_.application_id)
+    except DomainError as error:
+        reasons = " ".join(format_reasons(error))
+        raise DomainError("group.not_proposed", name=round_.application.name, reasons=reasons) from error
+
+
+def _attach_papers(session: Session, actor: Actor, application: Application, board_meeting_id: int) -> None:
+    case_id = application_queries.get_case_id(application)
+    item = agenda_queries.find_item_about_case(session, meeting_id=board_meeting_id, case_id=case_id)
+    if item is None:
+        raise RuntimeError(f"The application {application.id} has no item on the agenda that it was put on")
+    papers = (
+        agenda.make_brief_paper(session, actor, application),
+        *agenda.list_application_papers(session, application),
+    )
+    files = [(paper.title, paper.file_version_id, "") for paper in papers]
+    agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=files)
 
 
 def _list_pending_rounds(session: Session, meeting: GroupMeeting) -> list[Preparation]:
