@@ -184,12 +184,6 @@ def import_people(director, counter, board, group=()):
     director.page.get_by_role("radio", name="Personer och uppdrag").check()
     counter.choose_file(director.field("Filer"), "Personer.docx", build_people_docx(board, group))
     director.press("Förhandsgranska")
-    if group:
-        director.page.locator(".import-row").get_by_label("Uppdrag").locator("visible=true").first.select_option(
-            label="Gruppmedlem"
-        )
-        with director.turning():
-            director.page.get_by_role("button", name="Använd för övriga rader").last.click()
     director.press("Spara allt", "Importen är sparad")
 
 

@@ -71,9 +71,11 @@ def upload_for_import(client: HtmlClient, *files: Path | tuple, kind="people", t
 
 
 def submit_review(client: HtmlClient, review: Page, act: str = "save", **changed: str) -> Page:
-    """Send the review with its totals confirmed; ``changed`` names fields as "0.email"."""
+    """Send the review with its totals and minutes confirmed; ``changed`` names fields as "0.email"."""
     form_data = review.form() | {"do": act}
     form_data["totals"] = "".join(re.findall(r'name="totals" value="([^"]*)"', review.text))
+    if act == "save":
+        form_data |= dict.fromkeys(re.findall(r'name="(r\d+-\d+\.confirmed)"', review.text), "ja")
     for field_key, value in changed.items():
         place, _, field = field_key.partition(".")
         row = next(name for name in form_data if name.endswith(f"-{place}.shown"))

@@ -76,7 +76,7 @@ def _add_command(kind: Kind) -> None:
     ) -> None:
         context = _load_context()
         pairs = [option.rpartition("=")[::2] for option in (*columns, *values)]
-        answers = {comparison_key(text): meaning.strip() for text, meaning in pairs}
+        answers = {comparison_key(text): meaning.strip() for text, meaning in (*kind.command_answers.items(), *pairs)}
         readings = [read_file(name, content, context, kind, answers) for name, content in _read_files(files)]
         _require_valid_mappings(pairs, readings)
         if as_json and all(reading.rows for reading in readings):

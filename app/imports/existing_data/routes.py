@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from flask import Blueprint, flash, jsonify, render_template, request, url_for
+from flask import Blueprint, Response, flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.imports.existing_data import forms, queries
@@ -15,7 +15,7 @@ from app.imports.existing_data.domain.mapping import Choice
 from app.imports.existing_data.domain.minutes import is_withheld
 from app.imports.existing_data.domain.rows import Context, ImportRow, Question, Type, format_row_fields
 from app.imports.existing_data.models import Move, MovePart
-from app.imports.existing_data.services import KINDS, drafting, reading, saving, undo
+from app.imports.existing_data.services import KINDS, drafting, pictures, reading, saving, undo
 from app.imports.existing_data.services.kind import Kind, SaveContext
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log, db
@@ -207,6 +207,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
             for draft_row in draft_rows
             if draft_row.kind.name == "minutes"
         ],
+        pictured={part for part in views_by_part if pictures.can_render(part.content)},
         blocks_others=saving.blocks_others(move),
         faults={"summary_errors": faults[:_MAX_SUMMARY_FAULTS]},
         unsure=unsure,
@@ -222,10 +223,12 @@ def _build_mapping_view(part: MovePart) -> dict[str, Any]:
     """Return a file's columns by table, its statuses by topic, and what is not read."""
     choices = [Choice(**stored_choice) for stored_choice in part.mapping.get("choices", ())]
     form = forms.build_mapping_form(part.id, choices)
-    groups: dict[tuple[str, str], list[tuple[Choice, Any]]] = defaultdict(list)
+    columns: dict[tuple[str, str], list[tuple[Choice, Any]]] = defaultdict(list)
+    questions: dict[tuple[str, str], list[tuple[Choice, Any]]] = defaultdict(list)
     for choice in choices:
-        groups[choice.table, choice.topic].append((choice, form[choice.id]))
-    return part.mapping | {"groups": groups}
+        (columns if choice.table else questions)[choice.table, choice.topic].append((choice, form[choice.id]))
+    is_in_doubt = not part.rows or bool(part.mapping.get("unread")) or any(choice.doubt for choice in choices)
+    return part.mapping | {"columns": columns, "questions": questions, "is_in_doubt": is_in_doubt}
 
 
 def _add_faults(context: Context, entry: _DraftRow) -> _DraftRow:
@@ -301,6 +304,15 @@ def _build_row_view(
             _build_row_view(kind, child, f"{place}-{n}", duplicate_note) for n, child in enumerate(row.children)
         ],
     }
+
+
+@pages.get(f"{_MOVE}/filer/<int:part_id>/sida.webp")
+@requires(MOVE_IN)
+def picture(move_id: int, part_id: int) -> ViewResponse:
+    """Serve the first page of a draft's minutes as an image, or with ``sista`` the last."""
+    parts = queries.get_import(db.session(), move_id).parts
+    content = db.or_404(next((part.content for part in parts if part.id == part_id and part.content), None))
+    return Response(db.or_404(pictures.render_page(content, last="sista" in request.args)), mimetype="image/webp")
 
 
 @pages.post(_MOVE)

@@ -70,7 +70,7 @@ def test_office_imports_its_files_and_sends_its_first_summons(open_house, clock,
     upload_letterhead(tuva)
     send_first_summons(tuva)
 
-    assert 10 < len(clicks) <= 28  # six of them say what the three sorts of files are
+    assert 10 < len(clicks) <= 30  # six say what the three sorts of files are, and two confirm the minutes
 
 
 def set_up_association(tuva):
@@ -108,6 +108,8 @@ def import_folder(tuva, folder):
             drop_path(tuva, folder / name)
     tuva.expect_text("Budget.xls är i ett format som inte kan läsas här")
     tuva.expect_text("Åkerblad, Ann-Sofi | Ordf.")
+    for confirmation in tuva.page.get_by_label("Organ, datum och paragrafer stämmer").all():
+        confirmation.check()
     tuva.press("Spara allt", SAVED)
     results = tuva.page.locator("td[data-label=Resultat]")
     expect(results).to_contain_text(["9 nya.", "5 nya.", "1 ny.", "1 ny."])

@@ -15,6 +15,7 @@ def test_imported_minutes_are_searchable(live_server, open_page, enter, axe, clo
     page.get_by_label("Tidigare protokoll").check()
     page.locator("input[type=file]").first.set_input_files(file)
     page.get_by_role("button", name="Förhandsgranska").click()
+    page.get_by_label("Organ, datum och paragrafer stämmer").check()
     page.get_by_role("button", name="Spara allt").first.click()
 
     page.goto("/sok?q=vägval")

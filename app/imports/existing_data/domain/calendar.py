@@ -10,6 +10,7 @@ from typing import Any
 from app.imports.existing_data.domain import day_lists, icalendar_file, times
 from app.imports.existing_data.domain.icalendar_file import CalendarEntry
 from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import merge_origins
 from app.imports.existing_data.domain.rows import (
     Context,
     Field,
@@ -118,17 +119,14 @@ def _read_entries(source: Source, mapper: Mapper) -> tuple[list[CalendarEntry], 
     """Return the days, and the hours and place that a list gives once for all."""
     if icalendar_file.is_icalendar(source.raw):
         entries, usual = icalendar_file.parse_icalendar(source.name, source.raw), CalendarEntry("")
-        mapper.use_text(source.raw)
+        mapper.skip_text(source.raw)  # Its events are rows, and the rest is for programs
     else:
-        entries, usual = (
-            day_lists.read_entries(source, mapper),
-            day_lists.parse_default_time_and_place(source, mapper),
-        )
+        entries, usual = (day_lists.read_entries(source, mapper), day_lists.parse_default_time_and_place(source))
     for entry in entries:
         if entry.loose:
             _split_title_and_place(entry)
         if _BOARD_PATTERN.search(entry.under) or _OTHER_EVENT_PATTERN.search(entry.under):
-            mapper.use_text(entry.under)
+            mapper.skip_text(entry.under)
     return entries, usual
 
 
@@ -151,6 +149,7 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
     timed_days = {entry.day for entry in entries if entry.starts_at}
     for entry in sorted(entries, key=lambda entry: str(entry.day)):
         if entry.loose and not entry.title and not entry.starts_at and entry.day in timed_days:
+            mapper.skip_text(entry.read)
             continue  # The day is listed twice; keep the entry that has times
         entry.cancelled = entry.cancelled or entry.day in cancelled_days
         row = _build_row(entry, defaults, names_board=names_board, has_times=has_times)
@@ -164,7 +163,9 @@ def read_calendar(source: Source, context: Context, mapper: Mapper) -> list[Impo
         if row.group == MEETING.name and isinstance(entry.day, date) and entry.day < context.today:
             row = replace(row, doubts={"": _PAST_DAY_WARNING, **row.doubts})
         identity = (row.group, *row.values.values())
-        row = rows.setdefault(identity, row)
+        if first_row := rows.get(identity):
+            row = replace(first_row, origins=merge_origins(first_row.origins, row.origins))
+        rows[identity] = row
         if entry.cut_off:
             rows[identity] = row.with_doubts({"": f"{row.doubts.get('', '')} {entry.cut_off}".strip()})
     return list(rows.values())
@@ -242,8 +243,9 @@ def _build_row(entry: CalendarEntry, defaults: CalendarEntry, *, names_board: bo
         if not names_board and entry.starts_at:
             return _build_meeting_row(entry, defaults, unsure=True)
     values = {"day": entry.day, "what": entry.title.partition("\t")[0] or entry.under}
+    origins = {"": tuple(origin for field_origins in entry.origins.values() for origin in field_origins)}
     meeting = {"group": MEETING.name, "values": format_row_fields(MEETING, _build_meeting_row(entry, defaults))}
-    return ImportRow(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting})
+    return ImportRow(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting}, origins=origins)
 
 
 def _build_meeting_row(entry: CalendarEntry, defaults: CalendarEntry, *, unsure: bool = False) -> ImportRow:
@@ -265,9 +267,14 @@ def _build_meeting_row(entry: CalendarEntry, defaults: CalendarEntry, *, unsure:
         "place": entry.place or defaults.place,
         "ends_on": entry.ends_on,
     }
+    origins = {
+        **entry.origins,
+        **{name: hours.origins.get(name, ()) for name in ("starts_at", "ends_at")},
+        "place": (entry if entry.place else defaults).origins.get("place", ()),
+    }
     if is_cancelled:
         doubts = {"": "Det står att det är inställt, flyttat eller en reservdag."}
-    return ImportRow(MEETING.name, values, entry.read, entry.where, doubts, left_out=is_cancelled)
+    return ImportRow(MEETING.name, values, entry.read, entry.where, doubts, left_out=is_cancelled, origins=origins)
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:

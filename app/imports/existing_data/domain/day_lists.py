@@ -16,6 +16,7 @@ from app.imports.existing_data.domain.headers import (
 )
 from app.imports.existing_data.domain.icalendar_file import CalendarEntry
 from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import Origin, Origins, from_cells, from_passage
 from app.imports.existing_data.domain.source import Source, SourceLine, SourceTable
 
 _COLUMNS = build_synonyms(
@@ -63,7 +64,17 @@ _LIST_METADATA_PATTERN = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad
 
 
 def read_entries(source: Source, mapper: Mapper) -> list[CalendarEntry]:
-    """Parse calendar entries from tables with named columns and from lines of text."""
+    """Parse calendar entries from tables and lines of text; ask for the year if the file lacks it."""
+    entries = _read_entries(source, mapper, source.name)
+    if any(times.lacks_year(entry.yearless or entry.day) for entry in entries if isinstance(entry.day, str)) and (
+        year := mapper.ask_year()
+    ):
+        return _read_entries(source, mapper, str(year))
+    return entries
+
+
+def _read_entries(source: Source, mapper: Mapper, name: str) -> list[CalendarEntry]:
+    """Parse the entries; ``name`` gives the year where no heading does."""
     titles = [
         paragraph.text for paragraph in source.paragraphs if not times.DAY.search(times.normalize_text(paragraph.text))
     ]
@@ -77,17 +88,15 @@ def read_entries(source: Source, mapper: Mapper) -> list[CalendarEntry]:
         entry
         for head in heads
         if head and not head.table.hidden and head.columns.keys() & {"day", "board"}
-        for entry in _parse_table_entries(head, [*titles, source.name], mapper)
-    ] or [entry for table in source.tables for entry in _parse_month_grid(table, [*titles, source.name], mapper)]
+        for entry in _parse_table_entries(head, [*titles, name], mapper)
+    ] or [entry for table in source.tables for entry in _parse_month_grid(table, [*titles, name], mapper)]
     if entries and source.separated:
         return entries
     # Lines beside the tables: "Presidiet: 29 maj".
     text_source = replace(source, blocks=tuple(source.paragraphs)) if entries else source
     table_days = {entry.day for entry in entries}
-    line_entries = [entry for entry in _parse_line_entries(text_source, mapper) if entry.day not in table_days]
-    for entry in line_entries:
-        mapper.use_text(entry.read)
-    return entries + line_entries
+    line_entries = _parse_line_entries(replace(text_source, name=name), mapper)
+    return entries + [entry for entry in line_entries if entry.day not in table_days]
 
 
 def _find_date_header(table: SourceTable) -> TableHeader | None:
@@ -175,31 +184,36 @@ def _parse_month_grid(table: SourceTable, titles: list[str], mapper: Mapper) -> 
                         entry.doubt = "Dagen har en not. Gäller annan tid eller plats?"
                     entry.read, entry.where = f"{day}: {line.text}", table.where(line)
                     other_cells = (cell for n, cell in enumerate(line.cells) if n not in months)
-                    mapper.use_cells([*head.cells, *other_cells, line.at(column)])
+                    mapper.skip_cells(head.cells)
+                    origins = from_cells(line.at(column), *other_cells)
+                    entry.origins = dict.fromkeys(("held_on", "starts_at", "ends_at", "place"), origins)
                     yield entry
         return
 
 
-def parse_default_time_and_place(source: Source, mapper: Mapper) -> CalendarEntry:
+def parse_default_time_and_place(source: Source) -> CalendarEntry:
     """Parse the time and place that a list states once for all its meetings."""
     defaults = CalendarEntry("")
     hours, places = set(), set()
+    origins = {"starts_at": from_cells(), "place": from_cells()}
     for line in map(times.normalize_text, _list_lines_per_date(source)):
         if not times.DAY.search(line) and not re.search(r"[\t;]", line):
             starts_at, ends_at, rest = times.extract_times(line)
             if isinstance(starts_at, time):
                 hours.add((starts_at, ends_at))
+                origins["starts_at"] += from_passage(line)
             if place := _DEFAULT_PLACE_PATTERN.search(rest):
                 places.add(place[1].strip(_STRIP_CHARS))
-            mapper.use_text(line if place or isinstance(starts_at, time) else "")
+                origins["place"] += from_passage(line)
     if len(hours) == 1:
         defaults.starts_at, defaults.ends_at = hours.pop()
     defaults.place = places.pop() if len(places) == 1 else ""
+    defaults.origins = origins | {"ends_at": origins["starts_at"]}
     return defaults
 
 
 def _parse_table_entries(head: TableHeader, titles: list[str], mapper: Mapper) -> Iterator[CalendarEntry]:
-    """Yield an entry for each dated row of a table, marking the cells read as used."""
+    """Yield an entry for each dated row of a table."""
     year = times.find_year(*(title_line.text for title_line in head.above), head.table.name, *titles)
     date_column = "day" if "day" in head.columns else "board"
     in_english = head.text(head.line, date_column).lower() == "start date" and not any(
@@ -217,7 +231,7 @@ def _parse_table_entries(head: TableHeader, titles: list[str], mapper: Mapper) -
             cells |= {name: _convert_us_date(cells[name]) for name in ("day", "ends_on")}
         if len(set(line.filled)) == 1 and not times.DAY.search(cells[date_column]):
             year, heading = times.find_year(line.text) or year, line.text
-            mapper.use_cells(line.cells if _is_period_heading(line.text) else ())
+            mapper.skip_cells(line.cells if _is_period_heading(line.text) else ())
         elif re.search(r"\d", cells[date_column]):
             entry = _parse_row_entry(cells[date_column], cells, year)
             entry.title = head.text(line, "what") or _get_crossed_column_names(head, line)
@@ -228,16 +242,34 @@ def _parse_table_entries(head: TableHeader, titles: list[str], mapper: Mapper) -
             # Without a time, the remark names the day instead of annotating it
             if not entry.starts_at:
                 entry.title = entry.title or head.text(line, "remark")
-            mapper.use_line(head, line)
             remark = head.text(line, "remark") if entry.starts_at else ""
             entry.remarks = tuple(filter(None, (head.text(line, "state"), remark)))
-            mapper.use_cells(cell for cell in line.cells if cell.text.lower() in _CROSSES)
+            entry.origins = _list_row_origins(head, line, date_column, entry)
             place = filter(None, (head.text(line, name) for name in ("place", "street", "town")))
             entry.place = " ".join("\n".join(place).replace("\n", ", ").split()) or entry.place
             entry.under, entry.read, entry.where = (heading or sheet, line.text, head.table.where(line))
             yield entry
         if date_column == "board":
-            yield from _parse_other_date_columns(head, line, year, mapper)
+            yield from _parse_other_date_columns(head, line, year)
+
+
+def _list_row_origins(head: TableHeader, line: SourceLine, date_column: str, entry: CalendarEntry) -> Origins:
+    """Name a row's cells. Its title and crosses are among those of the day: they say whose it is."""
+
+    def name_cells(*names: str) -> tuple[Origin, ...]:
+        return from_cells(*(head.cell(line, name) for name in names))
+
+    crosses = from_cells(*(cell for cell in line.cells if cell.text.lower() in _CROSSES))
+    last_day = name_cells("ends_on") if _contains_date(head.text(line, "ends_on")) else ()
+    hours = name_cells("starts_at", date_column) if entry.starts_at else ()
+    return {
+        "held_on": name_cells(date_column, "month", "year", "what") + crosses + (() if entry.ends_on else last_day),
+        "starts_at": hours,
+        "ends_at": name_cells("ends_at") + hours,
+        "ends_on": name_cells("ends_on", "ends_at", date_column),
+        "place": name_cells("place", "street", "town") or name_cells(date_column),
+        "": name_cells("state", "remark", "starts_at"),
+    }
 
 
 def _describe_date_doubt(entry: CalendarEntry, date_text: str, year: int | None) -> str:
@@ -284,9 +316,7 @@ def _parse_row_entry(date_text: str, cells: dict[str, str], year: int | None) ->
     return entry
 
 
-def _parse_other_date_columns(
-    head: TableHeader, line: SourceLine, year: int | None, mapper: Mapper
-) -> Iterator[CalendarEntry]:
+def _parse_other_date_columns(head: TableHeader, line: SourceLine, year: int | None) -> Iterator[CalendarEntry]:
     """Yield the other days of a table that has a column for each body or deadline."""
     for column, cell in enumerate(line.cells):
         month = head.text(line, "month") if cell.text.isdecimal() else ""
@@ -294,8 +324,9 @@ def _parse_other_date_columns(
         if match and column not in head.columns.values():
             column_name = head.line.at(column).text
             if not re.match(r"(?i)vecka|v\.?$|nr", column_name):
-                mapper.use_cells([cell, head.cell(line, "month")])
-                yield CalendarEntry(times.parse_date_or_text(match["day"], year), column_name, read=line.text)
+                origins = {"held_on": from_cells(cell, head.cell(line, "month"))}
+                day = times.parse_date_or_text(match["day"], year)
+                yield CalendarEntry(day, column_name, read=line.text, origins=origins)
 
 
 def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntry]:
@@ -306,7 +337,7 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
         date_matches = list(times.DAY.finditer(text))
         if not date_matches:
             year = times.find_year(text) or year
-            mapper.use_text(text if _is_period_heading(text) else "")
+            mapper.skip_text(text if _is_period_heading(text) else "")
             heading = heading if times.extract_times(text)[0] else text
         if not date_matches or (
             not date_matches[1:] and _LIST_METADATA_PATTERN.search(text[: date_matches[0].start()])
@@ -323,6 +354,7 @@ def _parse_line_entries(source: Source, mapper: Mapper) -> Iterator[CalendarEntr
         for date_match, rest in zip(date_matches, rests, strict=True):
             entry = _build_entry(date_match, f"{before}\t{rest}", times.find_year(date_matches[-1][0]) or year)
             entry.under, entry.read, entry.loose = heading, line, True
+            entry.set_passage(line)
             yield entry
 
 

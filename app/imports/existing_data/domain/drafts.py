@@ -74,6 +74,7 @@ def apply_corrections(
     def correct_row(row: ImportRow, row_place: str) -> ImportRow:
         if row_place not in corrections:
             return row
+        row = replace(row, values=format_row_fields(groups[row.group], row))  # An older draft may lack a field
         unticked = {f.name: "" for f in groups[row.group].fields if f.type is Type.YES}
         entered = {name: clean_text(text) for name, text in corrections[row_place].values.items() if name in row.values}
         submitted = {k: text for k, text in (unticked | entered).items() if k not in corrections[row_place].untouched}

@@ -45,7 +45,7 @@ def map_grant_columns(table: SourceTable, mapper: Mapper, this_year: int) -> tup
         if head.below and _is_second_header_row(head, head.below[0]):
             upper, lower, head = head.line, head.below[0], replace(head, below=head.below[1:])
         names = dict(_join_header_rows(head, upper, lower))
-        mapper.use_cells(
+        mapper.skip_cells(
             cell
             for line in (upper, lower)
             for n, cell in enumerate(line.cells)

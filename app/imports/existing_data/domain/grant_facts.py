@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import date
 
 from app.imports.existing_data.domain import times
-from app.imports.existing_data.domain.source import SourceCell
+from app.imports.existing_data.domain.origins import Origin
 from app.kernel.text import parsing
 
 Amount = tuple[int | None, int | str]
@@ -59,7 +59,8 @@ class GrantFacts:
     doubt: str = ""  # about its amounts
     read: str = ""
     where: str = ""
-    cells: list[SourceCell] = field(default_factory=list)  # The cells that it was read from
+    origins: dict[str, tuple[Origin, ...]] = field(default_factory=dict)  # by field
+    amount_origins: dict[int | None, tuple[Origin, ...]] = field(default_factory=dict)  # by year
 
     @property
     def years(self) -> range:

@@ -12,6 +12,7 @@ from app.imports.existing_data.domain.grant_sums import EMPTY_AMOUNT_PATTERN, Ro
 from app.imports.existing_data.domain.grant_words import GRANTED, NOT_GRANTED
 from app.imports.existing_data.domain.headers import TableHeader, split_stacked_tables, transpose_if_sideways
 from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import Origin, from_cells
 from app.imports.existing_data.domain.rows import Context, parse_day
 from app.imports.existing_data.domain.source import (
     Source,
@@ -73,7 +74,7 @@ class _Sheet:
         self.labels = list(filter(None, [head.table.name, above[0] if above else caption]))
         self.money = [*head.years, *(n for name, n in head.columns.items() if name == "amount")]
         mapper.amount_unit = grant_facts.find_amount_unit(*self.titles)
-        mapper.use_text(caption if caption in notes else "")
+        mapper.skip_text(caption if caption in notes else "")
 
     def text(self, line: SourceLine, name: str) -> str:
         return times.normalize_text(self.head.text(line, name))
@@ -86,11 +87,11 @@ class _Sheet:
         for index, line in enumerate(self.head.below):
             if len(set(line.filled)) == 1 and not any(line.at(n).text for n in self.money):
                 owner, heading = statuses.enter_heading(line.filled[0]), line.cells
-                self.mapper.use_cells(heading if grant_facts.find_amount_unit(line.text) else ())
+                self.mapper.skip_cells(heading if grant_facts.find_amount_unit(line.text) else ())
                 continue
             role = sums.classify(index)
             if role is RowRole.SUM:
-                self.mapper.use_cells(line.cells)
+                self.mapper.skip_cells(line.cells)
             if role in {RowRole.SUM, RowRole.FALSE_SUM}:
                 continue
             facts = self._read_facts(line)
@@ -98,9 +99,11 @@ class _Sheet:
             if not facts.name and facts.amounts:  # another year or cost of the row above
                 facts.name, facts.owner = previous.name, facts.owner or previous.owner
                 facts.omitted = facts.omitted or previous.omitted
+                facts.origins["name"] = previous.origins.get("name", ())
             if facts.name and (facts.amounts or facts.starts_on):
                 facts.owner = facts.owner or owner
-                facts.cells += heading
+                facts.origins["owner"] += from_cells(*heading)
+                self.mapper.skip_cells(heading if statuses.is_heading_understood() else ())
                 statuses.apply(facts, line, self._read_decision(facts, line))
                 previous = facts if role is RowRole.ITEM else previous
                 yield facts
@@ -118,7 +121,14 @@ class _Sheet:
             omitted="Raden är överstruken eller dold." if line.struck_or_hidden else "",
             read=line.text,
             where=self.head.table.where(line),
-            cells=[line.at(n) for n in (*self.head.columns.values(), *self.head.years)],
+            origins={
+                "name": self._name_cells(line, "name"),
+                "owner": self._name_cells(line, "owner", "name"),
+                "starts_on": self._name_cells(line, "starts_on", "period"),
+                "ends_on": self._name_cells(line, "ends_on", "period"),
+                "direction": self._name_cells(line, "direction"),
+                "": self._name_cells(line, "remark"),
+            },
         )
         period = self.text(line, "period").replace("\n", " ")
         if grant_facts.extract_period(facts, period) == period and period:
@@ -126,10 +136,25 @@ class _Sheet:
         if extension := re.search(rf"(?i)förläng.*?{times.DAY.pattern}", period):
             facts.ends_on = times.parse_date_or_text(extension["day"])
         facts.amounts = list(self._read_amounts(line, facts))
+        self._name_amount_cells(line, facts)
         if remark := self.text(line, "remark"):
             facts.doubt = f"Det står också ”{remark[:80]}”. Stämmer belopp och period?"
         facts.doubt = self._check_total(line, facts) or facts.doubt
         return facts
+
+    def _name_cells(self, line: SourceLine, *names: str) -> tuple[Origin, ...]:
+        return from_cells(*(self.head.cell(line, name) for name in names))
+
+    def _name_amount_cells(self, line: SourceLine, facts: GrantFacts) -> None:
+        """Name each year's cells; a zero and the row's total, which is checked, give no value."""
+        years_by_ordinal = dict(enumerate(facts.years, start=1))
+        for year, _ in facts.amounts:
+            cells = [line.at(n) for n, named in self.head.years.items() if years_by_ordinal.get(named, named) == year]
+            facts.amount_origins[year] = from_cells(*cells) or self._name_cells(line, "amount", "year")
+        zeros = (
+            line.at(n) for n in self.money if EMPTY_AMOUNT_PATTERN.fullmatch(times.normalize_text(line.at(n).text))
+        )
+        self.mapper.skip_cells([*zeros, *([self.head.cell(line, "amount")] if self.head.years else ())])
 
     def _get_unit(self, line: SourceLine, column: int) -> str:
         unit = grant_facts.find_amount_unit(self.names.get(column, ""), *self.titles)
@@ -153,6 +178,9 @@ class _Sheet:
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
         rest = grant_facts.extract_decision_date(facts, grant_facts.extract_decision(facts, f"{decided} ; {number}"))
         facts.case = case_numbers.parse_case_number(self.head.cell(line, "case")) or facts.case
+        origins = self._name_cells(line, "decided_on", "paragraph")
+        facts.origins |= {name: origins for name in ("decided_on", "paragraph", "delegated") if getattr(facts, name)}
+        facts.origins["case"] = self._name_cells(line, "case") or origins
         return " ".join(re.findall(r"[^\W\d]+", rest))
 
     def _read_amounts(self, line: SourceLine, facts: GrantFacts) -> Iterator[Amount]:
@@ -202,6 +230,12 @@ class _Statuses:
         self.headings_are_statuses |= grant_words.says_granted(text)
         may_own = is_party or not (grant_words.guess_status(text) or re.search(r"\d", text))
         return text if may_own and "owner" not in self.head.columns else ""
+
+    def is_heading_understood(self) -> bool:
+        """Say whether the heading is a party, says that the rows are granted, or is asked about."""
+        if not self.heading or self.heading in self.mapper.list_questions():
+            return True
+        return grant_words.says_granted(self.heading) or grant_words.guess_status(self.heading) == GRANTED
 
     def apply(self, facts: GrantFacts, line: SourceLine, decision: str) -> None:
         """Leave out or mark a row that is not known to be granted. Its own status goes first."""

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from app.imports.existing_data.domain import flow, grant_facts, grant_words, times
 from app.imports.existing_data.domain.grant_columns import COLUMNS
 from app.imports.existing_data.domain.grant_facts import PARTY_PATTERN, GrantFacts
-from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import from_passage
 from app.imports.existing_data.domain.source import Source, SourceParagraph, SourceTable, comparison_key
 
 _LABELS = {comparison_key(word): name for name, words in COLUMNS.items() for word in words}
@@ -39,14 +39,17 @@ _NOT_COUNTED = re.compile(
     re.IGNORECASE,
 )
 _LONGEST_NAME = 80
+_FIELDS = ("name", "owner", "starts_on", "ends_on", "decided_on", "paragraph", "delegated", "case", "direction")
 
 
-def read_grant_texts(source: Source, mapper: Mapper) -> Iterator[GrantFacts]:
+def read_grant_texts(source: Source) -> Iterator[GrantFacts]:
     """Yield each initiative with an amount, flagging those not clearly granted."""
     is_list_of_grants = grant_words.says_granted(source.text.partition("\n")[0])
     for lines in filter(_contains_amount, _group_lines_by_initiative(source)):
         facts = _parse_facts(lines)
-        mapper.use_text(facts.read)
+        origins = from_passage(facts.read)
+        facts.origins = dict.fromkeys(_FIELDS, origins)
+        facts.amount_origins = {year: origins for year, _ in facts.amounts}
         if grant_words.says_not_granted(facts.read):
             facts.omitted = "Texten tyder på att beloppet inte är beviljat."
         elif not grant_words.says_granted(f"{facts.read} {'beviljat' * is_list_of_grants}"):

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime, time, timedelta
 from itertools import islice
 from typing import Any
@@ -10,6 +10,7 @@ from typing import Any
 from dateutil.rrule import rrulestr
 from icalendar import Calendar, vRecur
 
+from app.imports.existing_data.domain.origins import Origins, from_passage
 from app.kernel.core.clock import STOCKHOLM, today
 from app.kernel.core.errors import DomainError
 
@@ -37,6 +38,11 @@ class CalendarEntry:
     cut_off: str = ""  # A warning that the rest of its series was not read
     read: str = ""
     where: str = ""
+    origins: Origins = field(default_factory=dict)  # by the fields of a meeting's row
+
+    def set_passage(self, passage: str) -> None:
+        """Name one passage as the origin of all its values."""
+        self.origins = dict.fromkeys(("held_on", "starts_at", "ends_at", "place", "ends_on"), from_passage(passage))
 
 
 def is_icalendar(text: str) -> bool:
@@ -117,7 +123,8 @@ def _expand_recurrences(event: Any, first: datetime) -> Iterator[datetime]:
     rule: Any = vRecur(event.get("RRULE", {}))
     if not rule or _SUBDAILY_FREQUENCIES & set(rule["FREQ"]):
         return
-    until = rule.pop("UNTIL", [date(max(first.year, today().year) + 1, 12, 31)])[0]
+    last_year = date.max.year - 1 if "COUNT" in rule else max(first.year, today().year) + 1
+    until = rule.pop("UNTIL", [date(last_year, 12, 31)])[0]
     last = _to_swedish_time(until if isinstance(until, datetime) else datetime.combine(until, time.max))
     for start in rrulestr(rule.to_ical().decode(), dtstart=first):
         if start > last:
@@ -139,4 +146,5 @@ def _build_entry(event: Any, start: datetime) -> CalendarEntry:
         entry.ends_on = end.date() if end.date() != start.date() else ""
         time_text = f"{start:%Y-%m-%d %H.%M}–{end:%H.%M}"
     entry.read = " | ".join(filter(None, (time_text, summary, place)))
+    entry.set_passage(entry.read)
     return entry

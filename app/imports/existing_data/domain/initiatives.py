@@ -12,6 +12,7 @@ from app.funding.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.imports.existing_data.domain import grant_facts, grant_tables, grant_texts
 from app.imports.existing_data.domain.grant_facts import Amount, GrantFacts
 from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import Origin, Origins
 from app.imports.existing_data.domain.rows import (
     Context,
     Field,
@@ -29,8 +30,8 @@ INITIATIVE = Group(
     "initiative",
     "Insatser",
     (
-        Field("name", "Insats", required=True),
-        Field("owner", "Insatsägare", required=True, suggests="members"),
+        Field("name", "Insats", required=True, copied=True),
+        Field("owner", "Insatsägare", required=True, suggests="members", copied=True),
         Field("starts_on", "Första dag", Type.DAY),
         Field("ends_on", "Sista dag", Type.DAY),
         Field("decided_on", "Beslutsdatum", Type.DAY),
@@ -70,17 +71,16 @@ _OPTIONAL = ("starts_on", "ends_on", "decided_on", "paragraph")
 def read_initiatives(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
     """Parse a source into one row per initiative, merging its rows and sheets."""
     tables = _keep_tables_with_amounts(grant_tables.read_grant_tables(source, context, mapper))
-    if not tables and not (mapper.cells and source.form is SourceFormat.WORKBOOK):
-        tables = [list(grant_texts.read_grant_texts(source, mapper))]
+    if not tables and not (mapper.skipped_cells and source.form is SourceFormat.WORKBOOK):
+        tables = [list(grant_texts.read_grant_texts(source))]
     facts_by_key: dict[tuple[str, str, bool], list[GrantFacts]] = {}
     for table in tables:
         earlier = {name: _sum_by_year(rows) for name, rows in facts_by_key.items()}
         for facts in table:
-            mapper.use_cells(facts.cells)
             name = comparison_key(facts.name), comparison_key(facts.owner), bool(facts.omitted)
             _drop_repeated(facts, earlier.get(name, {}))
             facts_by_key.setdefault(name, []).append(facts)
-    return _drop_shared_doubts([_merge_into_row(rows) for rows in facts_by_key.values()])
+    return _drop_shared_doubts([_merge_into_row(rows, mapper) for rows in facts_by_key.values()])
 
 
 def _sum_by_year(rows: Iterable[GrantFacts]) -> Counter[int | None]:
@@ -122,7 +122,7 @@ def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[G
     return list(filter(None, relevant_tables))
 
 
-def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
+def _merge_into_row(rows: Sequence[GrantFacts], mapper: Mapper) -> ImportRow:
     """Merge one initiative's facts into a review row; this modifies the first of them."""
     facts = rows[0]
     decisions = {(entry.decided_on, entry.paragraph) for entry in rows if entry.decided_on or entry.paragraph}
@@ -130,6 +130,8 @@ def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
         for name in _MERGED_FIELDS:
             setattr(facts, name, getattr(facts, name) or getattr(later_facts, name))
         facts.amounts += later_facts.amounts
+        for year, origins in later_facts.amount_origins.items():
+            facts.amount_origins[year] = facts.amount_origins.get(year, ()) + origins
     facts.starts_on = min(_filter_dates(entry.starts_on for entry in rows), default=facts.starts_on)
     facts.ends_on = max(_filter_dates(entry.ends_on for entry in rows), default=facts.ends_on)
     values = {field.name: getattr(facts, field.name) for field in INITIATIVE.fields}
@@ -142,9 +144,22 @@ def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
         read="\n".join(entry.read for entry in rows),
         where=facts.where,
         doubts=doubts,
-        children=tuple(_build_amount_rows(facts)),
+        children=tuple(_build_amount_rows(facts, mapper)),
         left_out=bool(facts.omitted),
+        origins=_merge_origins(rows),
     )
+
+
+def _merge_origins(rows: Sequence[GrantFacts]) -> Origins:
+    """Name the cells of the merged values, which are in the first row, but none that disagrees."""
+    merged: dict[str, tuple[Origin, ...]] = {}
+    for facts in rows:
+        for name, origins in facts.origins.items():
+            value = getattr(facts, name, None)
+            is_within_period = name in {"starts_on", "ends_on"} and isinstance(value, date)
+            if name in {"", "name", "owner"} or is_within_period or value == getattr(rows[0], name):
+                merged[name] = merged.get(name, ()) + origins
+    return merged
 
 
 def _filter_dates(candidates: Iterable[date | str]) -> list[date]:
@@ -173,15 +188,18 @@ def _list_doubts(facts: GrantFacts) -> Iterator[tuple[str, str]]:
         yield "paragraph", "Varken paragraf eller delegation står i underlaget."
 
 
-def _build_amount_rows(facts: GrantFacts) -> Iterator[ImportRow]:
+def _build_amount_rows(facts: GrantFacts, mapper: Mapper) -> Iterator[ImportRow]:
     """Yield a row per amount; a multi-year amount is never split by guessing."""
     years = facts.years
     amounts: list[Amount] = facts.amounts or [(None, "")]
     for year, ore in amounts:
+        origins = dict.fromkeys(("year", "ore"), facts.amount_origins.get(year, ()))
         if year is None and len(years) > 1:
             total_text = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
             doubts = {"ore": f"Fördela {total_text} på åren."}
-            yield from (ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts) for period_year in years)
+            yield from (
+                ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts, origins=origins) for period_year in years
+            )
             continue
         doubts = {}
         if isinstance(ore, int) and ore < grant_facts.SMALLEST_GRANT:
@@ -192,7 +210,8 @@ def _build_amount_rows(facts: GrantFacts) -> Iterator[ImportRow]:
             doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:
             doubts["year"] = "Året ligger utanför insatsens period."
-        yield ImportRow(AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts)
+        paid_in = year or next(iter(years), None) or (mapper.ask_year() if ore else None)
+        yield ImportRow(AMOUNT.name, {"year": paid_in, "ore": ore}, doubts=doubts, origins=origins)
 
 
 def _sum_row_by_year(row: ImportRow) -> dict[int, int]:

@@ -6,14 +6,18 @@ from collections.abc import Container, Mapping
 from dataclasses import dataclass, field, replace
 
 from app.imports.existing_data.domain.headers import Synonyms, TableHeader, find_header, is_known_column_name
+from app.imports.existing_data.domain.origins import Layout
 from app.imports.existing_data.domain.source import SourceCell, SourceLine, SourceTable, comparison_key
 from app.imports.existing_data.domain.unread import Usage
+from app.kernel.core.clock import today
 from app.kernel.text.cleaning import clean_line
 
 NOT_READ = "none"
 BY_CONTENT = "auto"
 _SELF_EVIDENT = {"email", "telephone", "mobile", "amount", "state", "direction"}  # checked by value
 _SAMPLES = 3
+_FIRST_YEAR = 2004  # of lag (2003:1210)
+_YEARS_AHEAD = 3
 _SAMPLE_LENGTH = 60
 
 
@@ -44,7 +48,7 @@ class Choice:
         )
 
 
-class Mapper(Usage):
+class Mapper(Layout):
     """Applies a person's answers to a reader's suggestions, and keeps both for the page.
 
     An answer is keyed by its choice's id or, from the command, by ``comparison_key`` of the
@@ -54,6 +58,7 @@ class Mapper(Usage):
     def __init__(self, answers: Mapping[str, str] | None = None) -> None:
         super().__init__()
         self.answers = answers or {}
+        self.remarks: list[str] = []  # warnings about the whole file
         self._choices: dict[str, Choice] = {}
         self._columns: dict[str, list[SourceCell]] = {}  # by the choice's id
         self._tables: dict[str, list[TableHeader]] = {}
@@ -68,6 +73,17 @@ class Mapper(Usage):
             choice.meaning = self._get_answer(choice) or suggestion
             self._choices[choice_id] = choice
         return self._choices[choice_id].meaning
+
+    def ask_year(self, suggestion: int | None = None) -> int | None:
+        """Ask once for the year of everything in the file that lacks one."""
+        years = {*range(_FIRST_YEAR, today().year + _YEARS_AHEAD), *filter(None, [suggestion])}
+        options = {str(year): str(year) for year in sorted(years, reverse=True)}
+        answer = self.ask("Uppgifter utan årtal", "År", options, str(suggestion or ""))
+        return int(answer) if answer else None
+
+    def list_questions(self) -> list[str]:
+        """List the texts that have been asked about, other than the names of columns."""
+        return [choice.text for choice in self._choices.values() if not choice.table]
 
     def _get_answer(self, choice: Choice) -> str:
         return choice.find_option(self.answers.get(choice.id) or self.answers.get(comparison_key(choice.text), ""))
@@ -110,7 +126,7 @@ class Mapper(Usage):
             return None
         if len(meanings) > 1:
             others = {line.number for line in (*offered.above, *offered.below)}
-            self.use_cells(cell for line in table.lines if line.number not in others for cell in line.cells)
+            self.skip_cells(cell for line in table.lines if line.number not in others for cell in line.cells)
         unread = {n for n, answer in answers.items() if answer == NOT_READ}
         below = (_blank_columns(line, unread) for line in offered.below)
         return replace(
@@ -137,12 +153,7 @@ class Mapper(Usage):
                 self.column_names |= {cell.origin: name for cell in cells}
         return choices
 
-    def use_line(self, head: TableHeader, line: SourceLine, without: Container[str] = ()) -> None:
-        """Mark a row's mapped columns as read, except those in ``without``."""
-        columns = [n for meaning, n in head.columns.items() if meaning not in without]
-        self.use_cells(map(line.at, [*columns, *head.years]))
-
-    def list_choices(self) -> list[Choice]:
+    def list_choices(self, usage: Usage) -> list[Choice]:
         """List the column and status choices with samples; call this after parsing.
 
         Tables that were read as text need no mapping and are skipped.
@@ -150,21 +161,21 @@ class Mapper(Usage):
         choices = []
         for choice in self._choices.values():
             heads = self._tables.get(choice.table, [])
-            if heads and all(self._is_read_as_text(head) for head in heads):
+            if heads and all(_is_read_as_text(head, usage) for head in heads):
                 continue
             if cells := self._columns.get(choice.id):
                 choice.topic = ", ".join(dict.fromkeys(head.table.name for head in heads))
                 texts = dict.fromkeys(clean_line(cell.text)[:_SAMPLE_LENGTH] for cell in cells[:50])
                 choice.samples = list(texts)[:_SAMPLES]
-                if choice.meaning == NOT_READ and any(cell.origin in self.cells for cell in cells):
+                if choice.meaning == NOT_READ and any(cell.origin in usage.cells for cell in cells):
                     choice.meaning = BY_CONTENT
                     choice.options = {BY_CONTENT: "Läses efter innehållet", **choice.options}
             choices.append(choice)
         return choices
 
-    def _is_read_as_text(self, head: TableHeader) -> bool:
-        lines = head.below
-        return not any(map(self.is_used, lines)) and any(self.has_text(n.text) for n in lines)
+
+def _is_read_as_text(head: TableHeader, usage: Usage) -> bool:
+    return not any(map(usage.is_used, head.below)) and any(usage.has_text(line.text) for line in head.below)
 
 
 def _make_id(*parts: str) -> str:

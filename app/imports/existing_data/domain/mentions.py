@@ -126,7 +126,7 @@ def _list_patterns(context: Context) -> Iterator[tuple[MentionKind, str, str]]:
     yield MentionKind.MEMBER, rf"\b(?:{_PUBLIC})\b", ""
     yield MentionKind.NAME, r"(?i)\b(?:vakan[st]\w*|(?:ej|inte) (?:utsedd|tillsatt|vald))\b", VACANT
     for name in context.bodies:
-        yield MentionKind.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
+        yield MentionKind.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}(?!\w)", name
     yield MentionKind.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
     yield MentionKind.NOTHING, _NO_NAME, ""
     yield (MentionKind.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", "")
@@ -217,11 +217,16 @@ def resolve_member_name(text: str, context: Context) -> str:
 
 
 def resolve_body_name(text: str, context: Context) -> str:
-    """Resolve a text to the association's name for a body."""
-    matching_names = (name for name in context.bodies if comparison_key(name).startswith(comparison_key(text)))
+    """Resolve a text to the association's name for a body; "Lokala gruppen (LSG)" has two names."""
     if "styrelse" in text.lower():
         return context.board
-    return next(matching_names, text.capitalize() if text.islower() else text)
+    matching_names = [name for name in context.bodies if comparison_key(name).startswith(comparison_key(text))]
+    matching_names += [name for name in context.bodies if _split_body_names(name) & _split_body_names(text)]
+    return next(iter(matching_names), text.capitalize() if text.islower() else text)
+
+
+def _split_body_names(text: str) -> set[str]:
+    return set(map(comparison_key, text.split("("))) - {""}
 
 
 def list_text_between_mentions(line: str, line_mentions: Sequence[Mention]) -> list[str]:

@@ -14,6 +14,7 @@ from app.imports.existing_data.domain import register_outline, times
 from app.imports.existing_data.domain.case_numbers import is_excel_month_serial, parse_case_number
 from app.imports.existing_data.domain.headers import TableHeader, build_synonyms, find_header, split_stacked_tables
 from app.imports.existing_data.domain.mapping import Mapper
+from app.imports.existing_data.domain.origins import NOT_IN_FILE, Origin, Origins, from_cells, get_origins, trace
 from app.imports.existing_data.domain.rows import Context, Field, Group, ImportRow, Type, list_included_rows
 from app.imports.existing_data.domain.source import SECRECY, Source, SourceCell, SourceLine, SourceTable, comparison_key
 from app.kernel.core.clock import today
@@ -108,8 +109,8 @@ GROUPS = (
         "Ärenden",
         (
             Field("number", "Diarienummer", required=True),
-            Field("heading", "Ärendemening", required=True),
-            Field("counterpart", "Motpart"),
+            Field("heading", "Ärendemening", required=True, copied=True),
+            Field("counterpart", "Motpart", copied=True),
             Field("opened_on", "Öppnat", Type.DAY),
             Field("closed", "Avslutat", Type.YES),
             Field("closed_on", "Avslutat den", Type.DAY),
@@ -125,8 +126,8 @@ GROUPS = (
         (
             Field("dated", "Datum", Type.DAY, required=True),
             Field("direction", "Riktning", Type.CHOICE, required=True, choices=_DIRECTIONS),
-            Field("counterpart", "Från eller till"),
-            Field("content", "Innehåll", required=True),
+            Field("counterpart", "Från eller till", copied=True),
+            Field("content", "Innehåll", required=True, copied=True),
         ),
         title=("dated", "content"),
     ),
@@ -138,9 +139,9 @@ def _map_headers(source: Source, mapper: Mapper) -> list[TableHeader]:
     suggested = [_suggest_header(part) for part in parts]
     is_numbered = any(head and head.columns.keys() & {"number", "year"} for head in suggested)
     if not is_numbered and (outline := register_outline.convert_outline_to_table(source, _COLUMNS, mapper)):
-        return [outline]  # where "Nr" is that of a record
+        return [_repair_cells(outline, source, mapper)]  # where "Nr" is that of a record
     mapped = (mapper.map_columns(*pair, _COLUMNS) for pair in zip(parts, suggested, strict=True))
-    return [_repair_cells(head, source) for head in mapped if head and _is_register(head)]
+    return [_repair_cells(head, source, mapper) for head in mapped if head and _is_register(head)]
 
 
 def _suggest_header(table: SourceTable) -> TableHeader | None:
@@ -164,16 +165,20 @@ def _detect_number_column(head: TableHeader) -> TableHeader:
     return head
 
 
-def _repair_cells(head: TableHeader, source: Source) -> TableHeader:
-    """Add the title's year to yearless dates, and restore zeros that Excel dropped."""
+def _repair_cells(head: TableHeader, source: Source, mapper: Mapper) -> TableHeader:
+    """Add the title's or the person's year to yearless dates, and restore zeros that Excel dropped."""
     titles = [title_line.text for title_line in head.above] + [paragraph.text for paragraph in source.paragraphs[:2]]
-    year = None if source.separated else times.find_year(head.table.name, *titles)
+    title_year = times.find_year(head.table.name, *titles)
+    is_outline = head.line in head.below[:1]
     days = {head.columns.get(name) for name in ("dated", "opened_on", "closed_on", *_DIRECTIONS)}
     headings: dict[str, str] = {}
 
     def repair_cell(line: SourceLine, column: int, cell: SourceCell) -> SourceCell:
-        if year and column in days and _YEARLESS.fullmatch(cell.text):
-            return replace(cell, text=f"{cell.text} {year}", value=None)
+        if column in days and _YEARLESS.fullmatch(cell.text):
+            # Only a table's own title is taken for certain
+            year = None if source.separated or is_outline else title_year
+            year = year or mapper.ask_year(title_year if is_outline else None)
+            return replace(cell, text=f"{cell.text} {year}", value=None) if year else cell
         if column == head.columns.get("number") and isinstance(cell.value, float):
             text, heading = cell.text.replace(",", "."), head.text(line, "heading")
             while heading and headings.setdefault(text, heading) != heading:
@@ -209,19 +214,22 @@ def read_register(source: Source, _context: Context, mapper: Mapper) -> Iterator
         for line in head.below:
             line_number = _read_case_number(head, line)
             if len(line.filled) == 1 and line.at(0).text:  # a heading, a page number
-                mapper.use_cells(line.cells if _PERIOD_PATTERN.fullmatch(line.text) else ())
+                mapper.skip_cells(line.cells if _PERIOD_PATTERN.fullmatch(line.text) else ())
             elif _get_date_cell(head, line).text or (
                 re.match(r"\D{0,8}\d", line_number) if line_number else _has_text(head, line)
             ):
                 number = line_number or number
                 cases.setdefault(number, []).append((head, line))
-                mapper.use_line(head, line)
+                counters = (head.cell(line, name) for name in ("serial", "record_number"))
+                mapper.skip_cells(cell for cell in counters if any(map(str.isdecimal, cell.text)))
     rows = _flag_unusual_numbers([_build_case_row(number, lines, mapper) for number, lines in cases.items()])
     if next_number := _compute_next_number(rows):
         pattern = format_pattern_for_display(_infer_number_pattern(rows))
         explanation = f"Efter filens sista nummer kommer {next_number}."
         latest = max(parsed_number.year for parsed_number in filter(None, map(_parse_row_number, rows)))
-        yield ImportRow("numbering", {"pattern": pattern}, explanation, extra={"year": latest})
+        yield ImportRow(
+            "numbering", {"pattern": pattern}, explanation, extra={"year": latest}, origins={"pattern": NOT_IN_FILE}
+        )
     rows.sort(key=lambda row: (_parse_row_number(row) or (0, 0))[:2])
     rows[1:] = [_flag_number_gap(before, case_row) for before, case_row in pairwise(rows)]
     yield from rows
@@ -289,6 +297,8 @@ def _build_case_row(number: str, lines: Sequence[tuple[TableHeader, SourceLine]]
     shared = not (first_text("heading") and first_text("content"))  # the two have one column
     if shared and ": " in heading and "both" in head.columns:
         heading = heading.rpartition(": ")[0]
+    heading_cells = (head.cell(line, name) for name in ("heading", "both", "content") for head, line in lines)
+    heading = trace(heading, from_cells(*heading_cells)[:1])  # for the records that say nothing else
     records = [
         _leave_out_struck(record) if line.struck and has_unstruck_line else record
         for head, line in lines
@@ -327,8 +337,42 @@ def _build_case_row(number: str, lines: Sequence[tuple[TableHeader, SourceLine]]
         "confidential": bool(secrecy),
         "provision": "" if comparison_key(secrecy) in _YES else secrecy,
     }
-    case = ImportRow("case", values, first.text, head.table.where(first), doubts, tuple(records))
+    origins = _list_case_origins(lines, values, secrecy, records)
+    case = ImportRow("case", values, first.text, head.table.where(first), doubts, tuple(records), origins=origins)
     return case if has_unstruck_line else _leave_out_struck(case)
+
+
+def _list_case_origins(
+    lines: Sequence[tuple[TableHeader, SourceLine]], values: dict[str, Any], secrecy: str, records: Sequence[ImportRow]
+) -> Origins:
+    """Name the cells of a case's values. Where its lines disagree, only those that were followed."""
+
+    def list_cells(*names: str) -> list[SourceCell]:
+        return [cell for name in names for head, line in lines if (cell := head.cell(line, name)).text]
+
+    def name_first(*names: str) -> tuple[Origin, ...]:
+        cells = list_cells(*names)
+        return from_cells(*(cell for cell in cells if cell.text == cells[0].text))
+
+    years = [cell for cell in list_cells("year") if cell.text.replace(" ", "").isdecimal()]
+    state_pattern = _CLOSED if values["closed"] else _STILL_OPEN
+    states = [cell for cell in list_cells("state") if state_pattern.match(comparison_key(cell.text))]
+    marks = [cell for cell in list_cells("secrecy") if cell.text == secrecy or _is_public(cell.text)]
+    marks += [cell for cell in list_cells("public") if comparison_key(cell.text) in _YES | _NO]
+    if secrecy:
+        marks += [cell for _, line in lines for cell in line.cells if SECRECY.search(cell.text)]
+        marks += [cell for cell in list_cells("heading", "both") if secrecy in cell.text]
+    secrecy_origins = from_cells(*marks) or NOT_IN_FILE  # which is then the sheet's name
+    return {
+        "number": from_cells(*(list_cells("number") or list_cells("serial")), *years),
+        "heading": from_cells(*list_cells("heading", "both", "content")),
+        "counterpart": from_cells(*list_cells("counterpart")) + (records[0].origins["counterpart"] if records else ()),
+        "opened_on": name_first("opened_on"),
+        "closed": name_first("closed_on", "state") + from_cells(*states),
+        "closed_on": name_first("closed_on", "state"),
+        "confidential": secrecy_origins,
+        "provision": secrecy_origins,
+    }
 
 
 def _leave_out_struck(row: ImportRow) -> ImportRow:
@@ -381,7 +425,8 @@ def _build_record_rows(head: TableHeader, line: SourceLine, heading: str, mapper
     if inner_header is None:
         return list(filter(None, [_build_record_row(head, line, heading, mapper)]))
     records = filter(None, (_build_record_row(inner_header, entry, heading, mapper) for entry in inner_header.below))
-    return [replace(entry, where=head.table.where(line)) for entry in records]
+    origins = from_cells(head.cell(line, "content"))
+    return [replace(r, where=head.table.where(line), origins=dict.fromkeys(r.values, origins)) for r in records]
 
 
 def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper: Mapper) -> ImportRow | None:
@@ -393,8 +438,12 @@ def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper:
     if "content" not in head.columns:
         content = (content or clean_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
     direction, text = _suggest_direction(head, line), head.text(line, "direction")
+    is_text_followed = direction == text or any(
+        words.fullmatch(comparison_key(text)) for _, words in _DIRECTION_PATTERNS
+    )
     if text and not head.columns.keys() & {*_DIRECTIONS, "sender"}:
         direction = mapper.ask("Riktning", text, _DIRECTIONS, direction if direction in _DIRECTIONS else "") or text
+        is_text_followed = True
     names = ("party", "receiver" if direction == "out" else "sender")
     party = next(filter(None, (head.text(line, name) for name in names)), "")
     party = party if _has_parties(head) else head.text(line, "counterpart")
@@ -410,7 +459,27 @@ def _build_record_row(head: TableHeader, line: SourceLine, heading: str, mapper:
     values["content"] = content or heading
     if isinstance(values["dated"], date) and values["dated"] > today():
         doubts["dated"] = "Datumet ligger i framtiden."
-    return ImportRow("record", values, line.text, head.table.where(line), doubts)
+    origins = _list_record_origins(head, line, day, heading, is_text_followed=is_text_followed)
+    return ImportRow("record", values, line.text, head.table.where(line), doubts, origins=origins)
+
+
+def _list_record_origins(
+    head: TableHeader, line: SourceLine, day: SourceCell, heading: str, *, is_text_followed: bool
+) -> Origins:
+    def list_cells(*names: str) -> list[SourceCell]:
+        return [head.cell(line, name) for name in names if name in head.columns]
+
+    parties = list_cells("party", "sender", "receiver", "counterpart")
+    days = [cell for cell in list_cells("dated", *_DIRECTIONS) if cell.text == day.text]
+    crosses = [cell for cell in list_cells(*_DIRECTIONS) if comparison_key(cell.text) in _YES]
+    ourselves = [cell for cell in parties if not _is_external_party(cell.text)]
+    return {
+        "dated": from_cells(*days),
+        "direction": from_cells(*(list_cells("direction") if is_text_followed else ()), *crosses, *ourselves)
+        or from_cells(*days),
+        "counterpart": from_cells(*parties),
+        "content": from_cells(*list_cells("content", "both", "heading")) + get_origins(heading),
+    }
 
 
 def _suggest_direction(head: TableHeader, line: SourceLine) -> str:

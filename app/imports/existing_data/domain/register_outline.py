@@ -5,8 +5,15 @@ from collections.abc import Iterator
 
 from app.imports.existing_data.domain import flow, times
 from app.imports.existing_data.domain.headers import Synonyms, TableHeader, find_header
-from app.imports.existing_data.domain.mapping import Mapper
-from app.imports.existing_data.domain.source import Source, SourceParagraph, SourceTable, build_table, comparison_key
+from app.imports.existing_data.domain.origins import Layout, Passage, from_cells, from_passage, get_origins, trace
+from app.imports.existing_data.domain.source import (
+    Source,
+    SourceCell,
+    SourceParagraph,
+    SourceTable,
+    build_table,
+    comparison_key,
+)
 
 OutlineRow = dict[str, str]
 """What is said of a case or a record, by the names of a register's columns."""
@@ -35,38 +42,42 @@ _DIRECTIONS_BY_PREPOSITION = {"från": "in", "till": "ut"}
 _CASE_COLUMNS = {"number", "heading", "counterpart", "closed_on", "opened_on", "state", "secrecy"}
 
 
-def convert_outline_to_table(source: Source, columns: Synonyms, mapper: Mapper) -> TableHeader | None:
+def convert_outline_to_table(source: Source, columns: Synonyms, layout: Layout) -> TableHeader | None:
     """Convert a register in outline form to a table with a row per case and record."""
     labels = {comparison_key(word): name for name in _CASE_COLUMNS for word in columns[name]}
     rows: list[OutlineRow] = []
     case: OutlineRow = {}
-    used: list[str] = []
-    for part in _list_lines_and_rows(source, columns):
+    label_cells: list[SourceCell] = []
+    for part in _list_lines_and_rows(source, columns, label_cells):
         if isinstance(part, dict):
             rows += [part] if case else []
-            used += [" ".join(part.values())] if case else []
             continue
         label = _LABELLED.fullmatch(part)
         name = labels.get(comparison_key(label[1]), "") if label else ""
         if case_match := _CASE.fullmatch(part):
-            case = {"number": case_match["number"]} | _parse_heading(case_match["heading"] or "")
+            case = _trace_row({"number": case_match["number"]} | _parse_heading(case_match["heading"] or ""), part)
             rows.append(case)
         elif label and name:
-            case[name] = label[2]
+            case |= _trace_row({name: label[2]}, part)
         elif closed := _CLOSED.match(part):
-            case["closed_on"] = closed[1]
+            case |= _trace_row({"closed_on": closed[1]}, part)
         elif case and (record := _parse_record_line(part)):
-            rows.append(record)
+            rows.append(_trace_row(record, part))
         elif case and not case.get("heading") and "\t" not in part:
-            case |= _parse_heading(part)
+            case |= _trace_row(_parse_heading(part), part)
         else:
             continue
-        used.append(part)
+        label_cells += [origin.cell for origin in get_origins(part)[:1]]
     if all("number" in row for row in rows):
         return None
-    for text in used:
-        mapper.use_text(text)
+    layout.skip_cells(label_cells)
     return _build_table(rows)
+
+
+def _trace_row(row: OutlineRow, part: str) -> OutlineRow:
+    """Trace values to their line of text, or to the cell beside their label."""
+    origins = get_origins(part)[-1:] or from_passage(part)
+    return {name: trace(text, origins) for name, text in row.items()}
 
 
 def parse_records_in_cell(cell: str) -> TableHeader | None:
@@ -78,35 +89,48 @@ def parse_records_in_cell(cell: str) -> TableHeader | None:
 
 def _build_table(rows: list[OutlineRow]) -> TableHeader:
     names = list(dict.fromkeys(["number", "heading", "content", *(n for r in rows for n in r)]))
-    table = build_table([row.get(name, "") for name in names] for row in [{}, *rows])
+    table = build_table([_build_cell(row.get(name, "")) for name in names] for row in [{}, *rows])
     return TableHeader(table, table.lines[0], {name: n for n, name in enumerate(names)}, (), table.lines)
 
 
-def _list_lines_and_rows(source: Source, columns: Synonyms) -> Iterator[str | OutlineRow]:
-    """Yield lines of text, and the rows of tables that name their columns."""
+def _build_cell(text: str) -> SourceCell:
+    """Make a cell that is accounted for as the cell, or the piece of a line, that the text came from."""
+    for origin in get_origins(text):
+        place = origin.cell.origin
+        return SourceCell(text, origin=Passage(place.text, text) if isinstance(place, Passage) else place)
+    return SourceCell(text)
+
+
+def _list_lines_and_rows(
+    source: Source, columns: Synonyms, label_cells: list[SourceCell]
+) -> Iterator[str | OutlineRow]:
+    """Yield lines of text, and the rows of tables that name their columns; add their labels to a list."""
     reflowed = flow.reflow_paragraphs(source, lambda _, text: text[0].isdigit() or text[0].isupper())
     header = source.separated and find_header(source.separated, columns, min_columns=3)
     for block in [header.table] if header else reflowed.blocks:
         if isinstance(block, SourceParagraph):
             yield from block.text.split("\n")
         else:
-            yield from _flatten_table(block, find_header(block, columns, min_columns=3))
+            yield from _flatten_table(block, find_header(block, columns, min_columns=3), label_cells)
 
 
-def _flatten_table(table: SourceTable, head: TableHeader | None) -> Iterator[str | OutlineRow]:
+def _flatten_table(
+    table: SourceTable, head: TableHeader | None, label_cells: list[SourceCell]
+) -> Iterator[str | OutlineRow]:
     for line in table.lines:
         if head and line.filled == head.line.filled:
+            label_cells += line.cells
             continue
-        texts_by_column = {name: head.text(line, name) for name in head.columns} if head else {}
+        cells = {name: head.cell(line, name) for name in head.columns} if head else {}
+        texts_by_column = {name: trace(cell.text, from_cells(cell)) for name, cell in cells.items()}
         if len(line.filled) > 1 and texts_by_column and not _CASE.fullmatch(line.filled[0]):
             texts_by_column.setdefault("content", texts_by_column.pop("heading", "") or texts_by_column.pop("both", ""))
             texts_by_column.setdefault("party", texts_by_column.pop("counterpart", ""))
-            yield {name: text for name, text in texts_by_column.items() if name not in {"serial", "number"}} | {
-                "read": " ".join([*head.line.filled, *(head.text(line, n) for n in head.columns)]) if head else ""
-            }
+            label_cells += [cells[name] for name in cells.keys() & {"serial", "number"}]  # of the record
+            yield {name: text for name, text in texts_by_column.items() if name not in {"serial", "number"}}
         elif len(line.cells) % 2 == 0 and line.cells[2:] and line.at(0).text[:1].isalpha():
-            texts = [cell.text for cell in line.cells]  # labels and values, two and two
-            yield from map("\t".join, zip(texts[::2], texts[1::2], strict=True))
+            for label, value in zip(line.cells[::2], line.cells[1::2], strict=True):  # two and two
+                yield trace(f"{label.text}\t{value.text}", from_cells(label, value))
         else:
             yield "\t".join(line.filled)
 

@@ -9,6 +9,7 @@ from datetime import date, time, timedelta
 from enum import StrEnum
 from typing import Any
 
+from app.imports.existing_data.domain.origins import Origins
 from app.imports.existing_data.domain.source import comparison_key
 from app.kernel.core import money
 from app.kernel.text import parsing, sensitive
@@ -43,6 +44,7 @@ class Field:
     choices: Mapping[Any, str] = field(default_factory=dict)
     suggests: str = ""
     shared: bool = False  # as a rule the same in every row, so it can be filled in once
+    copied: bool = False  # word for word, so other words in its cell have not been read
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +96,7 @@ class ImportRow:
     A reader gives each value typed or as raw text. ``validate_row`` types all of them; text that
     cannot be parsed goes to ``unread``, and the error to ``faults``. A doubt flags a field ("" the
     whole row) and blocks nothing. ``extra`` is JSON that is carried along but not shown.
+    ``origins`` names the cells of each value; a draft does not store them.
     """
 
     group: str
@@ -106,6 +109,7 @@ class ImportRow:
     extra: Mapping[str, Any] = field(default_factory=dict)
     unread: Mapping[str, str] = field(default_factory=dict)
     faults: Mapping[str, str] = field(default_factory=dict)
+    origins: Origins = field(default_factory=dict, compare=False, repr=False)
 
     def __getitem__(self, name: str) -> Any:
         return self.values[name]

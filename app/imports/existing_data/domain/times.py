@@ -47,6 +47,7 @@ _HOURS = re.compile(
 _STREET_OR_ROOM_PATTERN = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
 _PRE_MEETING_PATTERN = re.compile(r"\b(?:kaffe|fika|samling)(?: från)? $", re.IGNORECASE)
 _NOON = 12
+_LEAP_YEAR = 2024
 
 
 def normalize_text(text: str) -> str:
@@ -72,6 +73,18 @@ def parse_date_or_text(text: str, year: int | None = None) -> date | str:
     """Parse a date, in ``year`` if it names none; return the text if that fails."""
     full_text = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
     return parse_or_keep_text(lambda date_text: parsing.parse_date(date_text, year=year), full_text)
+
+
+def lacks_year(day: date | str) -> bool:
+    """Say whether a text is a date but for its year."""
+    if isinstance(day, date) or isinstance(parse_date_or_text(day), date):
+        return False
+    match = DAY.fullmatch(normalize_text(day))
+    return (
+        match is not None
+        and isinstance(parse_date_or_text(match["day"]), str)
+        and isinstance(parse_date_or_text(match["day"], _LEAP_YEAR), date)
+    )
 
 
 def parse_period_bound(text: str, *, last: bool, year: int | None = None) -> date | str:

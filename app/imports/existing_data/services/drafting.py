@@ -12,7 +12,7 @@ from app.imports.existing_data.domain.rows import ImportRow
 from app.imports.existing_data.domain.stored_source import dump_source, load_source
 from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import KINDS
-from app.imports.existing_data.services.kind import Kind
+from app.imports.existing_data.services.kind import Kind, SaveContext
 from app.imports.existing_data.services.reading import Reading, read_source
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -109,14 +109,26 @@ def total_by_year(move: Move) -> dict[int, int]:
 
 
 def require_confirmed(session: Session, *, move_id: int, confirmed_totals: str) -> None:
-    """Require that every status is mapped and that exactly these totals are confirmed."""
+    """Require that every status is mapped, and that the minutes and exactly these totals are confirmed."""
     move = get_draft_for_update(session, move_id)
     for part in move.parts:
         choices = part.mapping.get("choices", ())
         if texts := [f"”{choice['text']}”" for choice in choices if choice["required"] and not choice["meaning"]]:
             raise DomainError("moving_in.unanswered", texts=join_words(texts), name=part.name)
+    parts = list_parts_in_save_order(move)
+    if names := [part.name for part, kind in parts if _needs_confirmation(session, part, kind)]:
+        raise DomainError("moving_in.minutes_unchecked", names=join_words(names))
     if (totals := total_by_year(move)) and confirmed_totals != drafts.format_totals(totals):
         raise DomainError("moving_in.unconfirmed")
+
+
+def _needs_confirmation(session: Session, part: MovePart, kind: Kind) -> bool:
+    """Say whether a file that will be kept has facts that nobody has compared with it."""
+    if not kind.keeps_file:
+        return False
+    saving = SaveContext(session, None, part.name, part.content)
+    rows = (drafts.deserialize_row(kind.by_name, row) for row in part.rows)
+    return any(not (row.left_out or row["confirmed"] or kind.describe_duplicate(saving, row)) for row in rows)
 
 
 def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:

@@ -1,7 +1,7 @@
 """The definition of an import kind. The pages, command and undo are shared by all kinds."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -35,7 +35,7 @@ class Kind:
         hint: one sentence on what such a file is.
         groups: its sorts of rows, children too.
         read: the rows that a source gives; none when it holds nothing of the kind. It takes
-            the meaning of columns and statuses from the mapper, and tells it what it has used.
+            the meaning of columns and statuses from the mapper, and names the origin of each value.
         as_json: what ``--check --json`` prints of one source's settled rows.
         describe_duplicate: a message if the row already exists and is skipped; else "".
         save: saves one settled row with its children, or raises DomainError. Every row that it
@@ -48,6 +48,7 @@ class Kind:
             what it created and the later changes in the audit log.
         prepare_undo: runs before those rows are removed, for example to turn a counter back.
         shown_at: the endpoint where the result is seen.
+        command_answers: what the command assumes where the page suggests something else.
     """
 
     name: str
@@ -65,6 +66,7 @@ class Kind:
     list_undo_obstacles: Callable[[Session, CreatedIds], Iterable[str]] = lambda *_: ()
     prepare_undo: Callable[[Session, Actor | None, CreatedIds], None] = lambda *_: None
     shown_at: str = ""
+    command_answers: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def by_name(self) -> dict[str, Group]:

@@ -9,7 +9,7 @@ from app.association.accounts.services import PersonFacts, matching
 from app.association.organisation import queries as organisation
 from app.association.organisation import services as organisation_services
 from app.association.organisation.domain import BodyKind
-from app.imports.existing_data.domain import mentions, people
+from app.imports.existing_data.domain import mentions, people, terms
 from app.imports.existing_data.domain.rows import ImportRow, Question
 from app.imports.existing_data.queries import load_import_context
 from app.imports.existing_data.services.kind import CreatedIds, Kind, SaveContext
@@ -129,4 +129,5 @@ KIND = Kind(
     ask=_build_namesake_question,
     list_undo_obstacles=_list_undo_blockers,
     shown_at="accounts.people",
+    command_answers={terms.QUESTION: terms.OPEN_ENDED},
 )

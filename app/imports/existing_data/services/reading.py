@@ -9,7 +9,7 @@ from app.imports.existing_data import documents
 from app.imports.existing_data.domain.mapping import Choice, Mapper
 from app.imports.existing_data.domain.rows import Context, ImportRow
 from app.imports.existing_data.domain.source import Source, SourceFormat
-from app.imports.existing_data.domain.unread import Unread
+from app.imports.existing_data.domain.unread import Unread, Usage
 from app.imports.existing_data.services.kind import Kind
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.sensitive import mask_personal_numbers
@@ -28,11 +28,7 @@ class Reading:
     answers: Mapping[str, str] = field(default_factory=dict)
     choices: Sequence[Choice] = ()
     unread: Sequence[Unread] = ()
-
-    @property
-    def remarks(self) -> Sequence[str]:
-        """Return the warnings about hidden and struck-through parts of the file."""
-        return self.source.remarks if self.source else ()
+    remarks: Sequence[str] = ()  # warnings about the whole file
 
     def dump_mapping(self) -> dict[str, Any]:
         """Serialize the answers, choices and unread parts that a draft stores with the rows."""
@@ -65,10 +61,14 @@ def read_source(source: Source, context: Context, kind: Kind, answers: Mapping[s
     """Parse a source with the user's mapping answers, and list what was left unread."""
     mapper = Mapper(answers)
     rows = kind.rows(source, context, mapper)
-    choices = mapper.list_choices()
-    unread = [] if kind.keeps_file else mapper.list_unread(source)
+    usage = Usage(kind.by_name, rows, mapper, mapper.list_questions())
+    choices = mapper.list_choices(usage)
+    unread = [] if kind.keeps_file else usage.list_unread(source)
     unread += [Unread("", text) for text in source.unread]
-    return Reading(source.name, kind, rows, source=source, answers=answers, choices=choices, unread=unread)
+    remarks = [*source.remarks, *mapper.remarks]
+    return Reading(
+        source.name, kind, rows, source=source, answers=answers, choices=choices, unread=unread, remarks=remarks
+    )
 
 
 def explain_no_rows(name: str, kind: Kind) -> str:

@@ -57,7 +57,7 @@ def test_board_is_seated_from_the_list_and_former_members_are_left_out(db_sessio
     assert upload_for_import(office, BOARD_LIST).words.count("Finns redan") == 9
 
 
-def test_one_answer_seats_a_table_without_roles_in_the_group(db_session, office):
+def test_one_answer_seats_the_people_under_an_unknown_groups_heading(db_session, office):
     group = add_body(db_session, actor=None, name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY)
     text = (
         "Styrelsen 2023-2026\nÅsa Ek, ordförande, Björkå kommun\n\n"
@@ -66,15 +66,33 @@ def test_one_answer_seats_a_table_without_roles_in_the_group(db_session, office)
         "Malin Lind, Arbetsförmedlingen, malin@af.example"
     )
     review = upload_for_import(office, text=text)
-    place = review.tree.xpath("//button[starts-with(@value, 'same:')]/@value")[-1][len("same:") :]
+    assert "Välj vad ”Lokala samverkansgruppen (LSG)” betyder" in submit_review(office, review).words
 
-    data = review.form() | {f"r{place}.role": "member", "do": f"same:{place}"}
+    (question,) = review.tree.xpath("//select[option='En ny grupp']/@name")
+    data = review.form() | {question: group.name, "do": "keep"}
     submit_review(office, office.post(review.request.path, data=data, follow_redirects=True))
 
     seats = organisation.list_body_seats(db_session, body_id=group.id)
     assert {(s.name, s.role, s.member_organisation, s.valid_to) for s in seats} == {
         ("Lars Lövgren", Role.MEMBER, "Björkå kommun", None),
         ("Malin Lind", Role.MEMBER, "Arbetsförmedlingen", None),
+    }
+
+
+def test_the_page_suggests_the_term_and_the_command_leaves_it_open(app, db_session, office):
+    head = "Namn;Uppdrag;Medlem;E-post\n"
+    submit_review(office, upload_for_import(office, text=f"{head}Åsa Ek;Ledamot;FK;asa@fk.example"))
+    db_session.commit()
+    run = app.test_cli_runner().invoke
+    run(args=["import", "people", "-"], input=f"{head}Bo Alm;Ledamot;AF;bo@af.example")
+    term = ["--value", "Mandatperiod=2023-04-01/2027-03-31"]
+    run(args=["import", "people", "-", *term], input=f"{head}Eva Lund;Ledamot;Björkå;eva@b.example")
+
+    seats = organisation.list_body_seats(db_session, body_id=organisation.get_board(db_session).id)
+    assert {(seat.name, seat.valid_from, seat.valid_to) for seat in seats} == {
+        ("Åsa Ek", date(2025, 11, 3), date(2027, 3, 31)),
+        ("Bo Alm", date(2025, 11, 3), None),
+        ("Eva Lund", date(2023, 4, 1), date(2027, 3, 31)),
     }
 
 

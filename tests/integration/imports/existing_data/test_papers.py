@@ -197,11 +197,28 @@ def test_the_review_lists_the_four_facts_of_every_file(office):
     rows = upload_for_import(office, *files, kind="minutes").tree.xpath("//table/tbody/tr")
 
     assert [[cell.text_content().strip() for cell in row] for row in rows] == [
-        ["1.txt", "Styrelsen", "2025-01-14", "1–1", "Nämns inte", "Avläst"],
-        ["2.txt", "Styrelsen", "2025-02-14", "2–2", "Nämns inte", "Avläst"],
+        ["1.txt", "Styrelsen", "2025-01-14", "1–1", "Nämns inte", "Inte bekräftat"],
+        ["2.txt", "Styrelsen", "2025-02-14", "2–2", "Nämns inte", "Inte bekräftat"],
         ["3.txt", "Presidiet", "2025-03-14", "3–3", "Nämns inte", "Måste rättas"],
         ["2025-04-14.pdf", "Styrelsen", "2025-04-14", "", "Inte kontrollerad", "Måste rättas"],
     ]
+
+
+def test_minutes_are_saved_only_when_their_facts_are_confirmed_beside_the_page(db_session, office):
+    review = upload_for_import(office, SIGNED)
+    first, last = (office.get(url) for url in review.tree.xpath("//main//img/@src"))
+    assert [Image.open(BytesIO(page.data)).width for page in (first, last)] == [1240, 1240]
+    assert first.data != last.data
+    shown = review.tree.xpath("//main//input[@type='text'][not(ancestor::details)]/@value")
+    assert shown == ["Styrelsen", "2025-02-14", "1", "7"]
+
+    refused = office.post(review.request.path, data=review.form() | {"do": "save"}, follow_redirects=True)
+    assert f"bekräfta dem för {SIGNED.name}" in refused.words
+    assert legacy_minutes.list_minutes(db_session) == []
+
+    submit_review(office, refused)
+    assert next_paragraph_number(db_session) == 8
+    assert office.get(first.request.path).status_code == 404
 
 
 def test_the_search_calls_only_a_ticked_paragraph_a_decision(office):

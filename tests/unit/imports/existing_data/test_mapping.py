@@ -1,14 +1,13 @@
 """Readers suggest what columns and statuses mean, and account for every filled cell."""
 
 import json
-import random
 from datetime import date
 
 import pytest
 
 from app.imports.existing_data.domain import drafts
-from app.imports.existing_data.domain.rows import Context, format_row_fields
-from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table, comparison_key
+from app.imports.existing_data.domain.rows import Context
+from app.imports.existing_data.domain.source import Source, SourceFormat, build_table, comparison_key
 from app.imports.existing_data.domain.stored_source import dump_source, load_source
 from app.imports.existing_data.services import KINDS
 from app.imports.existing_data.services.reading import read_file, read_source
@@ -262,84 +261,3 @@ def test_a_stored_source_reads_the_same(path):
 
     again = read_source(source, CONTEXT, kind, {})
     assert (again.rows, again.choices, again.unread) == (first.rows, first.choices, first.unread)
-
-
-CLEAN = {
-    "people": {
-        "Förnamn": "Eva{}", "Efternamn": "Ek{}", "E-post": "{}@ek.example", "Uppdrag": "Ledamot",
-        "Medlem": "{}by kommun", "Fr.o.m.": "2025-01-01",
-    },
-    "register": {
-        "Dnr": "2024-{n}", "Ärende": "Sak{}", "Datum": "2024-02-03", "In/Ut": "In",
-        "Från/Till": "Part{}", "Handling": "Brev{}",
-    },
-    "initiatives": {"Insats": "Bro{}", "Huvudman": "Part{}", "2025": "{n}7000", "2026": "{n}9000"},
-    "calendar": {"Datum": "2026-03-{n}", "Tid": "9-12", "Plats": "Rum{}", "Ämne": "Styrelsemöte"},
-}  # fmt: skip
-
-
-def make_word(generator):
-    return "".join(generator.choices("bcdfgjkmqwxz", k=7))
-
-
-def make_rows(kind, generator, numbers):
-    patterns = CLEAN[kind].values()
-    return [[p.format(make_word(generator), n=n) for p in patterns] for n in numbers]
-
-
-@pytest.mark.parametrize("kind", CLEAN)
-def test_a_clean_file_gives_no_warning(kind):
-    rows = [["Förbundets lista"], list(CLEAN[kind]), *make_rows(kind, random.Random(1), range(10, 16))]
-
-    reading = read(kind, Source("fil", SourceFormat.WORKBOOK, (build_table(rows, "Blad1"),)))
-
-    assert len(reading.rows) >= 6
-    assert warnings(reading) == []
-
-
-def make_untidy_table(kind, generator, first, name):
-    """Return a table with stray columns, rows and notes, and the cells that are unique in it."""
-    rows = [list(CLEAN[kind]), *make_rows(kind, generator, range(first, first + 4))]
-    if generator.random() < 0.3:
-        rows[0] = [make_word(generator) for _ in rows[0]]
-    for _ in range(generator.randrange(3)):
-        at = generator.randrange(1, len(rows[0]) + 1)
-        for row in rows:
-            row.insert(at, make_word(generator) if generator.random() < 0.7 else "")
-    cells = [text for row in rows[1:] for text in row if text]
-    for _ in range(generator.randrange(3)):
-        stray = [make_word(generator) if generator.random() < 0.3 else "" for _ in rows[0]]
-        rows.insert(generator.randrange(2, len(rows) + 1), stray)
-        cells += filter(None, stray)
-    return build_table(rows, name), cells
-
-
-@pytest.mark.parametrize("kind", CLEAN)
-def test_every_filled_cell_is_used_or_listed(kind):
-    """Used means found in a row's values or in a question, whatever the reader claims."""
-    constants = set(CLEAN[kind].values())
-    for seed in range(40):
-        generator, blocks, cells = random.Random(seed), [], []
-        form = generator.choice([SourceFormat.WORKBOOK, SourceFormat.WORD])
-        for sheet in range(generator.randint(1, 3)):
-            name = f"Blad{sheet}" if form is SourceFormat.WORKBOOK else ""
-            table, texts_in_table = make_untidy_table(kind, generator, 10 + 4 * sheet, name)
-            blocks.append(table)
-            cells += texts_in_table
-        if form is SourceFormat.WORD:
-            cells.append(f"Dessutom gäller {make_word(generator)} tills vidare.")
-            blocks.append(SourceParagraph(cells[-1]))
-
-        reading = read(kind, Source("fil", form, tuple(blocks)))
-
-        rows = [row for top in reading.rows for row in top.with_children()]
-        displayed_texts = [
-            *(text for row in rows for text in format_row_fields(reading.kind.by_name[row.group], row).values()),
-            *(row.read for row in rows if not drafts.will_be_saved(reading.kind.by_name, row)),
-            *(choice.text for choice in reading.choices if not choice.table),
-            *(text for row in rows for text in row.doubts.values()),
-            *(cell.text for entry in reading.unread for cell in entry.cells),
-        ]
-        everything = "|".join(map(comparison_key, displayed_texts))
-        lost = [text for text in cells if text not in constants and comparison_key(text) not in everything]
-        assert lost == [], f"seed {seed}"

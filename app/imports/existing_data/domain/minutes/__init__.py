@@ -28,6 +28,9 @@ SENTENCES = {
         "protokoll kan ha högst {most} paragrafer."
     ),
     "moving_in.minutes_outside": "§ {number} ligger utanför §§ {first}–{last}. Rätta numren.",
+    "moving_in.minutes_unchecked": (
+        "Ingenting har sparats. Jämför organ, datum och paragrafer med protokollet och bekräfta dem för {names}."
+    ),
     "moving_in.minutes_unconfirmed": (
         "Första och sista paragraf är osäkra och måste bekräftas. Importera filen i webbläsaren."
     ),
@@ -41,6 +44,7 @@ _CONFIRMED = (
     Field("first_number", "Första paragraf", Type.WHOLE, required=True),
     Field("last_number", "Sista paragraf", Type.WHOLE, required=True),
 )
+_CONFIRMATION = Field("confirmed", "Organ, datum och paragrafer stämmer med protokollet", Type.YES)
 _DETAILS = (
     Field("opened_at", "Började", Type.CLOCK),
     Field("closed_at", "Slutade", Type.CLOCK),
@@ -56,11 +60,11 @@ GROUPS = (
     Group(
         "minutes",
         "Protokoll",
-        (*_CONFIRMED, *_DETAILS, _WITHHELD),
+        (*_CONFIRMED, *_DETAILS, _WITHHELD, _CONFIRMATION),
         ("body", "held_on"),
         adds={"paragraph": "en paragraf"},
     ),
-    Group("scan", "Inskannade protokoll", (*_CONFIRMED, *_DETAILS, _SCAN_WITHHELD), ("body", "held_on")),
+    Group("scan", "Inskannade protokoll", (*_CONFIRMED, *_DETAILS, _SCAN_WITHHELD, _CONFIRMATION), ("body", "held_on")),
     Group("attendee", "Närvaro", (), saved=False),  # only carries a warning about ``attendance``
     Group(
         "paragraph",

@@ -178,7 +178,7 @@ def find_day(date_texts: Sequence[str], title: Sequence[str], filename: str) -> 
     heads = [text for text in title if _TITLE.search(text) or DAY.fullmatch(text)]
     for texts in (date_texts, heads, title):
         if days := list(_list_days(texts)):
-            if other_days := {filename_day or days[0], *(days if texts is heads else ())} - {days[0]}:
+            if other_days := {filename_day or days[0], *(() if texts is title else days)} - {days[0]}:
                 return days[0], f"Filen nämner också {min(other_days)}."
             return days[0], "Är det sammanträdets datum?" if texts is title else ""
         if years and (day := next(_list_days(texts, int(years[0])), None)):

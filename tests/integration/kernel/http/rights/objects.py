@@ -18,6 +18,7 @@ from app.finance.ledger.queries import read_outlook
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
+from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import drafting as moving
 from app.kernel.core import clock
 from app.kernel.database.db import Base
@@ -112,6 +113,8 @@ def add_missing_objects(session):
     for row in query("SELECT id FROM application_submission GROUP BY application_id HAVING max(number) = 1")(session):
         copy_row(session, "application_submission", row["id"], number=2)
     add("move", state="saved", changed_at=clock.now())
+    session.add(Move(changed_at=clock.now(), parts=[MovePart(name="a.pdf", kind="minutes", content=one_page_pdf("a"))]))
+    session.flush()
     session.execute(  # gives a finding to judge before the minutes are published
         text(
             f"{MARK_CASES} WHERE id = (SELECT max(x.case_id) FROM paragraph x {_IN_MEETING} "
@@ -285,6 +288,7 @@ BY_ENDPOINT = {
     ),
     "minutes.voided": _VOIDED,
     "minutes.voided_word": _VOIDED,
+    "moving_in.picture": query("SELECT move_id, id AS part_id FROM move_part"),
     "moving_in.take_back": _SAVED_MOVES,
     "moving_in.take_back_file": _SAVED_MOVES,
     "outlook.expect": list_project_rows,
