@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from app.funding.applications.domain.changes import AMOUNTS
 from app.funding.applications.domain.differences import format_section_answers
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, Content, DisplayAnswer, FieldType, Section
+from app.funding.applications.domain.in_short import get_one_sentence
 from app.funding.applications.domain.tailoring import TailoredForm, list_sections, narrow_form_to_answers
 
 _OPENING = "initiative"
@@ -52,6 +53,12 @@ def _build_chapter(page: Section, content: Content) -> Chapter:
     return Chapter(
         page.key,
         "Sammanfattning" if page.key == _OPENING else page.title,
-        format_section_answers(long, answers),
+        tuple(
+            answer for answer in format_section_answers(long, answers) if not _repeats_sentence(page, answer, content)
+        ),
         tuple((answer.label, answer.text) for answer in format_section_answers(short, answers)),
     )
+
+
+def _repeats_sentence(page: Section, answer: DisplayAnswer, content: Content) -> bool:
+    return page.key == _OPENING and answer.words == get_one_sentence(content)
