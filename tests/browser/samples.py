@@ -210,9 +210,12 @@ def _sample_applications(session: Session) -> Iterator[Values]:
 
 
 def _sample_opinions(session: Session) -> Iterator[Values]:
+    """Return the three latest opinions in each group."""
     rows = select(Opinion.id, Preparation.application_id).join(Preparation, Preparation.id == Opinion.preparation_id)
-    for opinion_id, application_id in session.execute(rows.order_by(Opinion.id.desc()).limit(3)):
-        yield {"application_id": application_id, "opinion_id": opinion_id}
+    for body_id in session.scalars(select(Preparation.body_id).distinct().order_by(Preparation.body_id)).all():
+        latest = rows.where(Preparation.body_id == body_id).order_by(Opinion.id.desc()).limit(3)
+        for opinion_id, application_id in session.execute(latest):
+            yield {"application_id": application_id, "opinion_id": opinion_id}
 
 
 def _sample_completion_requests(session: Session) -> Iterator[Values]:

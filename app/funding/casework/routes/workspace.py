@@ -248,7 +248,6 @@ def render_board_panel(session: Session, application: Application, access: Acces
         place=_find_decision_url(session, application, actor),
         may_manage=may_manage,
         proposed=placed_queries.list_shown_clauses(session, application, for_office=may_manage),
-        difference=placed_queries.find_difference(session, application) if may_manage else None,
         row=proposal,
         in_effect=in_effect,
         paragraph=paragraph,
@@ -319,6 +318,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     content = queries.get_effective_answers(session, application.id)
     completion_requests = queries.list_completion_requests(session, application.id)
     is_pending = application.state in domain.PENDING
+    is_on_agenda = application.state is ApplicationState.ON_AGENDA
     rounds = _list_shown_rounds(session, access, actor)
     latest_round = rounds[0].round if rounds else None
     task = None
@@ -332,12 +332,13 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         application=application,
         document=build_document(session, application, content, _build_file_rows(session, application, access)),
         task=task,
+        difference=placed_queries.find_difference(session, application) if can_handle and is_on_agenda else None,
         rounds=rounds,
         reads_preparation=actor.may(policies.READ_PREPARATION, access),
         office=can_handle,
         pending=is_pending,
         is_idea=is_pending and not access.completion_open and application.form.start is FormPreset.IDEA,
-        undecided=is_pending or application.state is ApplicationState.ON_AGENDA,
+        undecided=is_pending or is_on_agenda,
         state=_get_status(application, access),
         steps=progress and _build_step_rows(application, access, progress),
         next=progress and _build_next_step_links(application, access, progress, completion_requests, latest_round),
