@@ -137,16 +137,14 @@ def _find_in_cell(column: Column[Any], stored: str, passage: Passage) -> Excerpt
 def _scan_messages(session: Session, passage: Passage) -> Iterator[Match]:
     """Read those of Klubba's own text files that the index points out, or has not read yet."""
     needles = [passage.needle, *([MASKED] if passage.has_personal_number else [])]
-    passages = select(SearchPassage.id).where(SearchPassage.file_id == FileVersion.id)
-    is_pointed_out = passages.where(or_(*(_contains(session, SearchPassage.text, needle) for needle in needles)))
-    statement = (
-        select(FileVersion.id, FileVersion.sha256)
-        .join(Document)
-        .where(Document.kind == MESSAGE_KIND, FileVersion.sha256 != ERASED_SHA256)
-        .where(is_pointed_out.exists() | ~passages.exists())
-        .order_by(FileVersion.id.desc())
-    )
-    for file_id, sha256 in session.execute(statement).all():
+    messages = select(FileVersion.id).join(Document).where(Document.kind == MESSAGE_KIND)
+    indexed = select(SearchPassage.file_id).where(SearchPassage.file_id.in_(messages))
+    pointed_out = indexed.where(or_(*(_contains(session, SearchPassage.text, needle) for needle in needles)))
+    passed_over = set(session.scalars(indexed)).difference(session.scalars(pointed_out))
+    statement = messages.add_columns(FileVersion.sha256).where(FileVersion.sha256 != ERASED_SHA256)
+    for file_id, sha256 in session.execute(statement.order_by(FileVersion.id.desc())).all():
+        if file_id in passed_over:
+            continue
         try:
             text = get_storage().get(sha256).decode("utf-8-sig")
         except (FileNotFoundError, ValueError):  # the nightly check reports a missing or damaged file
