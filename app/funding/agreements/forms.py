@@ -152,3 +152,14 @@ class SigningForm(forms.ConfirmForm):
         default=SignedBy.ON_PAPER,
     )
     file = FileField("Den undertecknade överenskommelsen", description="Som pdf eller bild, till exempel en skanning.")
+
+
+class HandInForm(forms.ConfirmForm):
+    """The copy that the owner has signed."""
+
+    file = FileField("Den undertecknade överenskommelsen", description="Som pdf eller bild, till exempel en skanning.")
+
+    @property
+    def service_kwargs(self) -> dict[str, Any]:
+        upload = self.file.data
+        return {"filename": getattr(upload, "filename", "") or "", "content": upload.read() if upload else b""}

@@ -66,6 +66,7 @@ class Agreement(Base):
     signed_on: Mapped[date | None]
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
+    # While the agreement is offered, the copy that the owner has handed in for the office to confirm.
     signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     # Imported, not signed in Klubba: holds a grant made before the import, from ``signed_on``.
     moved_in: Mapped[bool] = mapped_column(default=False)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from flask import render_template, request
+from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import SendCheck, check_before_send
@@ -16,14 +16,20 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.agreements import queries, services
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.forms import AgreementForm, ApproveFindingsForm, SigningForm, build_agreement_form
+from app.funding.agreements.forms import (
+    AgreementForm,
+    ApproveFindingsForm,
+    HandInForm,
+    SigningForm,
+    build_agreement_form,
+)
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import in_force
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
 from app.funding.applications.models import Application
-from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
+from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION, SUBMIT_APPLICATION
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
@@ -307,7 +313,10 @@ def sign_agreement(application: Application, _: Access) -> ViewResponse:
         if application.extends_id:
             message = "Överenskommelsen är undertecknad, och ändringen gäller."
         return routes.redirect_to_page("applications.agreement", application.id, message)
-    return form.render("funding/agreements/agreement_sign.html", application=application)
+    handed_in = _get_agreement_or_404(application).signed_file
+    if handed_in:
+        form.file.description = "Lämna tomt om den inlämnade filen har båda parters underskrifter."
+    return form.render("funding/agreements/agreement_sign.html", application=application, handed_in=handed_in)
 
 
 def _sign_and_notify_owner(
@@ -343,3 +352,41 @@ def agreement_document(application: Application, access: Access) -> ViewResponse
 def signed_document(application: Application, _: Access) -> ViewResponse:
     """Download the scan of the signed agreement."""
     return routes.download_file_or_404(_get_agreement_or_404(application).signed_file)
+
+
+@routes.application_view(f"{_AGREEMENT}/las", READ_APPLICATION)
+def offered_agreement(application: Application, access: Access) -> ViewResponse:
+    """Show the agreement as it was offered; a draft is private to the office."""
+    agreement = db.or_404(queries.find_agreement(db.session(), application.id))
+    return _render_offered(application, access, agreement, HandInForm(version=agreement.version_id))
+
+
+@routes.application_view(f"{_AGREEMENT}/lamna-in", SUBMIT_APPLICATION, routes.POST)
+def hand_in_agreement(application: Application, access: Access) -> ViewResponse:
+    """Take in the copy that the owner has signed, for the office to confirm."""
+    agreement = queries.find_agreement(db.session(), application.id)
+    if agreement is None or agreement.state is not AgreementState.OFFERED:
+        flash("Filen lämnades inte in, eftersom ingen överenskommelse väntar på underskrift.", "warning")
+        return routes.redirect_to_page("applications.workspace", application.id)
+    form = HandInForm(version=agreement.version_id)
+    if form.run_on_submit(services.hand_in_agreement, application_id=application.id):
+        return routes.redirect_to_page(
+            "applications.offered_agreement", application.id, "Överenskommelsen är inlämnad."
+        )
+    return _render_offered(application, access, agreement, form)
+
+
+def _render_offered(application: Application, access: Access, agreement: Agreement, form: HandInForm) -> ViewResponse:
+    session = db.session()
+    if agreement.state is AgreementState.DRAFT:
+        raise NotFound
+    return form.render(
+        "funding/agreements/applicant_agreement.html",
+        may_hand_in=require_actor().may(SUBMIT_APPLICATION, access),
+        application=application,
+        d=db.or_404(db.or_404(agreement.file_version).data),
+        agreement=agreement,
+        replaced_by=in_force.find_replacing_change(session, application),
+        revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
+        signed=agreement.state is AgreementState.SIGNED,
+    )

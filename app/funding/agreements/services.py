@@ -1,10 +1,12 @@
 """Draft, offer and sign an agreement; signing creates the initiative (rule AGR)."""
 
+from __future__ import annotations
+
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import date
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
@@ -50,6 +52,9 @@ from app.kernel.text.notation import Notation
 from app.kernel.text.stored_text import join_texts
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
 
 
 def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
@@ -332,6 +337,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         "funding/agreements/email/offer.txt",
         application=application,
         address=association_email,
+        link=notifications.build_application_url(application, "/overenskommelse/las"),
         attachments=attachments,
     )
     mailed = notifications.queue_emails(session, application, email, attachments=attachments)
@@ -411,6 +417,30 @@ def _notify_offer_recalled(session: Session, application: Application, *, new_on
     notifications.queue_emails(session, application, email)
 
 
+def hand_in_agreement(
+    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes
+) -> Agreement:
+    """Register the copy that the owner has signed. It takes effect only when the office confirms it (rule AGR)."""
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
+    application = agreement.application
+    agreement.signed_file = file = _store_signed_copy(session, actor, application, filename, content)
+    label = "Överenskommelse, undertecknad av insatsägaren"
+    services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
+    services.record_audit(
+        session, actor, application, "agreement_handed_in", "lämnade in överenskommelsen undertecknad"
+    )
+    return agreement
+
+
+def _store_signed_copy(
+    session: Session, actor: Actor, application: Application, filename: str, content: bytes
+) -> FileVersion:
+    media_type = _validate_scan(filename, content)
+    title = f"Undertecknad överenskommelse, {application.name}"
+    return services.store_scan(session, actor, title, filename, media_type, content)
+
+
 def sign_agreement(
     session: Session,
     *,
@@ -423,8 +453,8 @@ def sign_agreement(
 ) -> Agreement:
     """Record the signing and its scan, and close the application (rule AGR).
 
-    Signing creates the initiative. After a change of owner, the old owner is e-mailed and its
-    writers become read-only.
+    Without a file, the copy that the owner has handed in is the signed one. Signing creates the
+    initiative. After a change of owner, the old owner is e-mailed and its writers become read-only.
 
     Raises:
         NotFound: when there is none.
@@ -437,15 +467,15 @@ def sign_agreement(
     _validate_signing_date(application, signed_on)
     if minutes.has_locked_ruling(session, [application.case_id]):
         raise DomainError("decision.awaits_signatures")
-    media_type = _validate_scan(filename, content)
-    title = f"Undertecknad överenskommelse, {application.name}"
-    file = services.store_scan(session, actor, title, filename, media_type, content)
+    handed_in = None if filename or content else agreement.signed_file
+    file = handed_in or _store_signed_copy(session, actor, application, filename, content)
     with session.no_autoflush:  # state and day reach the database together
         agreement.signed_on, agreement.signed_by, agreement.signed_file = signed_on, signed_by, file
         log_text = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
         _apply_event(session, actor, agreement, AgreementEvent.SIGN, "signed", log_text)
     label = "Undertecknad överenskommelse"
-    services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
+    if handed_in is None:
+        services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
     agreement_signed(session, actor, domain.SignedAgreement(agreement.id, application.id, signed_on))
     if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative
         log_text = "avslutade ansökan: överenskommelsen är undertecknad"
@@ -489,6 +519,8 @@ def _apply_event(
 ) -> None:
     """Apply an event to the agreement's state, and log it on the application too."""
     audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, agreement, event, log_text)
+    if event is not AgreementEvent.SIGN:  # what was handed in is of a wording that no longer stands
+        agreement.signed_file = None
     services.record_audit(session, actor, agreement.application, f"agreement_{log_suffix}", log_text)
 
 

@@ -211,6 +211,7 @@ def ensure_applicant_login(
     colleague: Colleague,
     build_link: Callable[[str], str],
     self_service: bool = False,
+    send_email: bool = True,
 ) -> Person:
     """Find or create a person, seat them as applicant, and invite them if they lack a login.
 
@@ -220,7 +221,14 @@ def ensure_applicant_login(
     person = find_or_create_colleague(session, actor, colleague, self_service=self_service)
     ensure_applicant_seat(session, actor, person.id)
     if person.user is None or not person.user.is_activated:
-        people.invite(session, actor=actor, person_id=person.id, email=colleague.email, build_link=build_link)
+        people.invite(
+            session,
+            actor=actor,
+            person_id=person.id,
+            email=colleague.email,
+            build_link=build_link,
+            send_email=send_email,
+        )
     return person
 
 

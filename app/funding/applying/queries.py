@@ -75,6 +75,7 @@ def list_awaiting_own_signature(session: Session, actor: Actor) -> Sequence[Appl
     """List the applications with an offered agreement where the actor is a submitter."""
     conditions = (
         Agreement.state == AgreementState.OFFERED,
+        Agreement.signed_file_version_id.is_(None),
         models.Collaborator.part == application_domain.WriterPart.SUBMIT,
     )
     query = _select_written_by(actor).join(Agreement).where(*conditions)

@@ -141,6 +141,11 @@ def is_on_owner_side(actor: Actor | None, obj: object | None) -> bool:
 
 has_applicant_role = has_role(Role.APPLICANT)
 
+
+def sees_only_own(actor: Actor | None) -> bool:
+    return not any(predicate(actor, None) for predicate in (is_office, is_board, is_auditor))
+
+
 # The list: those on the owner's side see their own.
 SEE_INITIATIVES = permission("followup.see", is_office, is_board, is_auditor, has_applicant_role)
 READ_INITIATIVE = permission("followup.read", is_office, is_board, is_auditor, is_on_owner_side)

@@ -25,7 +25,7 @@ from app.funding.ledger.queries import map_granted_totals, read_grants, read_ini
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock
-from app.kernel.core.actor import Actor, is_auditor, is_board, is_office
+from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import NotFound
 from app.kernel.core.features import filter_shown
 from app.kernel.core.hooks import PanelLink, sort_tasks
@@ -57,7 +57,7 @@ _PAGE_SIZE = 50
 def index() -> ViewResponse:
     """List what the association finances; those on an owner's side see their own."""
     actor = require_actor()
-    everything = any(predicate(actor, None) for predicate in (is_office, is_board, is_auditor))
+    everything = not domain.sees_only_own(actor)
     initiatives = queries.list_initiatives(db.session(), actor, everything=everything)
     running = [initiative for initiative in initiatives if initiative.state is not InitiativeState.ENDED]
     page_count = max(1, math.ceil(len(initiatives) / _PAGE_SIZE))

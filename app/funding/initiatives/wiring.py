@@ -28,4 +28,5 @@ def init_app(app: Flask) -> None:
         order=31,
         permission=domain.SEE_INITIATIVES,
         covers=("followup.", "reports."),
+        own_section_for=domain.sees_only_own,
     )

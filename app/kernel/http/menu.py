@@ -1,6 +1,7 @@
 """The navigation menu: top-level sections and the pages in each."""
 
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import dataclass, replace
 from functools import cache, lru_cache
 from typing import NamedTuple
 
@@ -23,6 +24,7 @@ class MenuItem:
     permission: Permission
     lists: tuple[str, ...]  # endpoints that show the section's submenu
     covers: tuple[str, ...]  # endpoints, or endpoint prefixes, that highlight this item
+    own_section_for: Callable[[Actor | None], bool] | None = None
 
     def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint, or 0."""
@@ -60,14 +62,16 @@ def add_item(
     permission: Permission,
     lists: tuple[str, ...] = (),
     covers: tuple[str, ...] = (),
+    own_section_for: Callable[[Actor | None], bool] | None = None,
 ) -> None:
     """Add a page to a menu section. The section links to the first page that the user may see.
 
     ``lists`` are further endpoints of the same page, such as for other years. ``covers`` are the
-    endpoints, or endpoint prefixes, below it.
+    endpoints, or endpoint prefixes, below it. To those whom ``own_section_for`` picks, the page is
+    a section by itself, after the others.
     """
     lists = (endpoint, *lists)
-    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers))
+    item = MenuItem(section, order, label, endpoint, permission, lists, (*lists, *covers), own_section_for)
     items: list[MenuItem] = app.extensions.setdefault("menu", [])
     items.append(item)
     items.sort(key=lambda entry: entry.order)
@@ -91,7 +95,12 @@ def init_app(app: Flask) -> None:
 
     @lru_cache(maxsize=1024)
     def build_menu(actor: Actor | None, endpoint: str, hidden: frozenset[Feature]) -> Menu:
-        visible = [entry for entry in list_items(hidden) if entry.permission.allows(actor)]
+        visible = [
+            replace(entry, section=entry.label) if entry.own_section_for and entry.own_section_for(actor) else entry
+            for entry in list_items(hidden)
+            if entry.permission.allows(actor)
+        ]
+        own_sections = [entry.section for entry in visible if entry.own_section_for and entry.section not in SECTIONS]
         best_match = max(visible, key=lambda entry: entry.match_length(endpoint), default=None)
         current = best_match if best_match and best_match.match_length(endpoint) else None
         by_section = {
@@ -100,7 +109,7 @@ def init_app(app: Flask) -> None:
                 for entry in visible
                 if entry.section == section
             )
-            for section in (*SECTIONS, USER_MENU)
+            for section in (*SECTIONS, *own_sections, USER_MENU)
         }
         user_links = by_section.pop(USER_MENU)
         sections = tuple(

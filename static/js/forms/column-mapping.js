@@ -25,6 +25,7 @@ const COST_SYNONYMS = [
   [/^lön(?:er|e|\b)/, "personal"],
   [/^hyr(?:a|or)$/, "lokaler"],
   [/^konsult/, "externa"],
+  [/^deltagarersätt/, "ersättning"],
   [/^(?:overhead|oh\b)/, "indirekta"],
 ];
 

@@ -121,8 +121,12 @@ export function start(editor) {
   const fieldsOf = (/** @type {Element} */ row) => queryAll(row, FIELDS).filter(isInputOrTextarea);
   const addRow = () => query(editor, "button[data-add]")?.click();
 
-  list.addEventListener("paste", (event) => {
-    const field = /** @type {HTMLInputElement} */ (event.target);
+  // Browsers disagree on where a paste goes while a select has the focus, so the document listens.
+  document.addEventListener("paste", (event) => {
+    const select = isBudget && document.activeElement?.matches("select") ? document.activeElement : null;
+    const target = select ?? /** @type {Element} */ (event.target);
+    if (!list.contains(target)) return;
+    const field = /** @type {HTMLInputElement} */ (select ? fieldsOf(select.closest("[data-row]"))[0] : target);
     const rows = event.clipboardData ? readClipboardRows(event.clipboardData) : [];
     if (!field.matches(FIELDS) || !rows.length || !(isBudget || isTable(rows))) return;
     let row = field.closest("[data-row]");

@@ -373,6 +373,18 @@ def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
     expect(page.locator(".missing h2")).to_have_text("Det här saknades när sidan öppnades")
 
 
+def test_a_budget_is_pasted_while_the_kind_of_cost_has_the_focus(writing: Any) -> None:
+    page = writing("Fatima", f"{EMPTY}/del/budget")
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    page.evaluate("cells => navigator.clipboard.writeText(cells)", "Deltagarersättning\t20 000")
+    page.locator("#costs-0-category").focus()
+
+    page.keyboard.press("Control+v")
+
+    expect(page.locator("#costs-0-category")).to_have_value("participants")
+    expect(page.locator("#costs-0-amounts-0")).to_have_value("20 000")
+
+
 def test_a_numbered_list_pasted_after_a_table_is_not_part_of_it(writing: Any, app: Any, axe: Any) -> None:
     table = "Grupp\tKvinnor\tMän\nSkellefteå\t410\t520\nNorsjö\t31\t44"
     page = writing("Fatima", f"{EMPTY}/del/need")

@@ -136,11 +136,13 @@ def invite(
     person_id: int,
     email: str,
     build_link: Callable[[str], str] = notifications.build_invitation_url,
+    send_email: bool = True,
 ) -> str:
     """E-mail a one-time link, creating or reopening the person's login; return the link.
 
     ``build_link`` makes a link from a token. Earlier links stop working; a closed login is
-    reopened, without its old password.
+    reopened, without its old password. Leave out the e-mail only for somebody who has just
+    followed a secret link that was sent to this address, and is taken straight to the new one.
 
     Raises:
         DomainError: the address is empty or another's login (field ``email``).
@@ -151,7 +153,8 @@ def invite(
     token, invitation = _create_invitation(session, user)
     link = build_link(token)
     actor_name = actor.name if actor else ""
-    notifications.queue_invitation(session, invitation, link=link, by=actor_name)
+    if send_email:
+        notifications.queue_invitation(session, invitation, link=link, by=actor_name)
     action = "invite_again" if is_reinvitation else "invite"
     record_audit(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
     return link

@@ -55,3 +55,8 @@ def describe_next_steps(schedule: ExpectedSchedule) -> str:
     )
     steps = " och ".join(part for part in (prepared, board) if part)
     return f"Den {steps}." if steps else ""
+
+
+def build_own_contact(name: str, email: str) -> dict[str, list[dict[str, str]]]:
+    """Build the answers about contacts that a new draft gets from the one who signed up."""
+    return {"people": [{"role": "contact", "name": name, "email": email}]}

@@ -38,6 +38,7 @@ from app.funding.applications.services import (
     require_no_personal_numbers,
 )
 from app.funding.applying import queries
+from app.funding.applying.domain import build_own_contact
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, EditConflict
@@ -105,6 +106,13 @@ def create_draft(
         _copy_organisation_and_contacts(session, actor, last_submitted, draft)
     record_audit(session, actor, draft, "draft_created", "började skriva en ansökan")
     return draft
+
+
+def fill_in_contact(session: Session, actor: Actor, draft: Application, *, name: str, email: str) -> None:
+    """Name the one who signed up as contact in a new draft, unless its form can do without contacts."""
+    page = find_section(draft.form, "contacts")
+    if page and any(field.name == "people" and field.required for field in page.fields):
+        _add_section_row(session, actor, draft, "contacts", build_own_contact(name, email))
 
 
 def _enforce_draft_limits(session: Session, actor: Actor) -> None:

@@ -204,7 +204,7 @@ def get_expected_schedule(session: Session, application: Application, *, if_sent
 
 
 def _estimate_board_day(session: Session, application: Application, prepared_on: date | None) -> date | None:
-    """Return its agenda's date, or the first board meeting it can be ready for."""
+    """Return its agenda's date, or the first board meeting that it can be ready for and that has no summons."""
     if application.state is ApplicationState.ON_AGENDA:
         return ruling_queries.find_board_day(session, application.id)
     today = clock.today()
@@ -213,7 +213,11 @@ def _estimate_board_day(session: Session, application: Application, prepared_on:
     open_completion = application_queries.find_open_completion_request(session, application.id)
     earliest = max(today, prepared_on or ready_on, open_completion.due_on if open_completion else today)
     meetings = agenda_queries.list_meetings_ahead(session, earliest)
-    days = [meeting.held_on for meeting in meetings if meeting.held_on >= earliest]
+    days = [
+        meeting.held_on
+        for meeting in meetings
+        if meeting.held_on >= earliest and meeting.is_board and not meeting.summoned
+    ]
     return min(days, default=None)
 
 

@@ -115,6 +115,7 @@ def use_sign_up(session: Session, *, token: str, build_link: Callable[[str], str
 
     Other links for the same call and e-mail address are consumed too. Called on POST only, since
     mail scanners open links. ``build_link`` builds the link for choosing a password from its token.
+    That link is not e-mailed: the one just used has proved the address.
     The URL is empty for somebody who has got a login since.
 
     Raises:
@@ -132,9 +133,15 @@ def use_sign_up(session: Session, *, token: str, build_link: Callable[[str], str
 
     colleague = Colleague(sign_up_row.given_name, sign_up_row.family_name, sign_up_row.email)
     person = services.ensure_applicant_login(
-        session, actor=None, colleague=colleague, build_link=build_and_remember_link, self_service=True
+        session,
+        actor=None,
+        colleague=colleague,
+        build_link=build_and_remember_link,
+        self_service=True,
+        send_email=False,
     )
     user = db.require(accounts.find_user_by_email(session, sign_up_row.email))
     applicant = Actor(user.id, person.id, person.name)
     draft = drafts.create_draft(session, actor=applicant, call_id=sign_up_row.call_id)
+    drafts.fill_in_contact(session, applicant, draft, name=person.name, email=sign_up_row.email)
     return draft, links[-1] if links else ""

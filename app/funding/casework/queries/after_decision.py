@@ -18,6 +18,8 @@ from app.kernel.database import db
 
 _IS_REVISION = ApplicationDecision.cause != ""
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
+_IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
+_IS_HANDED_IN = _IS_OFFERED.where(Agreement.signed_file_version_id.is_not(None))
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,11 +30,14 @@ class WaitingAfterRow:
     name: str
     paragraph_label: str
     recorded_on: date
+    is_handed_in: bool  # the owner has handed in its agreement
 
 
 def _fetch_waiting_rows(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
     return [
-        WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at))
+        WaitingAfterRow(
+            row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at), bool(row.is_handed_in)
+        )
         for row in db.fetch_rows(session, statement)
     ]
 
@@ -41,7 +46,11 @@ def _select_waiting_columns(
     statement: Select[*tuple[Any, ...]], since: ColumnElement[Any] = _IN_EFFECT_SINCE
 ) -> db.Statement:
     return statement.with_only_columns(
-        Application.id, Application.name, RecordedDecision.paragraph_label, since.label("recorded_at")
+        Application.id,
+        Application.name,
+        RecordedDecision.paragraph_label,
+        since.label("recorded_at"),
+        _IS_HANDED_IN.label("is_handed_in"),
     ).order_by(RecordedDecision.id, Application.id)
 
 
@@ -83,19 +92,18 @@ def _select_awaiting_letter() -> db.Statement:
 
 
 def list_awaiting_agreement(session: Session) -> list[WaitingAfterRow]:
-    """Return the granted applications whose agreement has not been sent for signature."""
+    """Return the granted applications whose agreement has not been sent for signature, or is handed in."""
     return _fetch_waiting_rows(session, _select_awaiting_agreement())
 
 
 @db.prepared
 def _select_awaiting_agreement() -> db.Statement:
-    is_offered = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
     return _select_waiting_columns(
         _select_with_effective_decision().where(
             Application.state == domain.ApplicationState.DECIDED,
             Application.outcome.in_((domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)),
             ApplicationDecision.record_id == Application.decision_record_id,
-            ~is_offered,
+            ~_IS_OFFERED | _IS_HANDED_IN,
         )
     )
 

@@ -12,7 +12,6 @@ from app.association.register.services import decisions_published
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, policies, queries
 from app.funding.applications.domain.tailoring import FILES
 from app.funding.applications.models import Application
@@ -247,6 +246,11 @@ def _build_next_step(
         and not facts.letter_sent
     ):
         return {"text": "Beslutet skickas till er med e-post."}
+    agreement = agreement_queries.find_agreement(session, application.id) if action is ApplicantAction.SIGN else None
+    if agreement and agreement.signed_file:
+        href = url_for("applications.offered_agreement", application_id=application.id)
+        text = "Ni har lämnat in överenskommelsen. Kansliet kontrollerar den och registrerar underskriften."
+        return {"label": "Läs överenskommelsen", "href": href, "text": text}
     step = _READ_THROUGH if action is ApplicantAction.SUBMIT and not leads else _NEXT_STEP_BY_ACTION.get(action)
     if step is None:
         return None
@@ -295,24 +299,6 @@ def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
     letter = db.or_404(ruling_queries.find_sent_letter(db.session(), application.id))
     context = db.or_404(letter.file_version.data)
     return render_template("funding/casework/applicant_letter.html", application=application, d=context, sent=letter)
-
-
-@application_view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
-def offered_agreement(application: Application, _: domain.Access) -> ViewResponse:
-    """Show the agreement as it was offered; a draft is private to the office."""
-    session = db.session()
-    agreement = db.or_404(agreement_queries.find_agreement(session, application.id))
-    if agreement.state is AgreementState.DRAFT:
-        raise NotFound
-    return render_template(
-        "funding/casework/applicant_agreement.html",
-        application=application,
-        d=db.or_404(db.or_404(agreement.file_version).data),
-        agreement=agreement,
-        replaced_by=in_force.find_replacing_change(session, application),
-        revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
-        signed=agreement.state is AgreementState.SIGNED,
-    )
 
 
 @application_view(f"{ONE}/yttranden", policies.READ_APPLICATION)

@@ -184,15 +184,16 @@ def list_post_decision_tasks(session: Session, actor: Actor, _today: date) -> li
             )
             for row in after_decision.list_awaiting_letter(session)
         ),
-        *(
-            Task(
-                text=f"Skriv överenskommelsen om {row.name}",
-                href=url_for("applications.agreement", application_id=row.application_id),
-                rule="verkställer beslutet",
-            )
-            for row in after_decision.list_awaiting_agreement(session)
-        ),
+        *map(_build_agreement_task, after_decision.list_awaiting_agreement(session)),
     ]
+
+
+def _build_agreement_task(row: after_decision.WaitingAfterRow) -> Task:
+    if row.is_handed_in:
+        href = url_for("applications.sign_agreement", application_id=row.application_id)
+        return Task(f"Registrera underskriften av överenskommelsen om {row.name}", href, rule="den är inlämnad")
+    href = url_for("applications.agreement", application_id=row.application_id)
+    return Task(f"Skriv överenskommelsen om {row.name}", href, rule="verkställer beslutet")
 
 
 def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -258,7 +259,9 @@ def _build_position_task(session: Session, preparation: Preparation) -> Task:
 def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Map each application's case id to what it waits for, for the register's list."""
     deadlines_by_application = {
-        waiting_row.application_id: CaseDeadline("Överenskommelse saknas")
+        waiting_row.application_id: CaseDeadline(
+            "Registrera underskriften" if waiting_row.is_handed_in else "Överenskommelse saknas"
+        )
         for waiting_row in after_decision.list_awaiting_agreement(session)
     }
     for waiting_row in after_decision.list_awaiting_letter(session):

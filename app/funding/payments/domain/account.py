@@ -338,6 +338,12 @@ def compute_due(account: Account, plan: Iterable[tuple[date, int]], today: date)
     return Due(ore, first_day) if ore > 0 else Due()
 
 
+def find_next_payment_day(account: Account, plan: Sequence[tuple[date, int]], today: date) -> date | None:
+    """Return the first coming day of the plan whose payment has not been requested ahead."""
+    days = sorted(day for day, _ in plan if day > today)
+    return next((day for day in days if compute_due(account, plan, day - REQUEST_LEAD_TIME).ore), None)
+
+
 def is_probably_paid_elsewhere(account: Account, planned: Due, today: date) -> bool:
     """Return whether a payment planned long ago was probably made outside Klubba."""
     return not account.parts and today - (planned.day or today) > _PROBABLY_PAID_AFTER

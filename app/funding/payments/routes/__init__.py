@@ -158,10 +158,17 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
         yield Task(f"{verb} rekvisition {open_request.number} för {initiative.name}", open_request.place, mine=True)
 
 
+def _explain_no_request(open_request: PaymentRequest | None, left: int) -> str:
+    if open_request:
+        return f"Ni kan rekvirera igen när rekvisition {open_request.number} är avslutad."
+    return "" if left else "Det finns inga medel kvar att rekvirera."
+
+
 def build_money_summary(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any]:
     """Build the template values shared by the initiative's page and its money page."""
     account, payment_requests = (queries.get_account(session, initiative), queries.list_requests(session, initiative))
     can_write = can_write_request(session, actor, initiative)
+    open_request = next((each for each in payment_requests if each.state in domain.OPEN), None)
     return {
         "money": account,
         "waiting": sum(
@@ -170,9 +177,8 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
             if payment_request.state in domain.WITH_ASSOCIATION
         ),
         "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
-        "may_request": can_write
-        and account.left
-        and not any(payment_request.state in domain.OPEN for payment_request in payment_requests),
+        "may_request": can_write and account.left and open_request is None,
+        "why_no_request": _explain_no_request(open_request, account.left) if can_write else "",
         "requests": [
             _build_request_link(payment_request)
             for payment_request in payment_requests

@@ -149,6 +149,7 @@ def write(initiative_id: int) -> ViewResponse:
         initiative=initiative,
         row=open_request,
         due=due,
+        next_day=None if due.ore else queries.find_next_payment_day(session, initiative, expected_account),
         money=account,
         holds=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )

@@ -70,7 +70,11 @@ def list_placements(session: Session, meeting_id: int | None = None) -> list[Pla
     statement = _select_placements()
     if meeting_id is not None:
         statement = statement.where(Meeting.id == meeting_id)
-    return [Placement(*row) for row in session.execute(statement).unique()]
+    return _fetch_placements(session, statement)
+
+
+def _fetch_placements(session: Session, statement: Select[AgendaItem, ApplicationDecision]) -> list[Placement]:
+    return [Placement(item, proposal) for item, proposal in session.execute(statement).unique()]
 
 
 def find_placement(session: Session, application: Application) -> Placement | None:
@@ -78,8 +82,8 @@ def find_placement(session: Session, application: Application) -> Placement | No
     if application.state is not ApplicationState.ON_AGENDA:
         return None
     statement = _select_placements().where(Application.id == application.id)
-    rows = db.memoize(session, f"placement of {application.id}", lambda: session.execute(statement).unique().all())
-    return Placement(*rows[-1]) if rows else None
+    placements = db.memoize(session, f"placement of {application.id}", lambda: _fetch_placements(session, statement))
+    return placements[-1] if placements else None
 
 
 def list_application_items(session: Session, meeting_id: int) -> Sequence[tuple[AgendaItem, Application]]:

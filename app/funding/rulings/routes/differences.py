@@ -1,6 +1,9 @@
 """Tells the office that its proposal is not the agenda's, and lets it choose one of them."""
 
+from __future__ import annotations
+
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from flask import flash, url_for
 from sqlalchemy.orm import Session
@@ -20,8 +23,10 @@ from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.agenda.domain import NOT_OVER, Panel, PanelLack
-from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import load_agenda
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
 
 
 def _describe(placement: Placement) -> str:

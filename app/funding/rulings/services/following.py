@@ -4,6 +4,10 @@ They follow it until the summons is sent. From then on only ``update_item`` chan
 office's own press, and ``Placement.differs`` holds until it has acted.
 """
 
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
@@ -22,7 +26,9 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, ItemKind, MeetingState
-from app.meetings.agenda.models import AgendaItem
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import AgendaItem
 
 
 def follow_proposal(

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation.models import Seat
 from app.funding.applications.models import Application, ApplicationFile, ApplicationSection, Collaborator
+from app.funding.applying.domain import build_own_contact
 from app.funding.applying.models import SectionComment
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
@@ -82,12 +83,18 @@ def _has_value(answer: object) -> bool:
     return any(map(_has_value, answer)) if isinstance(answer, list) else bool(answer)
 
 
-def _is_draft_empty(session: Session, draft: Application, person_id: int) -> bool:
-    """Say whether a draft has no answers, files, comments or other collaborators."""
+def _is_draft_empty(session: Session, draft: Application, user: User) -> bool:
+    """Say whether a draft has no answers, files, comments or other collaborators.
+
+    The contact that signing up fills in is no answer.
+    """
+    person_id = user.person_id
+    own_contact = build_own_contact(user.person.name, user.email)
     draft_filter = {"application_id": draft.id}
     other_collaborators = select(Collaborator.id).filter_by(**draft_filter).where(Collaborator.person_id != person_id)
+    answers = session.scalars(select(ApplicationSection.content).filter_by(**draft_filter))
     return not (
-        _has_value(list(session.scalars(select(ApplicationSection.content).filter_by(**draft_filter))))
+        _has_value([content for content in answers if content != own_contact])
         or session.scalar(select(ApplicationFile.id).filter_by(**draft_filter, removed_at=None))
         or session.scalar(select(SectionComment.id).filter_by(**draft_filter))
         or session.scalar(other_collaborators)
@@ -115,7 +122,7 @@ def list_unused_logins(session: Session, before: datetime) -> list[UnusedLogin]:
         application_ids = set(session.scalars(collaborations))
         if application_ids <= idle_drafts.keys() and not _has_acted_elsewhere(session, user, application_ids):
             drafts = [idle_drafts[draft_id] for draft_id in sorted(application_ids)]
-            if all(_is_draft_empty(session, draft, user.person_id) for draft in drafts):
+            if all(_is_draft_empty(session, draft, user) for draft in drafts):
                 logins.append(UnusedLogin(user, drafts))
     return logins
 

@@ -20,9 +20,10 @@ from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.rulings.services import letters
+from app.kernel.core.actor import Role
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
-from tests.factories.people import create_applicant, create_world
+from tests.factories.people import create_applicant, create_login, create_seat, create_world
 
 
 @pytest.fixture
@@ -114,6 +115,45 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     assert office.get(signing_url).status_code == 303
     assert f'href="/insatser/{initiative.id}"' in office.get(url).text
     assert build_default_terms(db_session, application).our_signatory == "Maj"  # the next begins so
+
+
+def test_the_owner_hands_in_the_agreement_and_the_office_confirms_it(
+    office, new_client, sign_in, db_session, world, applicant, application, clock
+):
+    board.create_decided_application(db_session, world, application=application)
+    clock.stop("2017-02-28T12:00")
+    owner = new_client()
+    create_seat(db_session, applicant, Role.APPLICANT)
+    sign_in(office, world.director)
+    sign_in(owner, applicant.user or create_login(db_session, applicant, password=None))
+    url = _create_agreement(office, application)
+    agreement = queries.find_agreement(db_session, application.id)
+    office.post(url, data=_form_values(agreement))
+    office.post(f"{url}/steg", data={"do": "offer"})
+
+    def hand_in(content=PDF, name="avtal.pdf"):
+        form = owner.get(f"{url}/las").form(f"{url}/lamna-in")
+        status = owner.post(f"{url}/lamna-in", data=form | {"file": (io.BytesIO(content), name)}).status_code
+        db_session.expire_all()
+        return status
+
+    def list_tasks():
+        pairs = ((owner, f"{url}/las"), (office, f"{url}/underskrift"))
+        return [f'href="{href}"' in client.get("/oversikt/att-gora").text for client, href in pairs]
+
+    assert (hand_in(b"text", "avtal.txt"), agreement.signed_file) == (422, None)
+    hand_in()
+    office.post(f"{url}/steg", data={"do": "recall"})
+    office.post(f"{url}/steg", data={"do": "offer"})
+    assert list_tasks() == [True, False]  # the copy was of the recalled wording
+
+    hand_in()
+    handed_in_id = agreement.signed_file.id
+    assert (agreement.state, list_tasks()) == (AgreementState.OFFERED, [False, True])
+
+    office.post(f"{url}/underskrift", data=office.get(f"{url}/underskrift").form() | {"signed_on": "2017-02-27"})
+    db_session.expire_all()
+    assert (agreement.state, agreement.signed_file_version_id) == (AgreementState.SIGNED, handed_in_id)
 
 
 def _signing_form(day: str) -> dict[str, object]:

@@ -18,6 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board
 from tests.factories.applications import create_application
+from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.funding.applying.applicant_acts import ask_for_completion
 
@@ -143,6 +144,14 @@ class TestWithdrawFromAnAgenda:
         words = client.get(f"/ansokningar/{application.id}/aterta").words
         assert "Styrelsen behandlar ansökan" in words
         assert "behandlas inte längre" not in words
+
+    def test_no_meeting_is_promised_whose_summons_is_sent(self, db_session, world, application):
+        first, second = (create_meeting(db_session, world, held_on=date(2017, month, 28)) for month in (4, 6))
+        assert submissions.get_expected_schedule(db_session, application).board_on == first.held_on
+
+        send_summons(db_session, world, first)
+
+        assert submissions.get_expected_schedule(db_session, application).board_on == second.held_on
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
         board.place_on_agenda(db_session, world, application)

@@ -12,6 +12,7 @@ from sqlalchemy.exc import IntegrityError
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation import queries as organisation
 from app.funding.applications.models import Application, Call, Collaborator
+from app.funding.applications.queries import get_answers
 from app.funding.calls.domain import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL
 from app.funding.calls.models import SignUp
 from app.funding.calls.services import sign_ups
@@ -123,6 +124,18 @@ class TestTheLink:
         draft_url = client.post(response.headers["Location"], data=password_form).headers["Location"]
         assert draft_url == f"/ansokningar/{application.id}"
         assert client.get(draft_url).status_code == 200
+
+    def test_name_and_address_are_given_once_and_proved_once(self, client, db_session, call, outbox):
+        request_sign_up(client, call)
+
+        client.post(extract_sign_up_link(outbox()[0]))
+
+        assert len(outbox()) == 1
+        (application,) = db_session.scalars(select(Application))
+        assert get_answers(db_session, application.id)["contacts"]["people"] == [
+            {"role": "contact", "name": "Fatima Hadad", "email": "fatima@medlefors.example"}
+        ]
+        assert not db_session.scalars(select(User).filter_by(email="fatima@medlefors.example")).one().is_activated
 
     def test_it_can_be_used_once(self, client, db_session, call, outbox):
         request_sign_up(client, call)

@@ -27,7 +27,7 @@ def read_nav_links(page, name):
         (Role.AUDITOR, SECTIONS),
         (Role.CHAIR, ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Verksamhetsår")),
         (Role.REGULAR, ("Översikt", "Möten", "Ansökningar", "Ekonomi", "Verksamhetsår")),
-        (Role.APPLICANT, ("Översikt", "Ansökningar")),
+        (Role.APPLICANT, ("Översikt", "Ansökningar", "Insatser")),
     ],
 )
 def test_each_role_sees_only_its_menu_sections(client, db_session, sign_in, role, sections):
