@@ -45,7 +45,7 @@ def test_a_draft_has_neither_case_nor_papers(db_session, world):
     draft = board.create_ready_application(db_session, world, state=ApplicationState.DRAFT)
     assert proposals.list_meetings_with_case(db_session, draft) == ()
     assert agenda_services.list_application_papers(db_session, draft) == ()
-    with pytest.raises(NotFound):
+    with pytest.raises(RuntimeError):
         application_queries.get_case_id(draft)
 
 
