@@ -1,0 +1,64 @@
+"""Takes the markers out as the office would: it corrects names on their pages, and blanks the rest."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from sqlalchemy import select
+
+from app.kernel.database import db
+from app.kernel.database.holds import Erased
+from tests.integration.records.erasure.markers.browser import MARKER, OFFICE, Answer, Browser
+from tests.integration.records.erasure.markers.search import Cell
+from tests.integration.records.erasure.markers.typist import list_buttons, press
+from tests.support.html_client import form_values
+
+_GROUND = {"kind": "not_a_record", "reference": "Skrevs av misstag"}
+# The page on which a row is corrected, for the columns that declare that they are.
+_PAGES = {
+    "association": "/forbundet/andra",
+    "body": "/forbundet/organ/{id}/andra",
+    "meeting": "/sammantraden/{day}/andra",
+    "member_organisation": "/forbundet/medlemmar/{id}",
+    "person": "/forbundet/personer/{id}/andra",
+    "setting": "/forbundet/installningar",
+    "gender_measure": "/mal/2026/jamstalldhet/{id}",
+}
+
+
+def correct_on_pages(browser: Browser, cells: Collection[Cell]) -> None:
+    addresses = set()
+    with browser.app.app_context(), db.new_session(read_only=True) as session:
+        for cell in (cell for cell in cells if cell.holding.erased is Erased.CORRECTED):
+            table = db.Base.metadata.tables[cell.row.table]
+            (key,) = table.primary_key
+            row = session.execute(select(table).where(key == cell.row.key)).mappings().one()
+            addresses.add(_PAGES[table.name].format_map(row))
+    for address in sorted(addresses):
+        page = browser.open(OFFICE, address)
+        form = next(form for form in page.list_post_forms() if MARKER.search(str(form_values(form))))
+        action, values = press(page, form, list_buttons(form)[0])
+        marked = {name: text for name, text in values.items() if isinstance(text, str) and MARKER.search(text)}
+        values |= {name: MARKER.sub(lambda found: f"Ny{found[0][-4:]}", text) for name, text in marked.items()}
+        answer = browser.open(OFFICE, action, values)
+        assert answer.location, (address, answer.errors)
+
+
+def blank_everywhere(browser: Browser, passage: str) -> None:
+    """Search, and blank in all places. Where there are too many, write more of the text, as the page asks."""
+    found = _send(browser, browser.open(OFFICE, "/diarium/text"), "Sök överallt", text=passage)
+    if "Texten står på för många ställen" in found.words:
+        for digit in "0123456789":
+            blank_everywhere(browser, passage + digit)
+    elif label := next(
+        (label for label in ("Gallra på alla ställen", "Gallra texten här") if label in found.words), ""
+    ):
+        blanked = _send(browser, _send(browser, found, label), "Gallra texten", **_GROUND)
+        assert "Du har gallrat texten" in blanked.words, (passage, blanked.errors)
+        assert "Kan gallras" not in blanked.words, passage
+
+
+def _send(browser: Browser, page: Answer, label: str, **typed: str) -> Answer:
+    button = next(button for button in page.tree.iter("button") if button.text_content().strip() == label)
+    address, values = press(page, next(button.iterancestors("form")), button)
+    return browser.open(OFFICE, address, values | typed)

@@ -1,0 +1,169 @@
+"""What the typist cannot find out alone: pages whose forms post elsewhere, the right object, and some values."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from sqlalchemy import text
+from sqlalchemy.orm import Session
+
+from app.kernel.core import clock
+from app.site.search.domain import FileState
+from app.site.search.models import SearchFile
+from tests.factories.applications import create_application
+from tests.integration.kernel.http.rights.people import find_user
+from tests.integration.records.erasure.markers.browser import OFFICE
+
+APPLICANT, CHAIR, PREPARER = "fatima", "ingrid", "lena"
+
+
+@dataclass(frozen=True)
+class Visit:
+    """An address, or a SELECT of addresses that are tried until one will do."""
+
+    who: str
+    address: str = ""
+    links: str = ""  # go to the page's links that match this
+    each: bool = False  # visit every address
+    press: str = ""  # send the form that has this button, at once
+    values: Mapping[str, str] = field(
+        default_factory=dict
+    )  # send the form that has these; * is any text, {} a new marker
+
+
+def meeting(state: str, path: str = "") -> str:
+    return f"SELECT '/sammantraden/' || day || '{path}' FROM meeting WHERE state = '{state}' ORDER BY day DESC"
+
+
+def application(state: str, path: str = "") -> str:
+    return f"SELECT '/ansokningar/' || id || '{path}' FROM application WHERE state = '{state}' ORDER BY id DESC"
+
+
+def initiative(path: str) -> str:
+    return f"SELECT '/insatser/' || id || '{path}' FROM initiative WHERE state = 'running' ORDER BY id"
+
+
+def opinion(state: str, path: str) -> str:
+    return (
+        f"SELECT '/ansokningar/' || a.id || '/beredning/yttrande/' || o.id || '{path}' FROM opinion o "
+        "JOIN preparation p ON p.id = preparation_id JOIN application a ON a.id = application_id "
+        f"WHERE o.state = '{state}' AND a.state = 'in_preparation' ORDER BY o.id"
+    )
+
+
+def request(state: str) -> str:
+    address = "'/insatser/' || initiative_id || '/rekvisitioner/' || number"
+    return f"SELECT {address} FROM payment_request WHERE state = '{state}'"
+
+
+ITEM = (
+    "SELECT '/sammantraden/' || day || '/dagordning?oppen=' || i.id FROM agenda_item i "
+    "JOIN meeting m ON m.id = meeting_id WHERE state = 'drafting' AND standing = 'none' ORDER BY position DESC"
+)
+ATTENDANCE = (
+    "SELECT '/sammantraden/' || day || '/narvaro/' || a.id FROM attendance a "
+    "JOIN meeting m ON m.id = meeting_id WHERE state = 'in_session' AND capacity = 'regular'"
+)
+CORRECTION = "/sammantraden/2016-11-18/paragraf/57/ratta"
+CALL = "SELECT '/ansokningar/utlysningar/' || min(id) || '/fragor/need' FROM application_call"
+SURVEY = "SELECT '/enkater/' || year || '/' || id || '/grupp/staff' FROM survey WHERE state = 'draft'"
+RECORD_REQUEST = "SELECT '/diarium/utlamnande/' || min(id) || '{}' FROM record_request"
+REPORT = {"new-women": "0", "goal-*-verdict": "reached", "used-*": "0", "forecast": "0"}
+ANNUAL_REPORT = "/aret/2026/arsredovisning"
+IN_SESSION = "/protokoll/skriv/5"
+
+LAST = ("accounts.", "association.")  # these change who may do what, and the names that every e-mail has
+
+VALUES: dict[str, dict[str, str]] = {  # by the endpoint that is posted to
+    "applications.save_section": {"aids-0-granted_on": "2026-01-15", "aids-0-euro": "100"},
+    "applications.questions": {"text": "{} 19121212-1212", "what_number": "{}"},
+    "money.claim": {"giro": "670-6600"},
+    "meetings.new": {"held_on": "2027-09-15", "digital_link": "https://example.org/{}"},
+    "applications.set_frame": {"year": "2030", "ore": "1000"},
+}
+
+FIRST = [
+    Visit(OFFICE, "/ansokningar?kind=new"),
+    Visit(APPLICANT, application("draft"), links="/del/|/bilagor$|/fragor$", each=True),
+    Visit(APPLICANT, application("draft", "/skicka-in"), press="Skicka in"),
+    Visit(OFFICE, CALL, values={"own-0-label": "{}", "own-0-sort": "choice", "own-0-choices": "Ja\n{}"}),
+    Visit(APPLICANT, "SELECT '/ansokningar/' || application_id || '/komplettering/' || number FROM completion_request"),
+    Visit(OFFICE, opinion("recused", "/oppna")),
+    Visit(PREPARER, application("in_preparation"), values={"text": "{}"}),
+    Visit(OFFICE, application("in_preparation"), press="Skicka begäran igen", each=True),
+    Visit(OFFICE, "SELECT '/ansokningar/grupper/' || id FROM group_meeting ORDER BY held_on DESC LIMIT 2", each=True),
+    Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "reject"}),
+    Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "refer_back"}),
+    Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "grant"}),
+    Visit(OFFICE, application("decided", "/overenskommelse"), press="Skriv överenskommelsen"),
+    Visit(OFFICE, application("decided", "/overenskommelse")),
+    Visit(OFFICE, request("checked"), press="Skicka tillbaka"),
+    Visit(APPLICANT, initiative("/rekvirera")),
+    Visit(APPLICANT, request("returned"), press="Skicka in"),
+    Visit(OFFICE, request("sent"), press="till attest"),
+    Visit(OFFICE, initiative("/pengar/aterfor")),
+    Visit(OFFICE, initiative("/pengar/tidigare")),
+    Visit(OFFICE, initiative("/pengar/omfordela")),
+    Visit(APPLICANT, initiative("/rapporter/2/skriv"), values=REPORT),
+    Visit(OFFICE, initiative("/rapporter/3"), press="Ändra sista dag"),
+    Visit(OFFICE, initiative("/rapporter/1")),
+    Visit(OFFICE, meeting("drafting", "/dagordning")),
+    Visit(OFFICE, ITEM, values={"background": "En deltagare, {}, är sjukskriven och har klagat på insatsen."}),
+    Visit(OFFICE, ITEM, values={"background": "{}"}),  # the first is now an earlier wording
+    Visit(OFFICE, meeting("drafting", "/dagordning"), links="/stryk$"),
+    Visit(OFFICE, meeting("summoned")),
+    Visit(CHAIR, meeting("summoned", "/las-handlingar")),
+    Visit(OFFICE, meeting("summoned", "/tillkannagivande")),
+    Visit(OFFICE, meeting("in_session", f"{IN_SESSION}/yrkande"), values={"kind": "referral_back"}),
+    Visit(OFFICE, meeting("in_session", f"{IN_SESSION}/utfall"), values={"outcome": "referred_back"}),
+    Visit(OFFICE, meeting("in_session", f"{IN_SESSION}/omrostning?slag=val"), values={"candidates-0-votes": "5"}),
+    Visit(OFFICE, meeting("in_session", "/narvaro/distans"), values={"people-0-mode": "audio"}),
+    Visit(OFFICE, ATTENDANCE, values={"mode": "audio"}),
+    Visit(OFFICE, ATTENDANCE, values={"kind": "aside"}),
+    Visit(OFFICE, meeting("minutes_drafting", "/protokoll/skriv?oppen=7")),
+    Visit(CHAIR, meeting("minutes_drafting", "/granskning/utkast")),
+    Visit(CHAIR, meeting("frozen", "/granskning")),
+    Visit(OFFICE, meeting("frozen", "/justering"), press="Lås upp protokollet"),
+    Visit(OFFICE, CORRECTION, values={"was": "hälsar välkommen"}),
+    Visit(OFFICE, meeting("attested", "/anslag")),
+    Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
+    Visit(OFFICE, meeting("posted", "/publicering")),
+    Visit(OFFICE, "/budget/2027/1/andra", values={"new-0-name": "{}", "new-0-0": "1000"}),
+    Visit(OFFICE, "/ekonomi/2026/rader/member-4", values={"ore": "5000000"}),
+    Visit(OFFICE, "/samrad/2027/medlemmar/5"),
+    Visit(OFFICE, "/sammantraden/2016-11-18/expediering/skicka?p=66", values={"recipients-0-way": "letter"}),
+    Visit(OFFICE, ITEM.replace("?oppen=' || i.id", "/' || i.id || '/skriv'")),
+    Visit(OFFICE, "/forbundet/flytta-in", values={"text": "Namn;Uppdrag\nÅsa {};Ledamot"}),
+    Visit(OFFICE, "/mal/2026", links="/resultat$", each=True),
+    Visit(
+        OFFICE,
+        RECORD_REQUEST.format("/svar"),
+        values={"outcome": "refused", "delivery": "email", "email": "a@example.org"},
+    ),
+    Visit(OFFICE, RECORD_REQUEST.format(""), press="Registrera begäran om beslut"),
+]
+
+AFTER_WRITING = [
+    Visit(OFFICE, SURVEY, links="/fraga/ny$", values={"scale": "own", "answers": "Nej\n{}"}),
+    Visit(OFFICE, SURVEY, links="/andra$|/fraga/ny$", each=True),
+    Visit(OFFICE, "SELECT '" + ANNUAL_REPORT + "/bilder/' || max(id) FROM year_picture"),
+    Visit(OFFICE, "SELECT '" + ANNUAL_REPORT + "/insatser/' || id FROM initiative ORDER BY id DESC"),
+    Visit(APPLICANT, initiative("/rapporter/2/skicka"), press="Skicka"),
+    Visit(OFFICE, meeting("drafting", "/kallelse"), press="Skicka"),
+]
+
+AFTER_ENDING = [Visit(OFFICE, "SELECT '/forbundet/organ/' || id || '/andra' FROM body WHERE kind = 'preparatory'")]
+
+
+def add_objects(session: Session) -> None:
+    """Add a draft that is complete, so that it can be sent in, and tidy up after the tests of rights."""
+    create_application(session, applicant=find_user(session, APPLICANT).person, call_id=1)
+    # The tests of rights give a summons the kind of an annex, and its next version would inherit that.
+    summonses = "SELECT document_id FROM file_version f JOIN summons ON file_version_id = f.id"
+    session.execute(text(f"UPDATE document SET kind = 'kallelse' WHERE id IN ({summonses})"))
+    # They also pass off Word files as sealed PDFs, which verification would report.
+    session.execute(text("DELETE FROM pdf_export WHERE file_version_id = source_id"))
+    # The files that are there already have no marker, and indexing them takes long.
+    for file_id in session.scalars(text("SELECT id FROM file_version EXCEPT SELECT id FROM search_file")).all():
+        session.add(SearchFile(id=file_id, state=FileState.DONE, due_at=clock.now()))
