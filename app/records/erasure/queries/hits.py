@@ -15,7 +15,7 @@ from app.documents.kinds import KINDS
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import filter_readable_ids
 from app.kernel.core.actor import Actor
-from app.kernel.database import holds
+from app.kernel.database import db, holds
 from app.kernel.database.append_only import list_fixed_blanks
 from app.kernel.database.holds import Erased, Holding
 from app.kernel.text.swedish import join_words
@@ -176,6 +176,8 @@ class _Judge:
     def __init__(self, session: Session, actor: Actor, rows: Collection[Ref]) -> None:
         self._session, self._rows = session, rows
         self._set_rows: dict[str, set[Ref]] = {}
+        declared = holds.list_holdings(db.Base.metadata)
+        self._private_tables = {column.table.name for column, holding in declared if holding.private}
         application_ids = set(_list_keys(rows, "application"))
         imported = select(Application.id).where(Application.id.in_(application_ids), Application.moved_in)
         readable = filter_readable_ids(session, actor, application_ids).union(session.scalars(imported))
@@ -198,7 +200,8 @@ class _Judge:
 
     def describe(self, match: Match, owners: Sequence[Ref]) -> Hit:
         holding = _get_holding(match)
-        is_hidden = holding.private or _find_owner(owners, "application") in self.unreadable
+        is_private = holding.private or any(ref.table in self._private_tables for ref in owners[1:])
+        is_hidden = is_private or _find_owner(owners, "application") in self.unreadable
         fate, remark = self._decide(match, holding, owners)
         within = "" if is_hidden else next((self._names[ref] for ref in owners[1:] if ref in self._names), "")
         if match.ref.table == FILE and match.column != "filename" and not is_hidden:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 from datetime import date
 
@@ -17,13 +18,15 @@ from app.funding.applying.services import collaborators, completions, questions,
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_chain
+from app.kernel.database import audit_chain, wordings
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.database.holds import Stays
+from app.kernel.text.editor_tree import build_tree
 from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.services.agenda import add_item
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
+from app.meetings.reader.models import PrivateNote
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
 from app.records.erasure.domain import Fate
@@ -147,6 +150,29 @@ def test_a_draft_is_found_but_not_shown_to_the_office(db_session, office, direct
     assert "Ett utkast till ansökan" in page.words
     assert DIAGNOSIS not in page.text
     assert list_fates(find(db_session, director)) == {("section_comment", "text", Fate.BLANK)}
+
+
+def test_a_private_note_and_its_earlier_wording_are_blanked_unread(db_session, world, director):
+    meeting = meetings.create_meeting(db_session, world)
+    note = PrivateNote(
+        meeting_id=meeting.id, person_id=world.chair.person_id, heading="", text=SENTENCE, written_at=clock.now()
+    )
+    db_session.add(note)
+    db_session.flush()
+    replaced = wordings.Text("text", "Anteckning", SENTENCE, json.dumps(build_tree(RICH.blocks)))
+    wordings.keep(db_session, wordings.Owner("private_note", note.id), [replaced], user_id=None)
+
+    findings = find(db_session, director)
+    blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
+
+    assert [(hit.ref.table, hit.excerpt) for hit in findings.blankable] == [
+        ("private_note", None),
+        ("earlier_wording", None),
+    ]
+    assert db_session.execute(select(wordings.EarlierWording.words, wordings.EarlierWording.tree)).all() == [
+        (note.text, "")
+    ]
+    assert note.text == f"Petra {ERASED_TEXT} har {DIAGNOSIS}"
 
 
 def test_an_uploaded_file_leads_to_its_own_erasure(db_session, office, director, letter):
