@@ -8,9 +8,11 @@ from app.funding.rulings import domain
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
 from app.funding.rulings.routes import board, differences, frame
+from app.funding.rulings.services import following
 from app.kernel.core import errors, hooks
 from app.kernel.http import menu
 from app.meetings.agenda.services import workspace_panels
+from app.meetings.agenda.services.agenda import case_returned
 
 
 def init_app(app: Flask) -> None:
@@ -19,5 +21,6 @@ def init_app(app: Flask) -> None:
     app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
+    case_returned.subscribe(following.catch_up)
     workspace_panels.subscribe(differences.build_meeting_panel)
     menu.add_item(app, "Ekonomi", "Ram för insatser", "applications.frame", order=40, permission=policies.FOLLOW_MONEY)

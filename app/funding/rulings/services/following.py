@@ -54,6 +54,14 @@ def follow_proposal(
         briefs.renew_attached_brief(session, actor, application, item)
 
 
+def catch_up(session: Session, actor: Actor | None, case_id: int) -> None:
+    """Let an item follow a proposal that was changed while the item was removed or its meeting cancelled."""
+    application = application_queries.find_application_for_case(session, case_id)
+    placement = find_placement(session, application) if application else None
+    if actor and placement and placement.differs:
+        follow_proposal(session, actor, placement.application, queries.read_ruling(placement.proposal), None)
+
+
 def _is_unsent(item: AgendaItem) -> bool:
     return item.meeting.state in UNSENT or (item.meeting.state is MeetingState.SUMMONED and not item.sent_as)
 

@@ -165,6 +165,10 @@ def next_annex_number(session: Session, meeting: models.Meeting) -> int:
     return max([0, *current_numbers, *sent_numbers]) + 1
 
 
+case_returned: Hook[[Session, Actor | None, int], None] = Hook()
+"""Called with a case whose item is back on an agenda, so that it can follow what has changed meanwhile."""
+
+
 def notify_case_of_agenda_change(session: Session, *, actor: Actor | None, case_id: int | None) -> None:
     """Update a case's matter after the case has been added to or removed from an agenda."""
     session.flush()

@@ -24,6 +24,7 @@ from app.meetings.agenda.queries.replies import list_reply_entities
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
     can_restore_ruling_item,
+    case_returned,
     notify_case_of_agenda_change,
     remove_item,
     syncing_previous_minutes,
@@ -246,6 +247,7 @@ def _reclaim_items(session: Session, actor: Actor | None, meeting: Meeting, move
         remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
     for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
         notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+        case_returned(session, actor, case_id)
     return headings
 
 

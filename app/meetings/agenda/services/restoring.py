@@ -39,6 +39,8 @@ def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_i
     else:
         writing.restore_paragraph(session, actor, meeting, entry)
     agenda.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    if case_id is not None:
+        agenda.case_returned(session, actor, case_id)
     heading = item_queries.get_removed_heading(entry)
     sentence = f"lade tillbaka ”{heading}”"
     audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=entry.id)

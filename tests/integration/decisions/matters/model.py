@@ -84,8 +84,14 @@ class Meeting:
     is_blocked: bool = False  # the last attempt to lock it was refused
     proposals: dict[Case, Grant] = field(default_factory=dict)
     removed: list[tuple[int, Case, Grant | None]] = field(default_factory=list)
+    sent: set[Case] = field(default_factory=set)  # the cases that its summons has
     withdrawals: int = 0
     is_public: bool = False
+
+    def follow(self, case: Case) -> None:
+        """An application's item has the office's latest proposal until a summons has sent it."""
+        if case.application_id and case.proposal and case in self.proposals and case not in self.sent:
+            self.proposals[case] = case.proposal
 
 
 @dataclass(eq=False)

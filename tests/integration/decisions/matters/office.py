@@ -295,12 +295,15 @@ class Office:
         grant, values = self._choose(case, percent)
         board.propose(self.session, self.world, self.get_application(case), **values)
         case.proposal = grant
+        for meeting in meetings_in(*BEFORE_OPENING)(self):
+            meeting.follow(case)
 
     @action(40, cases(is_waiting))
     def place(self, case, **which):
         meeting = self._find_meeting(**which)
         put_on_agenda(self.session, meeting_id=meeting.id, **self._application_arguments(case))
         meeting.proposals[case] = case.proposal
+        meeting.sent.discard(case)
 
     @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), another=BOOLEANS)
     def place_again(self, case, another):
@@ -370,6 +373,7 @@ class Office:
     @action(30, meetings_in("planned", "drafting"))
     def send(self, meeting):
         send_summons(self.session, self.world, self.get_meeting(meeting))
+        meeting.sent = {case for sent_in, case, _ in self._list_items() if sent_in is meeting}
 
     @action(3, meetings_in(*BEFORE_OPENING), days=(5, -3))
     def move_meeting(self, meeting, days):
@@ -388,6 +392,9 @@ class Office:
     @action(4, meetings_in("cancelled"))
     def reinstate_meeting(self, meeting):
         planning.reinstate_meeting(self.session, **self._meeting_arguments(meeting))
+        meeting.sent.clear()
+        for case in meeting.proposals:
+            meeting.follow(case)
 
     def _list_items(self):
         ahead = {meeting.id: meeting for meeting in meetings_in(*BEFORE_OPENING)(self)}
@@ -414,6 +421,7 @@ class Office:
         restoring.restore_removed(self.session, entry_id=entry_id, **self._meeting_arguments(meeting))
         if proposed:
             meeting.proposals[case] = proposed
+            meeting.follow(case)
 
     @action(30, meetings_in("summoned"))
     def hold(self, meeting):

@@ -22,6 +22,8 @@ from app.funding.rulings.queries.agenda import find_attached_brief, find_differe
 from app.funding.rulings.services import following, letters
 from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
+from app.meetings.agenda.queries.agenda import list_removal_entries
+from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
@@ -205,6 +207,30 @@ def test_the_brief_shows_both_when_the_office_differs_from_the_group(db_session,
     deviation = texts[texts.index("Förslag till beslut") + 1].replace("\xa0", " ")
     assert "140 000 kr. Kansliet föreslår: Bevilja delvis, 120 000 kr." in deviation
     assert [row["ar"] for row in brief.data["ram"]] == ["2017", "2018", "2019", "2020"]
+
+
+def test_an_item_that_is_put_back_follows_the_proposal(db_session, world):
+    meeting, actor = create_meeting(db_session, world), cycle.office(world)
+    application = place(db_session, world, meeting, 140_000)
+    agenda.remove_item(db_session, actor=actor, meeting=meeting, item_id=get_item(db_session, application).id)
+    propose_part(db_session, world, application, 120_000)
+
+    (entry,) = list_removal_entries(db_session, meeting.id)
+    restoring.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)
+
+    assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
+    assert read_money(db_session, application)["Föreslaget belopp"] == 120_000
+
+
+def test_the_item_of_a_reinstated_meeting_follows_the_proposal(db_session, world):
+    meeting, actor = create_meeting(db_session, world), cycle.office(world)
+    application = place(db_session, world, meeting, 140_000)
+    summoning.cancel_meeting(db_session, actor=actor, meeting=meeting, reason="Snöoväder")
+    propose_part(db_session, world, application, 120_000)
+
+    planning.reinstate_meeting(db_session, actor=actor, meeting=meeting)
+
+    assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
 
 
 def test_only_the_gate_writes_a_proposal():
