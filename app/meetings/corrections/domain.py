@@ -22,6 +22,8 @@ CORRECTOR_WORDS = {
     CorrectorRole.CHAIR: "ordförande",
     CorrectorRole.ATTESTER: "justerare",
 }
+# The parts of a § in the frozen data that say what was put to the meeting, and what it decided.
+_DECIDING_PARTS = ("forslag", "yrkanden", "propositionsordning", "omrostningar", "beslut_inledning", "beslut")
 _AWAITED_WORDS = {CorrectorRole.CHAIR: "ordföranden", CorrectorRole.ATTESTER: "en justerare"}
 
 
@@ -105,8 +107,17 @@ def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, An
         raise DomainError("correction.no_reason", field="reason")
 
 
+def touches_decision(correction: CorrectionRequest, row: Mapping[str, Any], *sentences: str) -> bool:
+    """Tell whether a corrected text stands in what was proposed, moved, put or decided, or in ``sentences``."""
+    parts = {key: row.get(key) for key in _DECIDING_PARTS} | {"other": sentences}
+    return any(correction.was in text for text in list_paragraph_texts(parts))
+
+
 def require_results_unaffected(correction: CorrectionRequest, row: Mapping[str, Any], names: Iterable[str]) -> None:
-    """Refuse a text correction of what the chair found or how the votes fell, apart from the names."""
+    """Refuse a text correction of what the chair found or how the votes fell, whoever signs it.
+
+    A name can be corrected there, by those who must sign whatever :func:`touches_decision`.
+    """
     results = list_paragraph_texts({key: row.get(key) for key in ("propositionsordning", "omrostningar")})
     if _is_among(correction.was, results, names):
         raise DomainError("correction.in_result", field="was")

@@ -56,7 +56,7 @@ class Correction(Base):
 
 
 class CorrectionProposal(Base):
-    """A rättelse of a ruling that the chair and a justerare must sign before it is made.
+    """A rättelse of a decision, which the chair and a justerare must sign before it is made.
 
     It is closed when it is made, replaced or called off.
     """
@@ -65,7 +65,7 @@ class CorrectionProposal(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
-    # a MatterRuling
+    # a MatterRuling; empty if text is corrected
     ruling: Mapped[dict[str, Any]] = mapped_column(
         JSON, info=holds.kept("Uppgifter i en föreslagen rättelse", Stays.MINUTES)
     )

@@ -313,7 +313,6 @@ def _render_review_page(
         d=prepared.context,
         difference=diff_words(prepared.request.was, prepared.request.should_be),
         sha256=prepared.sha256,
-        follows=prepared.request.ruling is not None,
         awaited=describe_awaited(prepared.needs),
         replaces=bool(prepared.needs and queries.find_open_proposal(session, prepared.paragraph.id)),
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],

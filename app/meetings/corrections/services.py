@@ -47,6 +47,7 @@ from app.meetings.corrections.domain import (
     hash_wording,
     require_results_unaffected,
     require_ruling_unaffected,
+    touches_decision,
     validate_text_correction,
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
@@ -128,15 +129,16 @@ def _validate_correction(
             raise DomainError("decision.no_matter")
         ruling_correction_proposed(session, paragraph.id, correction.ruling)
         worded = build_ruling_correction(correction, in_effect, correction.ruling)
-        return worded, list_missing_correctors(in_effect, correction.ruling)
+        return worded, list_missing_correctors()
     validate_text_correction(correction, row)
     if matter and in_effect:
         as_signed = MatterRuling.from_json(paragraph.ruling) or in_effect
         require_ruling_unaffected(correction, row, (as_signed, in_effect), matter)
-    attendees = minutes.load_minutes(session, paragraph.meeting_id).attendees
-    names = [name for attendee in attendees for name in (attendee.name, attendee.organisation) if name]
+    facts = minutes.load_minutes(session, paragraph.meeting_id)
+    names = [name for attendee in facts.attendees for name in (attendee.name, attendee.organisation) if name]
     require_results_unaffected(correction, row, [*names, *(matter.names if matter else ())])
-    return correction, []
+    is_decided = touches_decision(correction, row, facts.by_id(paragraph.id).draft.upholding)
+    return correction, list_missing_correctors() if is_decided else []
 
 
 def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) -> set[int | None]:
@@ -146,7 +148,7 @@ def _list_recused_ids(session: Session, meeting: Meeting, paragraph: Paragraph) 
 
 
 def map_correctors(session: Session, meeting: Meeting, number: int) -> dict[organisation.SeatRow, CorrectorRole]:
-    """Map those who may sign a rättelse of a §'s ruling to their roles.
+    """Map those who may sign a rättelse of a §'s decision to their roles.
 
     They are the body's chair and the chairs and justerare of the minutes, if they still have a
     seat in the body and were not recused.
@@ -246,21 +248,15 @@ def sign_correction(
         raise DomainError("correction.changed")
     assurance = _confirm(session, actor, meeting, number, sha256, credentials)
     role = _get_own_role(actor, meeting)
-    if prepared.needs and request.ruling:
-        return _propose(session, actor, meeting, number, prepared, request.ruling, assurance)
+    if prepared.needs:
+        return _propose(session, actor, meeting, number, prepared, assurance)
     made_by = format_signers(_name_roles([(actor.name, role)]))
     authority = SignedCorrection([(actor.person_id, role)])
     return _make_correction(session, actor, meeting, prepared, made_by, assurance, authority)
 
 
 def _propose(
-    session: Session,
-    actor: Actor,
-    meeting: Meeting,
-    number: int,
-    prepared: PreparedCorrection,
-    ruling: MatterRuling,
-    assurance: str,
+    session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection, assurance: str
 ) -> CorrectionProposal:
     """Store a rättelse with its first signature, and ask for the others. It replaces one that waits."""
     if earlier := queries.find_open_proposal(session, prepared.paragraph.id):
@@ -272,7 +268,7 @@ def _propose(
     request = prepared.request
     proposal = CorrectionProposal(
         paragraph_id=prepared.paragraph.id,
-        ruling=ruling.to_json(),
+        ruling=request.ruling.to_json() if request.ruling else {},
         was=request.was,
         should_be=request.should_be,
         reason=request.reason,
@@ -300,8 +296,7 @@ def _add_signature(
 
 
 def list_awaited_roles(proposal: CorrectionProposal) -> list[CorrectorRole]:
-    signed_as = {signature.role for signature in proposal.signatures}
-    return [role for role in (CorrectorRole.CHAIR, CorrectorRole.ATTESTER) if role not in signed_as]
+    return list_missing_correctors({signature.role for signature in proposal.signatures})
 
 
 def find_awaited_role(
@@ -335,7 +330,10 @@ def countersign_correction(
     role = find_awaited_role(session, actor, meeting, proposal)
     if role is None:
         raise DomainError("correction.not_yours")
-    request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
+    if proposal.ruling:
+        request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
+    else:
+        request = CorrectionRequest(proposal.was, proposal.should_be, proposal.reason, leaves_ruling=True)
     prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if prepared.sha256 != sha256:
         raise DomainError("correction.overtaken")

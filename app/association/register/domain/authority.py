@@ -47,7 +47,6 @@ SENTENCES = {
         f"Ärendet behandlades på sammanträdet den {{day}}, och ett äldre beslut kan inte ersätta det. {_NEW_DECISION}"
     ),
 }
-_EXPLAINING_TERMS = frozenset({"reasons"})  # they give nobody a right or a duty
 
 
 class Origin(StrEnum):
@@ -71,6 +70,9 @@ class CorrectorRole(StrEnum):
     DIRECTOR = "director"
     CHAIR = "chair"
     ATTESTER = "attester"
+
+
+_CORRECTORS = (CorrectorRole.CHAIR, CorrectorRole.ATTESTER)
 
 
 class Situation(Protocol):
@@ -227,12 +229,12 @@ class SignedCorrection(Authority):
         as_signed = situation.as_signed
         if ruling is None or as_signed is None or ruling.verdict is not as_signed.verdict:
             raise DomainError("authority.other_verdict", field="ruling_verdict")
-        if situation.was_put and changes_substance(as_signed, ruling):
+        if situation.was_put and _changes_effect(as_signed, ruling):
             raise DomainError("authority.against_winner", field="ruling_verdict")
 
-    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:
+    def check_signers(self, situation: Situation, ruling: MatterRuling | None) -> None:  # noqa: ARG002
         role_by_person = dict(self.signers)  # nobody counts twice
-        if not role_by_person or list_missing_correctors(situation.in_effect, ruling, role_by_person.values()):
+        if not role_by_person or list_missing_correctors(role_by_person.values()):
             raise DomainError("authority.unsigned")
 
 
@@ -338,18 +340,12 @@ def _require_no_later_paragraph(situation: Situation, *, field: str) -> None:
         raise DomainError("authority.ruled_since", field=field, day=format_day(treated_on))
 
 
-def changes_substance(before: MatterRuling | None, after: MatterRuling | None) -> bool:
-    """Return whether two rulings differ in verdict, version, an amount, a period or a condition."""
-    if before is None or after is None:
-        return before is not after
-    names = {*before.terms, *after.terms} - _EXPLAINING_TERMS
-    has_other_terms = any(before.terms.get(name) != after.terms.get(name) for name in names)
-    return has_other_terms or (before.verdict, before.version) != (after.verdict, after.version)
+def _changes_effect(before: MatterRuling, after: MatterRuling) -> bool:
+    """Return whether two rulings differ in version, an amount, a period or a condition."""
+    names = {*before.terms, *after.terms} - {"reasons"}
+    return before.version != after.version or any(before.terms.get(name) != after.terms.get(name) for name in names)
 
 
-def list_missing_correctors(
-    before: MatterRuling | None, after: MatterRuling | None, signed_as: Collection[CorrectorRole] = ()
-) -> list[CorrectorRole]:
-    """List who has yet to sign a rättelse: the chair and a justerare, if it changes the substance."""
-    required = (CorrectorRole.CHAIR, CorrectorRole.ATTESTER) if changes_substance(before, after) else ()
-    return [role for role in required if role not in signed_as]
+def list_missing_correctors(signed_as: Collection[CorrectorRole] = ()) -> list[CorrectorRole]:
+    """List who has yet to sign a rättelse of anything that was decided."""
+    return [role for role in _CORRECTORS if role not in signed_as]

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain.authority import CorrectorRole, Origin
-from app.association.register.domain.rulings import MatterRuling
+from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import EarlierDecision
 from app.decisions.matters.queries import list_applied
@@ -55,7 +55,7 @@ def list_countersigned(session: Session, paragraph_id: int) -> list[MatterRuling
         ruling
         for row in session.scalars(made)
         if {CorrectorRole.CHAIR, CorrectorRole.ATTESTER} <= {signature.role for signature in row.signatures}
-        and (ruling := MatterRuling.from_json(row.ruling))
+        and (ruling := MatterRuling.from_json(row.ruling or None))
     ]
 
 
@@ -76,6 +76,19 @@ def is_overtaken(session: Session, case_id: int | None, paragraph_id: int | None
     first = next((index for index, row in enumerate(rows) if row.paragraph_id == paragraph_id), None)
     later = rows[first + 1 :] if first is not None else ()
     return any(row.origin is not Origin.CORRECTION for row in later)
+
+
+def find_replaced_ruling(session: Session, case_id: int | None, paragraph_id: int | None) -> MatterRuling | None:
+    """Return the decision that was in effect when a §'s ruling took its place, if the matter had one."""
+    rows = list_applied(session, case_id) if case_id else ()
+    first = next((index for index, row in enumerate(rows) if row.paragraph_id == paragraph_id), None)
+    if not first:
+        return None
+    earlier, later = (MatterRuling.from_json(row.content) for row in (rows[first - 1], rows[first]))
+    if earlier is None or later is None or earlier.verdict.postpones or earlier.version != later.version:
+        return None
+    is_reopened = earlier.verdict is Verdict.REJECT and earlier.version  # a budget or a document
+    return None if is_reopened else earlier
 
 
 class CorrectedRuling(NamedTuple):

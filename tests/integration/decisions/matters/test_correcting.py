@@ -11,6 +11,7 @@ from app.association.register.domain.authority import CorrectorRole, SignedCorre
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters import queries
 from app.decisions.matters.services import find_matter, gate
+from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.signed import check_correction
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.services import outside
@@ -57,6 +58,15 @@ def write_and_sign(sitting, browser, user, **fields):
 def countersign(sitting, browser, user, sha256):
     proof = build_signing_credentials(sitting.session, user, PASSWORD)
     return browser.post(f"{get_address(sitting)}/vantar", data={"sha256": sha256} | proof)
+
+
+def countersign_as_both(sitting, as_user, sha256):
+    chair, _, attester = cycle.signers(sitting.world)
+    for user in (chair, attester):
+        assert sitting.session.scalars(select(Correction)).all() == []
+        assert countersign(sitting, as_user(user), user, sha256).status_code == 303
+    made = sitting.session.scalars(select(Correction)).one()
+    assert sitting.session.scalars(select(WaitingMatter).filter_by(correction_id=made.id)).one()
 
 
 def list_amounts(session, application):
@@ -115,11 +125,29 @@ def test_the_signed_amount_is_not_corrected_as_text_after_a_rattelse(world, sitt
     assert "Texten hör till beslutet om" in refused.words
 
 
-def test_one_person_corrects_the_reasons_of_a_partial_grant(db_session, world, sitting, application, office):
+@pytest.mark.parametrize("name", ["application", "mover"])
+def test_a_name_in_a_voted_decision_is_corrected_by_the_chair_and_a_justerare(
+    sitting, application, office, as_user, name
+):
+    sitting.vote(PROPOSAL, sitting.amend(100_000), "jjnnn")
+    sitting.attest()
+    was = application.name if name == "application" else sitting.world.chair.person.name
+    texts = {"was": was, "should_be": f"{was}, rätteligen med högst 770 000 kr och inte", "leaves_ruling": "y"}
+
+    countersign_as_both(sitting, as_user, write_and_sign(sitting, office, sitting.world.director, **texts))
+
+    assert sitting.session.scalars(select(Correction.should_be)).one() == texts["should_be"]
+    assert list_amounts(sitting.session, application) == [400_000, 400_000]
+    assert list_findings(sitting.session) == []
+
+
+def test_two_people_correct_the_reasons_of_a_partial_grant(db_session, world, sitting, application, office, as_user):
     sitting.save(**grant(100_000) | {"ruling_reasons": "Ramen reker inte."})
     sitting.attest()
 
-    write_and_sign(sitting, office, world.director, ruling_reasons="Ramen räcker inte till mer.")
+    sha256 = write_and_sign(sitting, office, world.director, ruling_reasons="Ramen räcker inte till mer.")
+    assert find_matter(db_session, application.case_id).find_latest_ruling().terms["reasons"] == "Ramen reker inte."
+    countersign_as_both(sitting, as_user, sha256)
 
     was, should_be = db_session.execute(select(Correction.was, Correction.should_be)).one()
     assert was.endswith("avslå den med följande motivering: Ramen reker inte")
@@ -128,13 +156,14 @@ def test_one_person_corrects_the_reasons_of_a_partial_grant(db_session, world, s
     assert list_amounts(db_session, application) == [400_000, 400_000]
 
 
-def test_one_person_corrects_the_reasons_of_a_voted_rejection(db_session, world, sitting, application, office):
+def test_two_people_correct_the_reasons_of_a_voted_rejection(db_session, world, sitting, application, office, as_user):
     sitting.move("rejection")
     sitting.vote(PROPOSAL, REJECTION, "jjnnn")
     sitting.save(**REJECT)
     sitting.attest()
 
-    write_and_sign(sitting, office, world.director, ruling_reasons="Ramen för året är förbrukad.")
+    sha256 = write_and_sign(sitting, office, world.director, ruling_reasons="Ramen för året är förbrukad.")
+    countersign_as_both(sitting, as_user, sha256)
 
     in_effect = find_matter(db_session, application.case_id).find_latest_ruling()
     assert (in_effect.verdict, in_effect.terms) == (Verdict.REJECT, {"reasons": "Ramen för året är förbrukad."})
@@ -150,7 +179,9 @@ def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, 
     assert sorted(asked) == sorted([chair.person.email, attester.person.email])
     assert f"{get_address(sitting)}/vantar" in as_user(attester).get("/", follow_redirects=True).text
     marked = as_user(attester).get(f"{get_address(sitting)}/vantar").tree.xpath("//main//mark/text()")
-    assert [words in "|".join(marked) for words in ("400", application.name)] == [True, False], marked
+    assert [words in " ".join("|".join(marked).split()) for words in ("400 000", application.name)] == [True, False], (
+        marked
+    )
     assert countersign(sitting, as_user(member), member, sha256).status_code == 422
     assert countersign(sitting, as_user(chair), chair, "0" * 64).status_code == 422
     assert countersign(sitting, as_user(chair), chair, sha256).status_code == 303

@@ -197,7 +197,7 @@ def test_the_machine_reaches_each_authority(machine, monkeypatch, kinds):
 PLANTED = {
     "verdict": ("I11", (authority.SignedCorrection, "check_ruling"), [*SIGNED, ("correct", {"percent": 0})]),
     "winner": ("I11", (gate._Situation, "was_put", False), [*HELD, "move", "vote", "lock", "sign", "correct"]),
-    "signers": ("I11", (authority, "changes_substance"), [*SIGNED, ("correct", {"percent": 40})]),
+    "signers": ("I11", (authority, "_CORRECTORS", ()), [*SIGNED, ("correct", {"percent": 40})]),
     "agenda": ("I12", (gate.agenda_services, "take_case_off_agenda"), [*PLACED, "decide_by_delegate"]),
     "meeting": ("I12", (gate._Situation, "is_before_meeting", False), [*HELD, "decide_by_delegate"]),
     "minutes": ("I13", (gate._Situation, "has_minutes_of_day", False), [*BUDGET_FELL, "register_outside"]),

@@ -28,7 +28,7 @@ from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import build_signing_credentials
 
-CORRECTION = CorrectionRequest.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
+CORRECTION = CorrectionRequest.of("tre insatser", "en insats", "Rubriken blev fel när det skrevs.")
 
 
 def chair(world):
@@ -112,7 +112,7 @@ def test_rule_unl_a_second_rattelse_gets_the_next_number(db_session, world, cloc
     clock.move(minutes=2)
 
     second = sign_correction(
-        db_session, world, meeting, CorrectionRequest.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel.")
+        db_session, world, meeting, CorrectionRequest.of("Förlängning", "Förlängningen", "Stavfel.")
     )
 
     assert second.number == 2
@@ -124,6 +124,15 @@ def test_rule_unl_a_second_rattelse_gets_the_next_number(db_session, world, cloc
     assert queries.get_correction(db_session, meeting_id=meeting.id, number=2).id == second.id
     with pytest.raises(NotFound):
         queries.get_correction(db_session, meeting_id=meeting.id, number=3)
+
+
+def test_rule_unl_one_person_does_not_correct_an_att_sats(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+
+    waiting = sign_correction(db_session, world, meeting, CorrectionRequest.of("31 mars", "31 maj", "Fel dag."))
+
+    assert services.list_awaited_roles(waiting) == ["attester"]
+    assert queries.list_meeting_corrections(db_session, meeting.id) == []
 
 
 def test_rule_unl_director_signs_a_correction_as_director(db_session, world):
@@ -218,7 +227,7 @@ def test_rule_unl_an_extract_made_afterwards_holds_the_rattelse(db_session, worl
     sign_correction(db_session, world, meeting)
 
     _, after = minutes_services.prepare_extract(db_session, **values, numbers=[number])
-    assert "ska rätteligen vara ”den 31 maj 2017”" in after["rattelser"][0]
+    assert "ska rätteligen vara ”en insats”" in after["rattelser"][0]
     _, other = minutes_services.prepare_extract(db_session, **values, numbers=[number - 1])
     assert other["rattelser"] == []
 

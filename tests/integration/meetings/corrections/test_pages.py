@@ -16,7 +16,7 @@ from tests.support.oidc_provider import bind, press_eid
 from tests.support.second_factor import build_signing_credentials
 
 DAY = "/sammantraden/2016-11-18"
-CORRECTION_FORM = {"was": "den 31 mars 2017", "should_be": "den 31 maj 2017", "reason": "Slutdagen blev fel."}
+CORRECTION_FORM = {"was": "tre insatser", "should_be": "en insats", "reason": "Rubriken blev fel."}
 
 
 def sign_correction(session, world, browser, number):
@@ -61,7 +61,7 @@ def test_rule_unl_the_chair_writes_reviews_and_signs_a_rattelse(as_user, db_sess
     with counting() as statements:
         correction_page = chair.get(f"{DAY}/rattelser/1")
     assert len(statements) <= 18
-    assert "ska rätteligen vara ”den 31 maj 2017”" in correction_page.text
+    assert "ska rätteligen vara ”en insats”" in correction_page.text
     assert "förbundets sigill är inte klar" in correction_page.text
     assert f"{DAY}/protokoll#p" in correction_page.text
     assert chair.get(f"{DAY}/rattelser/1.docx").status_code == 200

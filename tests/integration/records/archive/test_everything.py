@@ -30,7 +30,7 @@ from tests.support import tampering
 from tests.support.second_factor import build_signing_credentials, code_for
 
 E = "{https://DILCIS.eu/XML/ERMS}"
-CORRECTION = CorrectionRequest.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
+CORRECTION = CorrectionRequest.of("tre insatser", "en insats", "Rubriken blev fel när det skrevs.")
 PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 
 
@@ -128,7 +128,7 @@ def test_package_contains_every_kind_of_document(db_session, year, tmp_path):
     [relation] = root.iter(f"{E}relation")
     immediate_record = meeting_aggregation.records[1]
     assert relation.text in {immediate_record.identifier, meeting_aggregation.records[0].identifier}
-    assert "Stod: den 31 mars 2017" in [note.text for note in root.iter(f"{E}note")]
+    assert "Stod: tre insatser" in [note.text for note in root.iter(f"{E}note")]
     assert "Beslut per capsulam" in (exported.path / "index.html").read_text()
 
 
