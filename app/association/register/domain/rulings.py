@@ -153,6 +153,9 @@ class RuledMatter(Protocol):
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:
         """List what an adoption takes from each year that has a frame, beyond the ruling in effect."""
 
+    def list_cautions(self, ruling: MatterRuling) -> list[str]:
+        """Say where an adoption goes against what others have decided."""
+
     def describe_between_meetings(self) -> list[str]:
         """Say what has been asked or decided between meetings without settling it, while it is pending."""
 

@@ -114,6 +114,9 @@ class Matter(ABC):
     def list_frame_uses(self, ruling: MatterRuling) -> list[FrameUse]:  # noqa: ARG002
         return []
 
+    def list_cautions(self, ruling: MatterRuling) -> list[str]:  # noqa: ARG002
+        return []
+
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         return proposed is not None and ruling.version != proposed.version
 

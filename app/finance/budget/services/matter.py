@@ -22,6 +22,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import editing
+from app.kernel.text.swedish import join_words
 
 
 def find_budget_matter(session: Session, case_id: int) -> Matter | None:
@@ -129,6 +130,22 @@ class BudgetMatter(Matter):
             return ""
         plan = self._load_ruled(ruling)
         return f"Ramen för ansökningar blir {format_kronor(plan.frame())} och resultatet {format_kronor(plan.result())}"
+
+    def list_cautions(self, ruling: MatterRuling) -> list[str]:
+        """Name the contributions that the board's changes take away from what the members have decided."""
+        if not ruling.terms:
+            return []
+        proposed, ruled = self._load_unamended(self.row).by_line(), self._load_ruled(ruling).by_line()
+        shares, sentences = queries.list_shares_for_year(self.session, self.year.year), []
+        for line in dict.fromkeys(share.line for share in shares):
+            on_line = [share for share in shares if share.line == line]
+            decided, ore = sum(share.decided for share in on_line), ruled.get(line, 0)
+            if ore not in {decided, proposed.get(line, 0)}:
+                sentences.append(
+                    f"med beslutet budgeteras {format_kronor(ore)} från {join_words(s.name for s in on_line)}, "
+                    f"men det beslutade bidraget är {format_kronor(decided)}."
+                )
+        return sentences
 
     def needs_annex(self, ruling: MatterRuling, proposed: MatterRuling | None) -> bool:
         """Say so also of a version that an earlier release unlocked, as it may have been changed."""

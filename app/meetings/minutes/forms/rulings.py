@@ -116,10 +116,13 @@ class RulingFields:
 
     @property
     def summary(self) -> str:
-        """What the stored ruling amounts to, or else the proposed one, for a page that does not autosave."""
-        lead, ruling = ("Med yrkandet", self.initial) if self.initial else ("Med förslaget", self.proposed)
+        """What the stored motion amounts to, or else the proposal, for a page that does not autosave."""
+        text = self.summarize(self.initial) if self.initial else self.summarize(self.proposed, "Med förslaget")
+        return text and f"{text} Ändrade belopp räknas in när du sparar."
+
+    def summarize(self, ruling: MatterRuling | None, lead: str = "Med yrkandet") -> str:
         text = self.matter.summarize(ruling) if ruling and ruling.verdict is Verdict.ADOPT else ""
-        return text and f"{lead}: {text}"
+        return text and f"{lead}: {text.removesuffix('.')}."
 
     @property
     def is_answered(self) -> bool:

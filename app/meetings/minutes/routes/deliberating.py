@@ -36,7 +36,7 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
 )
-from app.meetings.minutes.domain.terms import BallotKind, Severity
+from app.meetings.minutes.domain.terms import BallotKind, MotionKind, Severity
 from app.meetings.minutes.forms import deliberating as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.sheet import render_in_paragraph
@@ -144,6 +144,8 @@ def _handle_act_form(
         except DomainError as error:
             form.add_domain_error(error)
         else:
+            if part is ActKind.MOTION and act.kind is MotionKind.AMENDMENT and form.ruling:
+                message = f"{message} {form.ruling.summarize(act.ruling)}".strip()
             if context.save_act(form, save, **{part.name.lower(): act}):
                 return redirect_after_act(context, part, message)
     return render_act_page(context, part, stored, form)

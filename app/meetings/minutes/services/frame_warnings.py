@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain.rulings import FrameUse, Verdict
+from app.association.register.domain.rulings import FrameUse, MatterRuling, RuledMatter, Verdict
 from app.kernel.core.money import format_kronor
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -15,8 +15,14 @@ from app.meetings.minutes.services.rulings import find_matter
 
 
 def warn_of_frame(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    """Warn of each frame that a § exceeds, together with the unsigned §§ before it."""
-    uses = [use for use in _list_uses(session, facts, paragraph) if use.ore > 0]
+    """Warn of each frame that a § exceeds, together with the unsigned §§ before it, and of the matter's cautions."""
+    adoption = _find_adoption(session, facts, paragraph)
+    if adoption is None:
+        return
+    matter, ruling = adoption
+    for sentence in matter.list_cautions(ruling):
+        yield replace(paragraph.warning("ruling_caution", sentence), field=VERDICT_FIELD)
+    uses = [use for use in matter.list_frame_uses(ruling) if use.ore > 0]
     earlier: Counter[int] = Counter()
     for other in facts.paragraphs[: paragraph.place - 1] if uses else ():
         earlier.update({use.year: use.ore for use in _list_uses(session, facts, other)})
@@ -33,9 +39,16 @@ def describe_excesses(uses: Iterable[FrameUse]) -> list[str]:
     ]
 
 
-def _list_uses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[FrameUse]:
+def _find_adoption(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
+) -> tuple[RuledMatter, MatterRuling] | None:
     ruling = paragraph.ruling
     if ruling is None or ruling.verdict is not Verdict.ADOPT:
-        return []
+        return None
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    return matter.list_frame_uses(ruling) if matter else []
+    return (matter, ruling) if matter else None
+
+
+def _list_uses(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> list[FrameUse]:
+    adoption = _find_adoption(session, facts, paragraph)
+    return adoption[0].list_frame_uses(adoption[1]) if adoption else []

@@ -10,6 +10,7 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
+from app.association.organisation.domain import PartyType
 from app.decisions.matters.services import find_matter
 from app.decisions.matters.services.invariants import list_violations
 from app.documents.files import services as files
@@ -18,7 +19,8 @@ from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.amending import compute_digest
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import adopting, effects
+from app.finance.budget.domain.sharing import Basis
+from app.finance.budget.services import adopting, contributing, effects
 from app.funding.rulings.queries import frame as frames
 from app.meetings.agenda.models import Annex
 from app.meetings.minutes.domain import questions
@@ -345,3 +347,28 @@ def test_a_motion_shows_the_frame_and_folds_the_other_amounts(sitting):
     shown = page.tree.xpath(f"{amounts}[not(ancestor::details[not(@open)])]/@name")
     assert (len(page.tree.xpath(amounts)), [name.split("_")[2] for name in shown]) == (9, ["2018", "2018"])
     assert "Med förslaget: Ramen för ansökningar blir 1 000 000 kr" in squeeze(page.words)
+
+    sitting.move("amendment", **sitting.fill(MOVED))
+
+    assert "Med yrkandet: Ramen för ansökningar blir 1 500 000 kr" in squeeze(sitting.office.get(sitting.opened).words)
+
+
+def test_the_lock_warns_of_an_amendment_that_leaves_a_members_contribution(db_session, world, office):
+    actor, budget, meeting = cycle.office(world), write_draft(db_session, world), create_meeting(db_session, world)
+    kommuner = [each for each in budgets.list_members(db_session, 2018) if each.party_type is PartyType.MUNICIPALITY]
+    key = {"basis": Basis.INHABITANTS, "keys": {member.id: 1000 for member in kommuner}}
+    contributing.split_contributions(db_session, actor=actor, year=2018, version=0, ore=4_000_000 * KR, **key)
+    db_session.flush()
+    version = budgets.find_budget_year(db_session, 2018).version_id
+    adopting.propose_budget(db_session, actor=actor, budget=budget, version=version, meeting_id=meeting.id)
+    sitting = BudgetSitting(db_session, world, office, budget, hold(db_session, world, meeting))
+    assert "beslutade bidraget" not in office.get(f"{sitting.home}/las").words
+
+    motion = sitting.move("amendment", **sitting.fill({"Driftbidrag från staten 2018": "1 500 000"}))
+    sitting.vote(PROPOSAL, motion, "jjnnn")
+
+    words = squeeze(office.get(f"{sitting.home}/las").words)
+    assert re.findall(r"budgeteras ([\d ]+) kr .*? bidraget är ([\d ]+) kr", words) == [("1 500 000", "2 000 000")]
+    sitting.save(do="annex")
+    sitting.attest()
+    assert [row.ore for row in budget.lines if row.line == "state"] == [1_500_000 * KR]
