@@ -258,6 +258,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         "reservationer_rubrik": acts.reservation_heading(facts, paragraph.place),
         "reservationer": list(acts.reservation_sentences(facts, paragraph.place)),
         "anteckningar": [
+            *filter(None, [paragraph.draft.upholding]),
             *acts.statement_sentences(facts, paragraph.place),
             *sentences.leaving_sentences(facts, paragraph.place),
             *outcomes.closing_notes(paragraph),

@@ -16,7 +16,7 @@ from app.decisions.matters import queries
 from app.decisions.matters.queries import evidence
 from app.decisions.matters.services import lifecycle
 from app.decisions.matters.services.matter import Matter, find_matter
-from app.decisions.matters.services.recount import Recount, has_same_figures, recount
+from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import agenda as agenda_domain
@@ -183,7 +183,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
         if paragraph.stored_draft is None:
             continue
         counted = recount(facts, paragraph)
-        broken = list(_check_questions(counted))
+        broken = list(_check_questions(counted)) or list(_check_reconsidered(session, counted))
         if broken and not evidence.is_overtaken(session, paragraph.case_id, paragraph.id):
             yield from (Violation(invariant, sentence, *where) for invariant, sentence in broken)
         keys = {clause.key for clause in paragraph.draft.clauses if clause.source is ClauseSource.ASSIGNMENT}
@@ -212,6 +212,16 @@ def _check_questions(counted: Recount) -> Iterator[tuple[str, str]]:
         yield "I4", f"Förslaget att {fallen} föll, men står i beslutet."
     elif counted.has_vanished_winner():
         yield "I4", "Två yrkanden vann utan att ställas mot varandra, och bara det senare står i beslutet."
+
+
+def _check_reconsidered(session: Session, counted: Recount) -> Iterator[tuple[str, str]]:
+    """Check that a § whose proposal fell has left an earlier decision as it was (I4)."""
+    paragraph = counted.paragraph
+    if paragraph.ruling is None or paragraph.ruling.verdict.postpones or not counted.is_only_rejected:
+        return
+    earlier = evidence.find_replaced_ruling(session, paragraph.case_id, paragraph.id)
+    if earlier and not has_same_substance(earlier, paragraph.ruling):
+        yield "I4", "Förslaget föll och inget yrkande vann, men det tidigare beslutet har ändrats."
 
 
 def _is_requeued_once(session: Session, facts: MinutesFacts, counted: Recount) -> bool:

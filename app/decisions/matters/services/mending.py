@@ -6,7 +6,7 @@ They may do so only while the audit has an open finding on that §, and only as 
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters.domain import FindingKind
-from app.decisions.matters.queries import findings
+from app.decisions.matters.queries import evidence, findings
 from app.decisions.matters.services.matter import Matter
 from app.decisions.matters.services.recount import has_same_substance, recount
 from app.meetings.minutes import queries as minutes
@@ -28,14 +28,18 @@ def list_open_kinds(matter: Matter, signed: DecisionRecorded) -> set[FindingKind
 def is_within_paragraph(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling) -> bool:
     """Tell whether a ruling could be what the § decided.
 
-    If the signed ruling goes against the questions, the new one must follow them. If words or an
-    annex say something else, it keeps the verdict. Otherwise it is the signed one.
+    If a reconsideration fell, it is the earlier decision. If the signed ruling goes against the
+    questions, the new one must follow them. If words or an annex say something else, it keeps the
+    verdict. Otherwise it is the signed one.
     """
     if signed.ruling is None or signed.paragraph_id is None:
         return False
     meeting_id = minutes.get_paragraph(matter.session, signed.paragraph_id).meeting_id
     facts = minutes.load_minutes(matter.session, meeting_id)
     counted = recount(facts, facts.by_id(signed.paragraph_id))
+    earlier = evidence.find_replaced_ruling(matter.session, matter.case_id, signed.paragraph_id)
+    if earlier and counted.is_only_rejected:
+        return has_same_substance(ruling, earlier)
     if counted.describe_conflict(signed.ruling):
         return not counted.describe_conflict(ruling)
     if list_open_kinds(matter, signed) & _ABOUT_WORDS:

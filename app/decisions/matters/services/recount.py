@@ -186,6 +186,11 @@ class Recount:
             for winner, loser, _ in self.results
         )
 
+    @property
+    def is_only_rejected(self) -> bool:
+        """Whether the proposal fell, and no motion stands in its place."""
+        return set(self.list_standing(RULING_KEY)) == {REJECTION}
+
     def describe_conflict(self, ruling: MatterRuling) -> str:
         """Say in a sentence how a ruling goes against the questions, or return ""."""
         if any(_covers(keys, RULING_KEY) for keys in self._list_postponed_keys()):

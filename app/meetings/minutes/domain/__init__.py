@@ -4,6 +4,9 @@ This module holds their error messages, from attendance to attestation.
 """
 
 SENTENCES = {
+    "decision.earlier_stands": (
+        "Förslaget föll, och då står det tidigare beslutet fast. Det ändras bara av ett ändringsyrkande som vann."
+    ),
     "decision.set_by_motion": (
         "Beslutet följer av ett yrkande som vann. Ändra yrkandet, propositionen eller omröstningen."
     ),

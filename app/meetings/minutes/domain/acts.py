@@ -50,7 +50,16 @@ def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -
 
 
 def _describe_changed_proposal(paragraph: ParagraphFacts) -> list[str]:
-    """Return a sentence if the proposal was changed or withdrawn after the summons."""
+    """Return a sentence if the proposal was changed or withdrawn after the summons.
+
+    A proposal to change an earlier decision may get its terms at the meeting. If it fell, they are printed here.
+    """
+    draft = paragraph.draft
+    if draft.upholding:
+        typed = (clause.text for clause in draft.clauses if clause.key in draft.parts)
+        fallen = (*(draft.ruling.clauses if draft.ruling else ()), *typed)
+        if fallen and fallen != tuple(paragraph.proposal):
+            return [f"Förslaget lyder vid sammanträdet: {'; '.join(f'att {text}' for text in fallen)}."]
     if paragraph.summoned_proposal is None:
         return []
     if not paragraph.proposal:

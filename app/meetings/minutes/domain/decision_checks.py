@@ -34,6 +34,7 @@ class ConfirmationQuery:
 
     question: str
     statement: str  # what confirming it says; the signers read this
+    upholds: bool = False
 
 
 def find_confirmation_query(
@@ -41,13 +42,14 @@ def find_confirmation_query(
 ) -> ConfirmationQuery | None:
     """Return what the secretary must confirm before locking, if anything.
 
-    ``matter`` is the title of the matter that the § may affect, and ``is_decided`` says that it has a decision.
+    ``matter`` is the title of the matter that the § may affect, and ``is_decided`` says that its decision stands.
     """
-    if is_decided and has_fallen_without_ruling(decision):
+    if is_decided:
         return ConfirmationQuery(
-            f"Förslaget föll. Ändrades det tidigare beslutet om {matter} på något annat sätt? Ange det i så fall i "
-            "beslutets fält. Enbart text får ingen verkan.",
+            f"Förslaget föll. Ändrades det tidigare beslutet om {matter} på något annat sätt? Anteckna det i så fall "
+            "som ett ändringsyrkande som vann, med ändringen i yrkandets fält. Enbart text får ingen verkan.",
             f"Det tidigare beslutet om {matter} står fast",
+            upholds=True,
         )
     if matter and decision.worded_motions and decision.ruling:
         words = join_words(f"”{motion.text}”" for motion in decision.worded_motions)
@@ -124,7 +126,8 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
 def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
     """Return whether the stored confirmation is of this very decision and query."""
     answer = paragraph.draft.confirmation
-    return answer is not None and (answer.digest, answer.statement) == (decision.digest, query.statement)
+    asked = (decision.digest, query.statement, query.upholds)
+    return answer is not None and (answer.digest, answer.statement, answer.upholds) == asked
 
 
 def confirmation_problems(

@@ -50,6 +50,7 @@ class Confirmation:
     digest: str
     name: str
     statement: str
+    upholds: bool = False  # it says that an earlier decision stands, and the § prints that
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +72,11 @@ class Draft:
             for clause in self.clauses
             if not clause.additional and clause.source is not ClauseSource.ASSIGNMENT
         }
+
+    @property
+    def upholding(self) -> str:
+        """The sentence that an earlier decision stands, if somebody has confirmed that."""
+        return f"{self.confirmation.statement}." if self.confirmation and self.confirmation.upholds else ""
 
     def narrow(self, keys: Iterable[int]) -> tuple[int, ...]:
         """Return the keys in the order of the parts, or () if they cover the whole matter."""
@@ -143,7 +149,8 @@ class Draft:
                 for p in self.postponements
             ],
             "confirmation": confirmed
-            and {"digest": confirmed.digest, "name": confirmed.name, "statement": confirmed.statement},
+            and {"digest": confirmed.digest, "name": confirmed.name, "statement": confirmed.statement}
+            | ({"upholds": True} if confirmed.upholds else {}),
             "last_key": self.last_key,
         }
 

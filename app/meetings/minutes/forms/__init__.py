@@ -18,7 +18,7 @@ from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
-from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
+from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter, keeps_earlier_decision
 
 NOBODY = 0
 
@@ -55,11 +55,12 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
     matter = find_matter(db.session(), facts.body_id, paragraph.case_id)
     if matter is None or decision.ruling_motion or paragraph.immediate_version:
         return None
+    if keeps_earlier_decision(facts, paragraph, matter):
+        return RulingFields(matter, facts.held_on, decision.entered_ruling, verdicts=(), no_ruling=KEEPS_DECISION)
     is_decided = matter.stage is MatterStage.DECIDED
     is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
     no_ruling = KEEPS_DECISION if is_decided else "Avgör inte ärendet"
     is_expected = matter.stage is MatterStage.ON_AGENDA and paragraph.kind is ItemKind.DECISION
-    is_proposed = paragraph.proposed_ruling is not None and not (is_decided and decision.standing.rejected)
     return RulingFields(
         matter,
         facts.held_on,
@@ -67,7 +68,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         proposed=paragraph.proposed_ruling,
         base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
-        no_ruling="" if is_proposed or is_expected else no_ruling,
+        no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,
         # What such a § says is only text, so the sum applied for would be a guess.
         asks_amounts=not (paragraph.proposed_ruling or is_decided) and bool(paragraph.proposal or decision.typed),
     )

@@ -66,13 +66,16 @@ def set_ruling(
     """Enter the ruling of a §, or remove it. It takes effect when the § is attested.
 
     Raises:
-        DomainError: ``decision.no_matter``, ``decision.set_by_motion``; as :func:`check_ruling`.
+        DomainError: ``decision.no_matter``, ``decision.earlier_stands``, ``decision.set_by_motion``;
+            as :func:`check_ruling`.
     """
     row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if ruling is not None:
         matter = find_matter(session, facts.body_id, paragraph.case_id)
         if matter is None:
             raise DomainError("decision.no_matter")
+        if keeps_earlier_decision(facts, paragraph, matter):
+            raise DomainError("decision.earlier_stands")
         check_ruling(matter, ruling, meeting.held_on)
     draft = with_ruling(paragraph.draft, compute_decision(facts, paragraph), ruling)
     decision = store_decision(session, row, drop_worded_clauses(session, facts, paragraph, draft))
@@ -100,14 +103,30 @@ def find_unconfirmed_query(
 ) -> ConfirmationQuery | None:
     """Return the question about free text that still waits for an answer."""
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    title = matter.title if matter else ""
-    query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=_may_stand(matter, decision))
+    title, is_decided = matter.title if matter else "", keeps_earlier_decision(facts, paragraph, matter)
+    if is_decided and decision.ruling:  # it must be removed first
+        return None
+    query = decision_checks.find_confirmation_query(paragraph, decision, title, is_decided=is_decided)
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
 
 
-def _may_stand(matter: RuledMatter | None, decision: Decision) -> bool:
-    """Return whether the proposal fell and the matter has an earlier decision, so that it needs no new one."""
-    return decision.standing.rejected and matter is not None and matter.stage is MatterStage.DECIDED
+def keeps_earlier_decision(facts: MinutesFacts, paragraph: ParagraphFacts, matter: RuledMatter | None) -> bool:
+    """Return whether the proposal fell on a matter that has a decision, which then stands.
+
+    Only a motion that has won can change it. The decision may be that of an earlier § of the same meeting.
+    """
+    decision = compute_decision(facts, paragraph)
+    is_postponed = decision.ruling is not None and decision.ruling.verdict.postpones
+    if matter is None or not decision.standing.rejected or decision.ruling_motion or is_postponed:
+        return False
+    earlier = (other.ruling for other in facts.paragraphs[: paragraph.place - 1] if other.case_id == paragraph.case_id)
+    return matter.stage is MatterStage.DECIDED or any(_settles(matter, ruling) for ruling in earlier if ruling)
+
+
+def _settles(matter: RuledMatter, ruling: MatterRuling) -> bool:
+    """Tell whether a ruling decides the matter. A rejected budget or document is prepared anew."""
+    is_final = ruling.verdict is Verdict.ADOPT or (ruling.verdict is Verdict.REJECT and not ruling.version)
+    return is_final and ruling.version == matter.version
 
 
 def confirm_text(
@@ -123,7 +142,7 @@ def confirm_text(
     if digest not in {None, decision.digest}:
         raise DomainError("decision.changed")
     if query := find_unconfirmed_query(session, facts, paragraph, decision):
-        answer = Confirmation(decision.digest, actor.name, query.statement)
+        answer = Confirmation(decision.digest, actor.name, query.statement, query.upholds)
         store_decision(session, row, replace(paragraph.draft, confirmation=answer))
         record_audit(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
 
@@ -150,7 +169,7 @@ def list_ruling_problems(session: Session, facts: MinutesFacts, paragraph: Parag
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
     if problems:
         return problems
-    title, is_decided = matter.title if matter else "", _may_stand(matter, decision)
+    title, is_decided = matter.title if matter else "", keeps_earlier_decision(facts, paragraph, matter)
     problems += decision_checks.confirmation_problems(paragraph, decision, title, is_decided=is_decided)
     fault = ruling_annex.describe_fault(matter, paragraph, decision.ruling)
     if fault and not filter_blocking(list(decision_checks.decision_problems(facts, paragraph))):
@@ -217,8 +236,6 @@ def _find_fault(
         check_ruling(matter, ruling, facts.held_on)
     except DomainError as error:
         sentence = f"beslutet om {matter.title} behöver rättas. {format_error(error)}"
-        if _may_stand(matter, decision):
-            sentence += f" Står det tidigare beslutet fast, välj ”{KEEPS_DECISION}”."
         return "ruling_invalid", sentence, error.field or VERDICT_FIELD
     return None
 
@@ -229,9 +246,12 @@ def _ruling_problems(
     """Yield a problem if the §'s ruling is missing or could not take effect."""
     ruling, motion = decision.ruling, decision.ruling_motion
     has_fallen = decision_checks.has_fallen_without_ruling(decision)
-    if has_fallen and matter:
-        if not _may_stand(matter, decision):
-            yield replace(paragraph.problem("ruling_missing", PROPOSAL_FELL), field=VERDICT_FIELD)
+    if keeps_earlier_decision(facts, paragraph, matter):
+        if ruling:
+            sentence = f"förslaget föll, och då står det tidigare beslutet fast. Välj ”{KEEPS_DECISION}”."
+            yield replace(paragraph.problem("ballot_against", sentence), field=VERDICT_FIELD)
+    elif has_fallen and matter:
+        yield replace(paragraph.problem("ruling_missing", PROPOSAL_FELL), field=VERDICT_FIELD)
     elif ruling is None and not has_fallen:
         if matter and _lacks_ruling(session, matter, paragraph, decision):
             sentence = f"beslutet om {matter.title} är inte angivet."

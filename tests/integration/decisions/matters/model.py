@@ -174,6 +174,13 @@ class Paragraph:
         return (self.proposed if winner == PROPOSAL else None) or self.entered
 
 
+def is_overturned_by_fall(paragraphs: list[Paragraph], paragraph: Paragraph) -> bool:
+    """Tell whether an unsigned § has a ruling though its proposal fell and the matter was decided."""
+    effect = find_in_effect(paragraphs, paragraph.case)
+    is_decided = effect is not None and not (paragraph.case.is_budget and effect[1] == REJECTED)
+    return is_decided and paragraph.find_winner() == REJECTION and isinstance(paragraph.verdict, Grant)
+
+
 def find_in_effect(paragraphs: list[Paragraph], case: Case) -> tuple[Paragraph | Settlement, Grant] | None:
     """Return the latest signed § or other decision that settles a case, and its amounts after rättelser."""
     settling = [p for p in paragraphs if p.case is case and p.is_signed and isinstance(p.verdict, Grant)]

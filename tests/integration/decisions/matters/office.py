@@ -695,6 +695,11 @@ class Office:
         meeting.is_blocked = True
         freezing.freeze_minutes(self.session, without_unsaved=True, **self._meeting_arguments(meeting))
         meeting.is_blocked = False
+        self._check_reconsidered(p for p in self.paragraphs if p.meeting is meeting and not p.at_once)
+
+    def _check_reconsidered(self, locked):
+        if any(model.is_overturned_by_fall(self.paragraphs, paragraph) for paragraph in locked):
+            raise BrokenInvariant([("I18", "a proposal fell, and the § changes the earlier decision")])
 
     @action(4, meetings_in("frozen"))
     def unlock(self, meeting):
@@ -719,6 +724,7 @@ class Office:
         paragraph.meeting.is_blocked = True
         freezing.freeze_immediate(self.session, **self._paragraph_arguments(paragraph))
         paragraph.at_once, paragraph.meeting.is_blocked = "locked", False
+        self._check_reconsidered([paragraph])
 
     @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
     def unlock_at_once(self, paragraph):

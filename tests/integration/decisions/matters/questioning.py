@@ -235,6 +235,7 @@ ADVICE = {
     "Lägg till propositionen": _put_next,
     "som avgjorde ärendet": _put_main_question,
     "Ange vad som beslutades i stället": _fill_in,
+    "Välj ”Ändrar inte beslutet”": lambda office, paragraph, *_: office._enter(paragraph, None, None),
     "är inte angivet": _fill_in,
     "Läs det och spara det igen": _fill_in,
     "behöver rättas": _fill_in,

@@ -25,6 +25,7 @@ from app.funding.rulings.services import decisions
 from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes.domain import decision, decision_checks
+from app.meetings.minutes.services import rulings
 from tests.integration.decisions.matters import authorities, questioning  # noqa: F401 -- they register their actions
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import ACTIONS, Office, create_association
@@ -157,6 +158,7 @@ HELD = ["propose", "place", "send", "hold"]
 SIGNED = [*HELD, "lock", "sign"]
 PAID = [*SIGNED, "offer_agreement", "sign_agreement", "request", "approve", "list_payments", "pay"]
 REVOKED = ["reconsider", "send", "hold", ("enter_ruling", {"percent": 0}), "confirm", "lock", "sign"]
+FELL = ["reconsider", "send", "hold", ("enter_ruling", {"percent": 40}), ("move", {"kind": "rejection"}), "vote"]
 PLANTED = [
     ("I1", (decisions, "apply_ruling", apply_another_amount), [("propose", {"percent": 80}), *SIGNED[1:]]),
     ("I2", (revising, "_update_claim", do_nothing), [*PAID, ("correct", {"percent": 20})]),
@@ -172,6 +174,7 @@ PLANTED = [
         (public_minutes, "count_withdrawals", lambda _versions: 0),
         [*SIGNED, "open_previews", "publish", "withdraw_minutes", "publish"],
     ),
+    ("I18", (rulings, "keeps_earlier_decision", do_nothing), [*SIGNED, *FELL, *REVOKED[3:6]]),
 ]
 
 
