@@ -24,17 +24,21 @@ class Person(Base):
     __table_args__ = (CheckConstraint("family_name <> ''", name="has_name"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    given_name: Mapped[str] = mapped_column(info=holds.corrected("Förnamn på en person", personal=True))
-    family_name: Mapped[str] = mapped_column(info=holds.corrected("Efternamn på en person", personal=True))
+    given_name: Mapped[str] = mapped_column(info=holds.naming(holds.corrected("Förnamn på en person", personal=True)))
+    family_name: Mapped[str] = mapped_column(
+        info=holds.naming(holds.corrected("Efternamn på en person", personal=True))
+    )
     sort_key: Mapped[str] = mapped_column(index=True, info=holds.PERSONAL)  # Swedish order, åäö last
     email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress till en person", personal=True))
     telephone: Mapped[str] = mapped_column(
         default="", info=holds.corrected("Telefonnummer till en person", personal=True)
     )
     # printed after the name: "rektor"
-    title: Mapped[str] = mapped_column(default="", info=holds.typed("Titel på en person", personal=True))
+    title: Mapped[str] = mapped_column(default="", info=holds.naming(holds.typed("Titel på en person", personal=True)))
     # where the person works
-    organisation: Mapped[str] = mapped_column(default="", info=holds.typed("Arbetsplats för en person", personal=True))
+    organisation: Mapped[str] = mapped_column(
+        default="", info=holds.naming(holds.typed("Arbetsplats för en person", personal=True))
+    )
     # Came in by sign-up or an applicant's invitation, so the office never chose the name.
     self_registered: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()

@@ -129,7 +129,7 @@ class NoticeBoard(Base):
     __table_args__ = (UniqueConstraint("name"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en anslagstavla"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en anslagstavla")))
     # "Förbundets webbplats" or a physical place
     place: Mapped[str] = mapped_column(info=holds.typed("Plats för en anslagstavla"))
     digital: Mapped[bool]  # shown by this system at /anslagstavla

@@ -19,7 +19,7 @@ class StoredActivity(Base):
     __table_args__ = (enum_check("direction", InitiativeDirection),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en verksamhet i budgeten"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en verksamhet i budgeten")))
     direction: Mapped[InitiativeDirection]
     application_id: Mapped[int | None] = mapped_column(ForeignKey("application.id", ondelete="SET NULL"), unique=True)
 

@@ -140,7 +140,7 @@ class OwnLine(Base):
     __table_args__ = (enum_check("section", StatementSection), UniqueConstraint("section", "name"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en egen rad i en not"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en egen rad i en not")))
     section: Mapped[StatementSection]
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"))  # made for it
 

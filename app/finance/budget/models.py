@@ -111,7 +111,7 @@ class BudgetLine(Base):
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"), index=True)
     line: Mapped[str] = mapped_column(info=holds.NO_TEXT)
     name: Mapped[str] = mapped_column(
-        info=holds.typed("Namn på en budgetrad", stays=Stays.DECISION, once="budget.adopted_by_id")
+        info=holds.naming(holds.typed("Namn på en budgetrad", stays=Stays.DECISION, once="budget.adopted_by_id"))
     )
     # It may change after the version is adopted, since no amount does.
     activity_id: Mapped[int | None] = mapped_column(ForeignKey("activity.id"), index=True)
@@ -224,7 +224,7 @@ class Consultation(Base):
     year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"), unique=True)
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"))
     # [line, name, initiative, öre of three years]
-    amounts: Mapped[list[Any]] = mapped_column(info=holds.typed("Budgetrader i ett samråd"))
+    amounts: Mapped[list[Any]] = mapped_column(info=holds.naming(holds.typed("Budgetrader i ett samråd")))
     proposal_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     message: Mapped[str] = mapped_column(info=holds.typed("Meddelande i ett samråd"))
     sent_on: Mapped[date]

@@ -40,7 +40,7 @@ class Agreement(Base):
     state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
     # the revised budget, as the form's section holds it
     budget: Mapped[dict[str, Any]] = mapped_column(
-        info=holds.typed("Budget i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on")
+        info=holds.naming(holds.typed("Budget i en överenskommelse", stays=Stays.AGREEMENT, once="agreement.signed_on"))
     )
     # Its budget, report dates and payments replace those of all earlier agreements.
     restates: Mapped[bool] = mapped_column(default=False)

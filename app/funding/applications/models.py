@@ -42,7 +42,7 @@ class Call(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    title: Mapped[str] = mapped_column(info=holds.typed("Rubrik på en utlysning"))
+    title: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Rubrik på en utlysning")))
     text = RichTextAttribute(Notation.PASTED)  # what can be applied for
     text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Text i en utlysning"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
@@ -115,7 +115,7 @@ class Application(Base):
     own_form: Mapped[dict[str, Any] | None] = mapped_column(info=holds.typed("Utlysningens frågor i en ansökan"))
     state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
     # What lists and searches ask for; written from the answers by the same service that saves them.
-    name: Mapped[str] = mapped_column(default="", info=holds.typed("Namn på en ansökan"))
+    name: Mapped[str] = mapped_column(default="", info=holds.naming(holds.typed("Namn på en ansökan")))
     organisation: Mapped[str] = mapped_column(default="", info=holds.typed("Sökande organisation"))
     organisation_number: Mapped[str] = mapped_column(default="", info=holds.corrected("Sökandens organisationsnummer"))
     kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)

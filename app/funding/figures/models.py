@@ -26,7 +26,7 @@ class Breakdown(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)
     listing: Mapped[Listing]
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en uppdelning av deltagare"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en uppdelning av deltagare")))
     common: Mapped[Common]
     first_year: Mapped[int | None]
     last_year: Mapped[int | None]

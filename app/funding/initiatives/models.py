@@ -39,8 +39,8 @@ class Initiative(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
     agreement_id: Mapped[int]
     agreement_signed_on: Mapped[date]
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på en insats"))
-    owner: Mapped[str] = mapped_column(info=holds.typed("Insatsägare"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på en insats")))
+    owner: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Insatsägare")))
     direction: Mapped[InitiativeDirection]  # locked at start (rule TYPE)
     starts_on: Mapped[date]
     ends_on: Mapped[date]

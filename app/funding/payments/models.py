@@ -27,7 +27,9 @@ _OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
 class _LineAmountMixin:
     """An amount on one granted line."""
 
-    text: Mapped[str] = mapped_column(info=holds.kept("Budgetrad i en rekvisition eller betalning", Stays.BOOKKEEPING))
+    text: Mapped[str] = mapped_column(
+        info=holds.naming(holds.kept("Budgetrad i en rekvisition eller betalning", Stays.BOOKKEEPING))
+    )
     year: Mapped[int]
     ore: Mapped[int] = mapped_column(BigInteger)
 

@@ -151,8 +151,10 @@ class GrantLine(Base):
     # the line in words
     text: Mapped[str] = mapped_column(
         default="",
-        info=holds.typed(
-            "Budgetrad i ett beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+        info=holds.naming(
+            holds.typed(
+                "Budgetrad i ett beslut om en ansökan", stays=Stays.DECISION, once="application_decision.record_id"
+            )
         ),
     )
     ore: Mapped[int] = mapped_column(BigInteger)

@@ -6,7 +6,7 @@ Klubba knows, by a link or an address in the row; it does not mean that a free t
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
@@ -53,6 +53,7 @@ class Holding:
     personal: bool = False
     private: bool = False  # only its writer reads it
     is_json: bool = False  # JSON in a text column
+    is_name: bool = False  # others know a thing or a person by it, so blanking it is warned of
     blocks_of: bool = False  # the look of the running text in the column with the same name less "_blocks"
 
     @property
@@ -88,6 +89,11 @@ def typed(
     if bool(stays) != bool(once):
         raise ValueError("stays and once go together")
     return {_KEY: Holding(label, Erased.BLANKED, stays, once, personal, private, is_json)}
+
+
+def naming(info: Info) -> Info:
+    """Add to a declaration that the text names something that other texts refer to: an initiative, a line, a person."""
+    return info | {_KEY: replace(info[_KEY], is_name=True)}
 
 
 def minuted(label: str, *, personal: bool = False) -> Info:

@@ -139,6 +139,7 @@ def _has_sign(match: re.Match[str]) -> bool:
     return any(sign in match["gap"] for sign in _SIGNS)
 
 
+ERASED_TEXT = "(texten är gallrad)"
 MASKED = "[maskat: personnummer]"
 _HIDDEN_DIGITS = 4  # trailing digits left out of a finding's text
 

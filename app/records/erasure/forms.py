@@ -46,5 +46,5 @@ class ErasureForm(ReauthForm):
 
 class BlankForm(ErasureForm):
     text = HiddenField()  # validated by FindForm
-    place = HiddenField()  # the key of one group of hits; empty for all
+    place = HiddenField()  # the keys of the ticked choices
     shown = HiddenField()  # the hash of the hits that the page listed

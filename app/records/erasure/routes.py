@@ -1,16 +1,21 @@
 """The pages that erase a record, a file, a case's earlier wording or a passage, and the list of erasures."""
 
+from collections.abc import Sequence
+
 from flask import Blueprint, render_template, request, url_for
+from werkzeug.datastructures import MultiDict
 
 from app.association.accounts import queries as accounts
 from app.association.register import queries as register
 from app.association.register.domain import READ_REGISTER
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.records.erasure import notifications, queries, services
 from app.records.erasure.domain import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
+from app.records.erasure.domain.passages import MIN_LENGTH
 from app.records.erasure.forms import BlankForm, ErasureForm, FindForm
 from app.records.erasure.queries import hits, preview, scanning
 from app.records.erasure.queries.links import Ref
@@ -19,7 +24,8 @@ from app.records.erasure.services import passages
 pages = Blueprint("erasure", __name__, url_prefix="/diarium")
 
 _PAGE_SIZE, _LAST_PAGE = 100, 10_000
-_MAX_GROUPS = 50
+_KEY_SEPARATOR = "|"
+_MAX_WORDS = 8  # that are offered for a search each
 _PLACE_PAGES = {
     "case_file": ("registry.case", "case_id"),
     "meeting": ("meetings.workspace", "day"),
@@ -76,8 +82,12 @@ def wording(case_id: int) -> ViewResponse:
 @requires(FIND_TEXT)
 def find() -> ViewResponse:
     """Find a text in everything that is stored. It is posted, so that no address or log has it."""
-    form = FindForm()
-    return _render_findings(form, _search(form) if form.validate_on_submit() else None)
+    if "instead" in request.form:  # a button among the hits, whose form has the last text too
+        form = FindForm(MultiDict(request.form.to_dict() | {"text": request.form["instead"]}))
+        keys = []
+    else:
+        form, keys = FindForm(), _read_keys()
+    return _render_findings(form, _search(form) if form.validate_on_submit() else None, ticked=keys or None)
 
 
 @pages.post("/text/gallra")
@@ -88,31 +98,41 @@ def blank() -> ViewResponse:
     actor, search = require_actor(), FindForm()
     if not search.validate_on_submit():
         return _render_findings(search, None)
-    found = _search(search)
-    findings = found.only(request.form.get("place", ""))
+    found, keys = _search(search), _read_keys()
+    findings = found.only(keys)
     if not findings.blankable:
-        return _render_findings(search, found)
+        if found.choices:
+            search.add_domain_error(DomainError("erasure.nothing_chosen"))
+        return _render_findings(search, found, ticked=[])
     if "shown" not in request.form:
-        form = BlankForm(formdata=None, text=search.text.data, place=request.form.get("place", ""))
+        if not search.run_service(passages.require_blankable, actor=actor, findings=findings):
+            return _render_findings(search, found, ticked=keys)
+        form = BlankForm(formdata=None, text=search.text.data, place=_KEY_SEPARATOR.join(keys))
     elif (form := BlankForm()).validate_on_submit() and form.run_service(
         passages.confirm_and_blank,
         actor=actor,
         passage=findings.passage,
-        place=form.place.data or "",
+        keys=keys,
         shown=form.shown.data or "",
         ground=form.to_ground(),
         credentials=form.credentials,
     ):
-        return _render_findings(search, _find_hits(search), blanked_count=len(findings.blankable))
+        return _render_findings(search, _find_hits(search), ticked=[], blanked_count=len(findings.blankable))
     form.shown.data, session = findings.sha256, db.session()
     return form.render(
         "records/erasure/blank.html",
         findings=findings,
         urls=_map_place_urls(findings),
         blank=ERASED_TEXT,
+        bookkeeping=passages.describe_bookkeeping(session, findings),
         recipients=list(notifications.list_recipients(session).values()),
         factors=accounts.load_second_factors(session, actor.user_id),
     )
+
+
+def _read_keys() -> list[str]:
+    """Return the ticked choices. The confirmation carries them all in one field."""
+    return [key for value in request.form.getlist("place") for key in value.split(_KEY_SEPARATOR) if key]
 
 
 def _search(form: FindForm) -> hits.Findings:
@@ -127,13 +147,18 @@ def _find_hits(form: FindForm) -> hits.Findings:
         return hits.find_passage(session, require_actor(), form.to_passage())
 
 
-def _render_findings(form: FindForm, findings: hits.Findings | None, *, blanked_count: int = 0) -> ViewResponse:
+def _render_findings(
+    form: FindForm, findings: hits.Findings | None, *, ticked: Sequence[str] | None = None, blanked_count: int = 0
+) -> ViewResponse:
+    text = form.text.data or ""
+    words = [word for word in form.to_passage().key_words if len(word) >= MIN_LENGTH and word != text]
     return form.render(
         "records/erasure/find.html",
         findings=findings,
         urls=_map_place_urls(findings) if findings else {},
         blanked_count=blanked_count,
-        max_groups=_MAX_GROUPS,
+        ticked=findings.suggested_keys if findings and ticked is None else ticked,
+        words=words[:_MAX_WORDS],
         unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
     )
 

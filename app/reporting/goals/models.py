@@ -64,7 +64,7 @@ class GoalArea(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
     position: Mapped[int] = mapped_column(default=0)
-    name: Mapped[str] = mapped_column(info=holds.typed("Namn på ett målområde"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Namn på ett målområde")))
     text = RichTextAttribute(Notation.MARKED)
     text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Text om ett målområde"))
     text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
@@ -115,7 +115,7 @@ class GenderMeasure(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year_id: Mapped[int] = mapped_column(ForeignKey("goal_year.id"))
-    name: Mapped[str] = mapped_column(info=holds.typed("Mått i jämställdhetsindex"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Mått i jämställdhetsindex")))
     source: Mapped[str] = mapped_column(info=holds.corrected("Källa för ett mått i jämställdhetsindex"))
     women: Mapped[int | None]
     men: Mapped[int | None]

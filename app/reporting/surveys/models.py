@@ -94,7 +94,7 @@ class SurveyInvitation(Base):
     group: Mapped[str] = mapped_column("group_key", info=holds.NO_TEXT)
     initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id", ondelete="SET NULL"), index=True)
     # of the initiative; empty for the whole group
-    name: Mapped[str] = mapped_column(info=holds.typed("Insats i en enkät"))
+    name: Mapped[str] = mapped_column(info=holds.naming(holds.typed("Insats i en enkät")))
     code: Mapped[str] = mapped_column(unique=True, info=holds.NO_TEXT)  # the last segment of its URL
     asked: Mapped[int | None]
     # The office's own last number, which sets the ceiling. The initiative's owner cannot change it.

@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 
 from app.association.register.domain.amounts import describe_other_amounts
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling
+from app.kernel.text.sensitive import ERASED_TEXT
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.minutes.domain import motions, options, questions
 from app.meetings.minutes.domain.decision import Decision, compute_decision
@@ -44,6 +45,20 @@ def find_confirmation_query(
 
     ``matter`` is the title of the matter that the § may affect, and ``is_decided`` says that its decision stands.
     """
+    query = _find_query_on_words(paragraph, decision, matter, is_decided=is_decided)
+    if not any(ERASED_TEXT in text for text in decision.texts):
+        return query
+    question = f"En att-sats innehåller ”{ERASED_TEXT}”. Framgår det ändå vad som beslutades? Skriv annars om den."
+    statement = "Beslutet framgår trots att text i en att-sats är gallrad"
+    if query is None:
+        return ConfirmationQuery(question, statement)
+    both = query.statement if query.upholds else f"{statement}. {query.statement}"  # what upholds is printed
+    return replace(query, question=f"{question} {query.question}", statement=both)
+
+
+def _find_query_on_words(
+    paragraph: ParagraphFacts, decision: Decision, matter: str, *, is_decided: bool
+) -> ConfirmationQuery | None:
     if is_decided:
         return ConfirmationQuery(
             f"Förslaget föll. Ändrades det tidigare beslutet om {matter} på något annat sätt? Anteckna det i så fall "

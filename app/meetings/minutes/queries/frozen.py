@@ -16,6 +16,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
+from app.kernel.database.erasure_log import ErasedRow
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import AnnexRow
@@ -411,3 +412,10 @@ def list_audit_entries(session: Session, action: str) -> Sequence[AuditEntry]:
     """Return all audit entries with this action, the oldest first."""
     statement = select(AuditEntry).where(AuditEntry.action == action)
     return session.scalars(statement.order_by(AuditEntry.id)).all()
+
+
+def list_redacted_version_ids(session: Session) -> set[int]:
+    """Return the voided versions whose file an erasure has made again. The audit chain vouches for the new one."""
+    erased_ids = select(ErasedRow.row_id).where(ErasedRow.table_name == "file_version")
+    is_redacted = MinutesVersion.voided_at.is_not(None), MinutesVersion.file_version_id.in_(erased_ids)
+    return set(session.scalars(select(MinutesVersion.id).where(*is_redacted)))

@@ -34,7 +34,12 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.meetings.minutes.queries.frozen import list_all_attestations, list_all_versions, list_audit_entries
+from app.meetings.minutes.queries.frozen import (
+    list_all_attestations,
+    list_all_versions,
+    list_audit_entries,
+    list_redacted_version_ids,
+)
 from app.meetings.minutes.services import returning, rulings
 from app.meetings.minutes.services.access import lock_and_refresh_meeting, map_notes_by_paragraph, record_audit
 
@@ -440,18 +445,20 @@ def _check_versions(
         {row.subject_id: row.details.get("sha256") for row in list_audit_entries(session, action)}
         for action in ("minutes.frozen", "minutes.frozen_at_once")
     )
+    redacted_ids = list_redacted_version_ids(session)
     for version in versions:
+        is_redacted = version.id in redacted_ids
         place, is_current = f"minutes_version {version.id}", version.voided_at is None
         kind = "Den omedelbart justerade paragrafen" if version.paragraph_id else "Protokollet"
         subject = f"{kind} från {version.meeting.day.isoformat()}, version {version.number},"
-        if version.file_version.sha256 != version.sha256:
+        if version.file_version.sha256 != version.sha256 and not is_redacted:
             yield Finding(place, f"{subject} avser en annan fil än den som låstes.")
         logged_sha256 = by_version.get(version.id, version.sha256)
         if version.paragraph_id and is_current:  # a voided one may have come by file, without its log
             logged_sha256 = by_paragraph.get(version.paragraph_id, version.sha256)
         if logged_sha256 != version.sha256:
             yield Finding(place, f"{subject} har en annan kontrollsumma än den som loggen har.")
-        if files.describe_file_damage(version.sha256):
+        if files.describe_file_damage(version.file_version.sha256 if is_redacted else version.sha256):
             yield Finding(place, f"{subject}: filen är inte längre den som undertecknades.")
         missing_count = len(version.signers) - sum(
             attestation.minutes_version_id == version.id for attestation in attestations

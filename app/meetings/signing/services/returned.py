@@ -20,6 +20,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_chain import Finding, Verification
 from app.meetings.minutes.domain.terms import AttestationMethod
+from app.meetings.minutes.queries.frozen import list_redacted_version_ids
 from app.meetings.minutes.services import get_signable_version
 from app.meetings.signing import queries, services
 from app.meetings.signing.domain import (
@@ -143,9 +144,10 @@ def verify_signed_files(session: Session) -> Iterable[Verification]:
     versions = queries.list_signed_versions(session)
     attested = queries.list_attested_documents(session)
     evidence = queries.list_evidence(session)
+    redacted_ids = list_redacted_version_ids(session)
     yield Verification(
         f"{len(versions)} låsta filer som har justerats",
-        tuple(finding for version in versions for finding in _check_frozen_file(version)),
+        tuple(finding for version in versions for finding in _check_frozen_file(version, redacted_ids)),
     )
     yield Verification(
         f"{len(attested)} dokument med underskrifterna ifyllda",
@@ -165,9 +167,9 @@ def verify_signed_files(session: Session) -> Iterable[Verification]:
     )
 
 
-def _check_frozen_file(version: MinutesVersion) -> Iterator[Finding]:
+def _check_frozen_file(version: MinutesVersion, redacted_ids: set[int]) -> Iterator[Finding]:
     place = f"minutes_version {version.id}"
-    if version.file_version.sha256 != version.sha256:
+    if version.file_version.sha256 != version.sha256 and version.id not in redacted_ids:
         yield Finding(place, "Kontrollsumman är en annan än den låsta filens.")
     yield from (Finding(place, fault) for fault in _check_file_intact(version.file_version))
 
@@ -182,7 +184,7 @@ def _check_evidence(proof: SignatureEvidence) -> Iterator[str]:
         yield from faults
     elif proof.sent is not None:
         prefix_sha256 = hashlib.sha256(file_services.read_content(proof.file)[: proof.sent.size]).hexdigest()
-        if prefix_sha256 != proof.sent.sha256:
+        if prefix_sha256 != proof.sent.sha256 and not proof.sent.is_erased:  # it went with a voided version's text
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
     elif proof.by_digest and _read_signed_digest(file_services.read_content(proof.file)) != proof.sha256:
         yield "Underskriften gäller en annan fil än den låsta."

@@ -85,6 +85,7 @@ class Fate(StrEnum):
     BLANK = "blank"
     FILE = "file"  # only the whole file can go
     ELSEWHERE = "elsewhere"  # on another page, or by another person
+    PART = "part"  # of a longer word
     STAY = "stay"
 
 
@@ -198,14 +199,18 @@ SENTENCES = {
         "Ärendet har inga tidigare ärendemeningar, avsändare eller mottagare att gallra. "
         "Annan text hittar du under Gallring, Sök och gallra text."
     ),
-    "erasure.reference_has_passage": "Grunden sparas för alltid och får inte innehålla texten som gallras.",
+    "erasure.reference_has_passage": (
+        "Grunden sparas för alltid och får inte innehålla ”{word}”, som ingår i texten som gallras."
+    ),
     "erasure.hits_changed": "Texten har ändrats på något ställe sedan sidan visades. Läs listan igen och bekräfta.",
     "erasure.nothing_to_blank": "Texten står inte på något ställe där den kan gallras.",
+    "erasure.nothing_chosen": "Markera minst ett ställe där texten ska gallras.",
     "erasure.not_blankable": (
-        "Texten kan inte ersättas, eftersom två namn i samma lista då skulle bli lika. Ändra namnet där det står."
+        "Texten kan inte gallras i {places}: två namn i samma lista skulle bli lika. "
+        "Avmarkera stället, och ändra namnet på sidan där det skrevs."
     ),
     "erasure.bookkeeping_text_by_plan": (
-        "Texten står i räkenskapsinformation och kan gallras enligt planen först efter sju år. "
+        "Texten står i räkenskapsinformation ({places}) och kan gallras enligt planen först efter sju år. "
         "En uppgift som inte hör dit gallras på en annan grund."
     ),
     "erasure.bookkeeping_by_plan": (

@@ -1,8 +1,8 @@
 """Find and blank a passage in plain text, in running text with its look, and in JSON. Pure."""
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 from urllib.parse import unquote
@@ -24,6 +24,14 @@ _NEVER_TYPED = re.compile(r"\d{4}-\d\d-\d\d(?:T\S+)?|-?\d{1,9}|[0-9a-f]{32,}")
 # This may be a key or one typed word. A short passage inside it is taken for chance: "ann" in "annex".
 _IDENTIFIER = re.compile(r"[a-z][a-z0-9_.:/-]*")
 _SHORT = 6
+_LETTER = r"[^\W\d_]"
+_WORD_START = WORD_END = rf"(?!(?<={_LETTER}){_LETTER})(?!(?<=\d)\d)"  # not between two letters or two digits
+_KEY_WORD = re.compile(rf"{_LETTER}{{2,}}|\d{{6,}}")
+_COMMON_WORDS = re.compile(
+    "att|av|de|den|det|där|efter|ej|eller|en|ett|från|för|ha|hade|han|har|hon|hos|inte|kan|med|men|mot|när|och|om|på|"
+    "sig|sin|sitt|ska|som|så|till|under|ur|var|vi|vid|är",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,11 +42,15 @@ class Excerpt:
     found: str
     after: str
     sentence: str
+    longer_word: str = ""  # if the hit is only a part of it, and so is not blanked
 
 
 @dataclass(frozen=True)
 class Passage:
-    """Words to find, whatever their case, spaces, hyphens and look. A personnummer is found in all its forms."""
+    """Words to find, whatever their case, spaces, hyphens and look. A personnummer is found in all its forms.
+
+    A part of a longer word is found, but never blanked.
+    """
 
     text: str
 
@@ -69,7 +81,27 @@ class Passage:
         return sum(map(len, _WORD.findall(self.text))) >= MIN_LENGTH
 
     @cached_property
+    def key_words(self) -> list[str]:
+        """The words that could tell something by themselves, those with a capital first."""
+        words = (word for text, _ in self._parts for word in _KEY_WORD.findall(text))
+        distinct = {word.lower(): word for word in words if not _COMMON_WORDS.fullmatch(word)}
+        return sorted(distinct.values(), key=str.islower)
+
+    def find_repeated_word(self, text: str) -> str:
+        """Return a key word that the text has too: with or without a genitive s, and a long one also in a compound."""
+        for word in self.key_words:
+            stem = re.escape(word.removesuffix("s"))
+            if re.search(stem if len(word) >= _SHORT else rf"{_WORD_START}{stem}s?{WORD_END}", text, re.IGNORECASE):
+                return word
+        return ""
+
+    @cached_property
     def pattern(self) -> re.Pattern[str]:
+        """Matches the passage as whole words."""
+        return re.compile(f"{_WORD_START}{self._loose_pattern.pattern}{WORD_END}", re.IGNORECASE)
+
+    @cached_property
+    def _loose_pattern(self) -> re.Pattern[str]:
         # The log and the index have a mask for the number. The mask alone could be anybody's.
         mask = f"|{re.escape(MASKED)}" if self._longest_word else ""
         pieces = (
@@ -79,12 +111,15 @@ class Passage:
         return re.compile("".join(pieces), re.IGNORECASE)
 
     def find(self, text: str) -> Excerpt | None:
-        """Return the first hit in a plain text."""
-        match = self.pattern.search(text)
-        return _cut_excerpt(text, *match.span()) if match else None
+        """Return the first hit in a plain text; one in a longer word only if there is no other."""
+        if (first := self._loose_pattern.search(text)) is None:
+            return None
+        if whole := self.pattern.search(text, first.start()):
+            return _cut_excerpt(text, *whole.span())
+        return replace(_cut_excerpt(text, *first.span()), longer_word=_widen_to_words(text, *first.span()))
 
     def find_in_json(self, value: Any) -> Excerpt | None:
-        return next(filter(None, map(self.find, self._list_texts(value))), None)
+        return _choose_excerpt(filter(None, map(self.find, self._list_texts(value))))
 
     def _list_texts(self, value: Any) -> Iterator[str]:
         if isinstance(value, str):
@@ -170,6 +205,24 @@ class Passage:
                 if move(fmt["fran"]) < move(fmt["till"]) and not self.pattern.search(unquote(fmt.get("lank", "")))
             ]
         return blanked
+
+
+def _choose_excerpt(excerpts: Iterable[Excerpt]) -> Excerpt | None:
+    """Return the first of whole words, or else the first."""
+    first = None
+    for excerpt in excerpts:
+        if not excerpt.longer_word:
+            return excerpt
+        first = first or excerpt
+    return first
+
+
+def _widen_to_words(text: str, start: int, end: int) -> str:
+    while start > 0 and text[start - 1].isalnum():
+        start -= 1
+    while end < len(text) and text[end].isalnum():
+        end += 1
+    return text[start:end]
 
 
 def _to_pattern(words: str) -> str:

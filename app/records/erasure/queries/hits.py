@@ -1,7 +1,7 @@
 """Where a passage stands, what can be done about each place, and how much of it the user may read."""
 
 import hashlib
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -24,6 +24,7 @@ from app.meetings.minutes.models import Attendance, AttendanceChange, MinutesVer
 from app.records.erasure.domain import Fate
 from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import scanning
+from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
 from app.records.erasure.queries.links import DOCUMENT, FILE, Ref, get_table, map_owners, select_rows
 from app.records.erasure.queries.protection import map_lasting_protections
 from app.records.erasure.queries.scanning import CONTENT, Match
@@ -33,8 +34,11 @@ _IN_FILE = "Texten kan inte tas bort ur filen. Hela filen kan gallras."
 _IN_LOOSE_FILE = "Texten kan inte tas bort ur filen. Ta bort filen där den laddades upp."
 _RECUSED = "Du har jäv i ärendet. Be någon annan på kansliet."
 _WHOLE = "Hela texten gallras."
+_PART = "Texten är en del av ett längre ord. Bara hela ord gallras."
 _LOG_TEXT = "audit_text"
 _MAX_NAMED = 4  # places and labels in the record of an erasure
+MAX_SHOWN = 60  # choices and other hits on one page, and so choices in one erasure
+_FEW_MATTERS = 3
 
 Owners = Mapping[Ref, Sequence[Ref]]
 
@@ -63,6 +67,17 @@ class Hit:
     fate: Fate
     remark: str = ""
     file_case_id: int | None = None  # the case whose page erases the whole file
+    is_name: bool = False  # the text is, or is a whole word of, the name of something
+    place: Place | None = None
+
+    @property
+    def cell(self) -> str:
+        return f"{self.ref}:{self.column}"
+
+    @property
+    def description(self) -> str:
+        """The kind of text and its matter, for a refusal."""
+        return f"”{self.label}” ({self.place.number})" if self.place else f"”{self.label}”"
 
     def find_owner(self, table: str) -> Ref | None:
         return _find_owner(self.owners, table)
@@ -70,25 +85,36 @@ class Hit:
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """Hits that stored links join: a text and its copies."""
+    """Hits that stored links join: one matter, or several that share a text."""
 
     places: Sequence[Place]
     hits: Sequence[Hit]
-
-    @property
-    def key(self) -> str:
-        return str(self.hits[0].ref)
+    choices: Sequence[Choice]
 
     @property
     def blankable(self) -> list[Hit]:
         return [hit for hit in self.hits if hit.fate is Fate.BLANK]
 
     @property
-    def folded_hits(self) -> list[tuple[Hit, int]]:
-        """Each hit with the number that read alike, such as one e-mail to fourteen people."""
-        looks = [(hit.label, hit.within, hit.excerpt, hit.remark, hit.file_case_id and hit.ref) for hit in self.hits]
-        first_hits = dict(zip(reversed(looks), reversed(self.hits), strict=True))
-        return [(first_hits[look], count) for look, count in Counter(looks).items()]
+    def folded_others(self) -> list[tuple[Hit, int]]:
+        """The hits that are not blanked here; first those that can be erased in another way."""
+        others = [hit for hit in self.hits if hit.fate is not Fate.BLANK]
+        return fold(sorted(others, key=lambda hit: list(Fate).index(hit.fate)))
+
+    def only(self, keys: Collection[str]) -> "Group":
+        choices = [choice for choice in self.choices if choice.key in keys]
+        cells = {hit.cell for choice in choices for hit in choice.hits}
+        hits = [hit for hit in self.hits if hit.cell in cells]
+        return Group(list(dict.fromkeys(hit.place for hit in hits if hit.place)), hits, choices)
+
+
+@dataclass(frozen=True, slots=True)
+class ShownGroup:
+    """As much of a group as the page has room for."""
+
+    group: Group
+    choices: Sequence[Choice]
+    others: Sequence[tuple[Hit, int]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,9 +133,48 @@ class Findings:
     def blankable(self) -> list[Hit]:
         return [hit for group in self.groups for hit in group.blankable] if self.complete else []
 
-    def only(self, key: str) -> "Findings":
-        """Narrow to the group with this key, if one is given."""
-        return replace(self, groups=[group for group in self.groups if group.key == key]) if key else self
+    @property
+    def choices(self) -> list[Choice]:
+        """The choices that are offered."""
+        return [choice for group in self.groups for choice in group.choices][:MAX_SHOWN] if self.complete else []
+
+    def only(self, keys: Collection[str]) -> "Findings":
+        """Narrow to the offered choices that have these keys."""
+        offered = {choice.key for choice in self.choices}.intersection(keys)
+        return replace(self, groups=[chosen for group in self.groups if (chosen := group.only(offered)).choices])
+
+    @property
+    def name_labels(self) -> list[str]:
+        """What the text is the name of, also where it cannot be blanked."""
+        return list(dict.fromkeys(hit.label for group in self.groups for hit in group.hits if hit.is_name))
+
+    @property
+    def is_widespread(self) -> bool:
+        hits = [choice.hit for group in self.groups for choice in group.choices]
+        matters = {hit.place.number if hit.place else hit.ref for hit in hits}
+        return len(matters) > _FEW_MATTERS or len(hits) > MAX_SHOWN
+
+    @property
+    def suggested_keys(self) -> list[str]:
+        """The choices that start ticked. A name is repeated in other texts, so it leaves those unticked too."""
+        return [] if self.is_widespread or self.name_labels else [choice.key for choice in self.choices]
+
+    def list_shown(self) -> list[ShownGroup]:
+        """Fill the page with the choices, and what room is left with the other hits."""
+        choice_room = MAX_SHOWN
+        other_room = max(0, MAX_SHOWN - sum(len(group.choices) for group in self.groups))
+        shown = []
+        for group in self.groups:
+            choices, others = group.choices[:choice_room], group.folded_others[:other_room]
+            choice_room -= len(choices)
+            other_room -= len(others)
+            if choices or others:
+                shown.append(ShownGroup(group, choices, others))
+        return shown
+
+    @property
+    def is_cut_short(self) -> bool:
+        return sum(len(group.choices) + len(group.folded_others) for group in self.groups) > MAX_SHOWN
 
     @property
     def places(self) -> list[Place]:
@@ -126,7 +191,7 @@ class Findings:
     @property
     def sha256(self) -> str:
         """A hash of the cells to blank. It is stored with the confirmation, so it must not depend on the words."""
-        cells = sorted(f"{hit.ref}:{hit.column}" for hit in self.blankable)
+        cells = sorted(hit.cell for hit in self.blankable)
         return hashlib.sha256(f"gallra text {cells}".encode()).hexdigest()
 
 
@@ -144,7 +209,7 @@ def find_passage(session: Session, actor: Actor, passage: Passage) -> Findings:
     hits = [judge.describe(match, owners[_get_owner_key(match.ref)]) for match in matches]
     places, recused = _map_places(session, rows, judge.unreadable), _list_recused_rows(session, actor)
     groups = [_build_group(linked, places, recused) for linked in _join_linked(hits)]
-    groups.sort(key=lambda group: (not group.blankable, not group.places))
+    groups.sort(key=lambda group: (min(list(Fate).index(hit.fate) for hit in group.hits), not group.places))
     crowded = [hit for hit in hits if hit.ref.table in scan.crowded_tables]
     return Findings(passage, groups, complete=not any(_get_holding(hit).erased is Erased.BLANKED for hit in crowded))
 
@@ -203,14 +268,23 @@ class _Judge:
         is_private = holding.private or any(ref.table in self._private_tables for ref in owners[1:])
         is_hidden = is_private or _find_owner(owners, "application") in self.unreadable
         fate, remark = self._decide(match, holding, owners)
-        within = "" if is_hidden else next((self._names[ref] for ref in owners[1:] if ref in self._names), "")
-        if match.ref.table == FILE and match.column != "filename" and not is_hidden:
-            within = self._names.get(match.ref, "")
+        if match.excerpt.longer_word and fate is not Fate.FILE:
+            fate, remark = Fate.PART, _PART
+        within = "" if is_hidden else self._name_surroundings(match, owners)
         case = _find_owner(owners, "case_file") if fate is Fate.FILE else None
         if fate is Fate.FILE and not (case and {ref.table for ref in owners} & {"record_file", "annex"}):
             case, remark = None, _IN_LOOSE_FILE
         excerpt = None if is_hidden else match.excerpt
-        return Hit(match.ref, match.column, owners, holding.label, within, excerpt, fate, remark, case and case.key)
+        is_name = holding.is_name and fate is not Fate.PART
+        case_id = case and case.key
+        return Hit(match.ref, match.column, owners, holding.label, within, excerpt, fate, remark, case_id, is_name)
+
+    def _name_surroundings(self, match: Match, owners: Sequence[Ref]) -> str:
+        """Name the nearest file, § or item. A § keeps its own heading when its item's is blanked."""
+        if match.column == "heading" and match.ref in self._names:
+            return ""
+        named = [ref for ref in (owners[1:] if match.column == "filename" else owners) if ref in self._names]
+        return self._names[min(named, key=lambda ref: ref.table == "agenda_item")] if named else ""
 
     def _decide(self, match: Match, holding: Holding, owners: Sequence[Ref]) -> tuple[Fate, str]:
         if holding.once == holds.LOCKED_MINUTES and (locks := self._list_locks(owners)):
@@ -229,8 +303,11 @@ class _Judge:
         file_ref = _find_owner(owners, FILE)
         if file_ref is None:
             return Fate.BLANK, ""
-        if protection := self._protections.get(file_ref.key):
-            return Fate.STAY, protection.value
+        file_ids = _list_keys(owners, FILE) if match.ref.table == DOCUMENT else [file_ref.key]
+        if protection := next(filter(None, map(self._protections.get, file_ids)), None):
+            locks = self._list_locks(owners)
+            is_unsigned = any(version.file_version_id == file_ref.key and version.waiting for version in locks)
+            return Fate.STAY, _LOCKED if is_unsigned else protection.value
         file = self._files[file_ref.key]
         if match.column == "data":
             is_blankable = file.sha256 == ERASED_SHA256 or (file.kind in KINDS and not file.edited_by_hand)
@@ -283,14 +360,14 @@ def _join_linked(hits: Sequence[Hit]) -> Iterator[list[Hit]]:
 
 
 def _build_group(hits: Sequence[Hit], places: Mapping[Ref, Place], recused: set[Ref]) -> Group:
-    nearest = (next((places[ref] for ref in hit.owners if ref in places), None) for hit in hits)
-    own_places = list(dict.fromkeys(filter(None, nearest)))
+    hits = [replace(hit, place=next((places[ref] for ref in hit.owners if ref in places), None)) for hit in hits]
+    own_places = list(dict.fromkeys(hit.place for hit in hits if hit.place))
     if any(recused.intersection(hit.owners) for hit in hits):
         hidden = {"excerpt": None, "within": "", "fate": Fate.ELSEWHERE, "remark": _RECUSED, "file_case_id": None}
         hits = [replace(hit, **hidden) for hit in hits]  # type: ignore[arg-type]
         own_places = [replace(place, name=place.number.capitalize()) for place in own_places]
-    copies = {FILE, DOCUMENT, _LOG_TEXT, "audit_entry", "state_change", "outbox_message", "earlier_wording"}
-    return Group(own_places, sorted(hits, key=lambda hit: hit.ref.table in copies))
+    hits = sorted(hits, key=lambda hit: hit.ref.table in COPY_TABLES)
+    return Group(own_places, hits, list_choices([hit for hit in hits if hit.fate is Fate.BLANK]))
 
 
 def _map_places(session: Session, rows: Collection[Ref], unreadable: Collection[Ref]) -> dict[Ref, Place]:

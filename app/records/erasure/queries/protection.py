@@ -3,16 +3,18 @@
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from sqlalchemy import Column, Select, literal, select, true, union
+from sqlalchemy import Column, CompoundSelect, Select, func, literal, select, true, union
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamPaper
 from app.documents.files.models import FileVersion
+from app.documents.sealing.models import PdfExport
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.legacy_minutes.models import EarlierMinutes
+from app.meetings.minutes.models import MinutesVersion
 from app.records.erasure.domain import Protection, is_within_bookkeeping_term
 from app.records.record_requests.queries import select_awaited_record_ids
 
@@ -112,7 +114,8 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
 def map_lasting_protections(session: Session, file_ids: Collection[int]) -> dict[int, Protection]:
     """Map those of the files in which no passage may be blanked to the reason.
 
-    Fewer than cannot be erased whole: a document that others build on can still be made again.
+    Fewer than cannot be erased whole: a document that others build on can still be made again, and so can minutes
+    that were unlocked before everybody had signed.
     """
     chosen, twin = FileVersion.id.in_(file_ids), aliased(FileVersion)
     versions = select(FileVersion.id).join(twin, twin.document_id == FileVersion.document_id).where(chosen)
@@ -135,10 +138,23 @@ def map_lasting_protections(session: Session, file_ids: Collection[int]) -> dict
             for column in list_referring_columns(FileVersion)
             if column.table.name in tables
         ]
-        statements.append((protection, versions.where(twin.id.in_(union(*holders)))))
+        statement = versions.where(twin.id.in_(union(*holders)))
+        if protection is Protection.MINUTES:
+            statement = statement.where(FileVersion.id.not_in(_select_voided_minutes_files()))
+        statements.append((protection, statement))
     if not file_ids:
         return {}
     return {file_id: protection for protection, statement in statements for file_id in session.scalars(statement)}
+
+
+def _select_voided_minutes_files() -> CompoundSelect[int]:
+    """Select the files that only voided versions have, and the PDFs that were made of them."""
+    files = select(MinutesVersion.file_version_id).group_by(MinutesVersion.file_version_id)
+    voided = files.having(func.count(MinutesVersion.voided_at) == func.count())
+    pdfs = select(PdfExport.file_version_id).where(
+        PdfExport.source_id.in_(voided), PdfExport.file_version_id.is_not(None)
+    )
+    return union(voided, pdfs)
 
 
 def _is_held_by_request(session: Session, record_ids: Select[int]) -> bool:

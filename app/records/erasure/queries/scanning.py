@@ -49,21 +49,24 @@ class Scan:
 
 
 def scan(session: Session, passage: Passage) -> Scan:
-    """Find the passage in at most ``MAX_ROWS`` rows of each table, newest first."""
+    """Find the passage in at most ``MAX_ROWS`` rows of each table, newest first. Parts of words count apart."""
     found = Scan()
     sources = [_scan_table(session, name, passage) for name in map_typed_columns()]
     sources += [_scan_messages(session, passage), _scan_index(session, passage), _scan_findings(session, passage)]
-    seen: set[tuple[Ref, str]] = set()
+    by_cell: dict[tuple[Ref, str], Match] = {}
     for source in sources:
-        refs: set[Ref] = set()
+        whole_refs: set[Ref] = set()
+        part_refs: set[Ref] = set()
         for match in source:
+            refs = part_refs if match.excerpt.longer_word else whole_refs
             refs.add(match.ref)
-            if len(refs) > MAX_ROWS:
+            if len(whole_refs) > MAX_ROWS:
                 found.crowded_tables.add(match.ref.table)
                 break
-            if (match.ref, match.column) not in seen:
-                seen.add((match.ref, match.column))
-                found.matches.append(match)
+            earlier = by_cell.get((match.ref, match.column))
+            if len(refs) <= MAX_ROWS and (earlier is None or (earlier.excerpt.longer_word and refs is whole_refs)):
+                by_cell[match.ref, match.column] = match
+    found.matches = list(by_cell.values())
     return found
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import PurePath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
@@ -14,16 +14,19 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import services as files
+from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, erasure, holds
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.text.stored_text import BLOCKS_SUFFIX
+from app.kernel.text.swedish import join_words
 from app.records.erasure import domain
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.notifications import notify_chair
 from app.records.erasure.queries import traces
+from app.records.erasure.queries.choices import COPY_TABLES
 from app.records.erasure.queries.hits import Findings, Hit, find_passage
 from app.records.erasure.queries.links import FILE, Ref, find_row, get_table
 from app.records.erasure.queries.protection import is_recent_bookkeeping
@@ -31,9 +34,6 @@ from app.records.erasure.queries.scanning import CALENDAR, CONTENT, is_json
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import stop_email
 from app.records.erasure.services.files import drop_draft_packets, get_document_data, redact_document, redact_message
-
-if TYPE_CHECKING:
-    from app.documents.files.models import FileVersion
 
 _LOG_TABLES = {"audit_entry", "audit_text"}
 _record_audit = audit_log.Recorder("erasure")
@@ -49,15 +49,16 @@ def confirm_and_blank(
     *,
     actor: Actor,
     passage: Passage,
-    place: str,
+    keys: Collection[str],
     shown: str,
     ground: Ground,
     credentials: Mapping[str, str],
 ) -> Erasure:
     """Confirm the actor with two factors, blank, and notify the chair. ``shown`` is the page's ``findings.sha256``."""
-    findings = find_passage(session, actor, passage).only(place)  # again, now that nobody can lock the minutes
+    findings = find_passage(session, actor, passage).only(keys)  # again, now that nobody can lock the minutes
     if shown != findings.sha256:
         raise DomainError("erasure.hits_changed")
+    _require_usable_ground(session, findings, ground)
     statement = f"Jag gallrar {findings.subject}"
     confirm_strongly(session, actor=actor, bound_to=findings.sha256, statement=statement, **credentials)
     act = blank_passage(session, actor=actor, findings=findings, ground=ground)
@@ -65,20 +66,59 @@ def confirm_and_blank(
     return act
 
 
-def blank_passage(session: Session, *, actor: Actor, findings: Findings, ground: Ground) -> Erasure:
-    """Blank the passage in every hit that may be blanked, and make the documents again."""
-    domain.require_valid_ground(ground)
-    if findings.passage.find(ground.reference):
-        raise DomainError("erasure.reference_has_passage", field="reference")
+def require_blankable(session: Session, *, actor: Actor, findings: Findings) -> None:
+    """Try the blanking of the typed texts and undo it, to name those that the database would refuse."""
     if not findings.blankable:
         raise DomainError("erasure.nothing_to_blank")
+    refused = []
+    with session.begin_nested() as trial:
+        act = record_act(session, actor, findings.subject, Ground(GroundKind.NOT_A_RECORD, ""))
+        for hit in findings.blankable:
+            if hit.ref.table in COPY_TABLES or (row := find_row(session, hit.ref)) is None:
+                continue
+            try:
+                with session.begin_nested():
+                    erasure.change_texts(session, act, row, **_blank_cell(findings.passage, row, hit.column))
+            except IntegrityError:
+                refused.append(hit)
+        trial.rollback()
+    if refused:
+        raise DomainError("erasure.not_blankable", places=_describe(refused))
+
+
+def describe_bookkeeping(session: Session, findings: Findings) -> str:
+    """Name the hits that cannot be blanked on the plan's ground yet, or return ""."""
+    file_hits = [hit for hit in findings.blankable if hit.ref.table == FILE]
+    return _describe([hit for hit in file_hits if is_recent_bookkeeping(session.get_one(FileVersion, hit.ref.key))])
+
+
+def _describe(hits: Sequence[Hit]) -> str:
+    return join_words(list(dict.fromkeys(hit.description for hit in hits))) if hits else ""
+
+
+def _require_usable_ground(session: Session, findings: Findings, ground: Ground) -> None:
+    domain.require_valid_ground(ground)
+    passage = findings.passage
+    if word := passage.find_repeated_word(ground.reference):
+        raise DomainError("erasure.reference_has_passage", field="reference", word=word)
+    if passage.pattern.search(ground.reference):
+        raise DomainError("erasure.reference_has_passage", field="reference", word=passage.text)
+    if ground.kind is GroundKind.PLAN and (places := describe_bookkeeping(session, findings)):
+        raise DomainError("erasure.bookkeeping_text_by_plan", field="kind", places=places)
+
+
+def blank_passage(session: Session, *, actor: Actor, findings: Findings, ground: Ground) -> Erasure:
+    """Blank the passage in every hit that may be blanked, and make the documents again."""
+    _require_usable_ground(session, findings, ground)
+    require_blankable(session, actor=actor, findings=findings)
     act = record_act(session, actor, findings.subject, ground)
     try:
         _blank_hits(session, act, findings.passage, findings.blankable)
     except IntegrityError as error:
-        raise DomainError("erasure.not_blankable") from error
+        copies = [hit for hit in findings.blankable if hit.ref.table in COPY_TABLES]
+        raise DomainError("erasure.not_blankable", places=_describe(copies or findings.blankable)) from error
     erasure.request_compaction(session)
-    owners = {hit.find_owner("case_file") or hit.find_owner("meeting") for hit in findings.blankable}
+    owners = {hit.find_owner(table) for hit in findings.blankable for table in ("case_file", "meeting")}
     for subject in [find_row(session, ref) for ref in sorted(filter(None, owners))] or [act]:
         if subject is not None:
             _record_audit(session, actor, subject, "erased", f"gallrade text {ground.words}", erasure_id=act.id)
@@ -134,8 +174,6 @@ def _blank_cell(passage: Passage, row: Any, name: str) -> dict[str, Any]:
 
 
 def _blank_file(session: Session, act: Erasure, passage: Passage, file: FileVersion, columns: Sequence[str]) -> None:
-    if act.ground == GroundKind.PLAN and is_recent_bookkeeping(file):
-        raise DomainError("erasure.bookkeeping_text_by_plan", field="kind")
     if "filename" in columns:
         name, suffix = passage.blank(file.filename, ERASED_TEXT), PurePath(file.filename).suffix
         erasure.overwrite(session, act, file, filename=name.removesuffix(suffix) + suffix)

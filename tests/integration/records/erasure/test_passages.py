@@ -19,13 +19,18 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, wordings
+from app.kernel.database.audit_chain import verifications
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.database.holds import Stays
 from app.kernel.text.editor_tree import build_tree
 from app.kernel.text.rich_text import RichText
+from app.meetings.agenda.models import AgendaItem
+from app.meetings.agenda.queries.sending import load_history
 from app.meetings.agenda.services.agenda import add_item
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
+from app.meetings.minutes.queries import load_minutes
+from app.meetings.minutes.services import freezing, rulings
 from app.meetings.reader.models import PrivateNote
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
@@ -99,16 +104,20 @@ def test_a_passage_goes_from_an_application_and_all_its_copies_through_the_pages
     assert [place.ref for place in other.places] == [("case_file", unrelated.id)]
 
     def confirm(group, **changes):
-        preview = office.post("/diarium/text/gallra", data={"text": SENTENCE, "place": group.key})
-        answers = preview.form() | {"kind": "not_a_record", "reference": "Skrevs av misstag"}
-        answers |= build_signing_credentials(db_session, world.director, PASSWORD)
-        return office.post("/diarium/text/gallra", data=answers | changes)
+        credentials = build_signing_credentials(db_session, world.director, PASSWORD)
+        preview = office.post(
+            "/diarium/text/gallra", data={"text": SENTENCE, "place": [choice.key for choice in group.choices]}
+        )
+        answers = preview.form("/diarium/text/gallra") | {"kind": "not_a_record", "reference": "Skrevs av misstag"}
+        return office.post("/diarium/text/gallra", data=answers | credentials | changes)
 
-    for fault in ({"code": "000000"}, {"reference": f"Om {SENTENCE}"}, {"shown": "0" * 64}):
+    for fault in ({"code": "000000"}, {"reference": f"Om {NAME}"}, {"shown": "0" * 64}):
         assert confirm(own, **fault).status_code == 422
     assert db_session.scalars(select(Erasure)).all() == []
     assert f"Texten står kvar på {len(other.hits)} ställen" in confirm(own).words
-    assert "Sökningen hittar den inte längre" in confirm(other).words
+    done = confirm(other)
+    assert "Sökningen hittar den inte längre" in done.words
+    assert done.tree.xpath("//form[@class='post-button']/input[@name='text']/@value") == ["Petra", NAME, DIAGNOSIS]
 
     db_session.expire_all()
     assert request.points[0].text == f"{ERASED_TEXT}. Resten står kvar."
@@ -131,6 +140,8 @@ def test_a_summons_is_made_again_and_its_unsent_email_is_stopped(db_session, wor
     blank_passage(db_session, actor=director, findings=findings, ground=GROUND)
 
     assert item.heading == f"Brev från {ERASED_TEXT}"
+    latest = load_history(db_session, meeting).events[0]
+    assert (latest.action, latest.who) == ("erasure.erased", director.name)
     assert item.background.blocks[0]["utseende"] == [{"fran": 6, "till": 6 + len(ERASED_TEXT), "fet": True}]
     assert summons.file_version.sha256 != old_sha256
     assert {attachment["sha256"] for mail in outbox() for attachment in mail.attachments} == {
@@ -230,6 +241,55 @@ def test_minutes_are_blanked_only_until_they_are_locked(db_session, office, worl
     assert Stays.MINUTES.value in page.words
     assert "Grund för gallringen" not in page.words
     assert (first.background, version.file_version.sha256) == (f"Petra {NAME} har {ERASED_TEXT}", sha256)
+
+
+@pytest.mark.both_databases
+def test_unlocked_minutes_lose_the_text_also_when_a_later_version_is_signed(db_session, world, director, paragraph):
+    meeting, first = paragraph
+    voided = freezing.freeze_minutes(db_session, actor=director, meeting=meeting)
+    cycle.sign(db_session, meeting, voided, world.chair)
+    assert {hit.remark for hit in find(db_session, director).groups[0].hits} == {
+        "Protokollet är låst för justering. Texten kan gallras om protokollet låses upp."
+    }
+    freezing.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Fel uppgift")
+    first.background = "En annan text"
+    signed = cycle.freeze_and_sign(db_session, world, meeting)
+    settle(db_session)
+
+    blank_passage(db_session, actor=director, findings=find(db_session, director), ground=GROUND)
+
+    assert f"Petra {ERASED_TEXT} har {DIAGNOSIS}" in str(voided.data)
+    assert (voided.file_version.sha256 == voided.sha256, signed.file_version.sha256 == signed.sha256) == (False, True)
+    settle(db_session)
+    traces.assert_erased(NAME)
+    assert [finding for checks in verifications(db_session) for check in checks for finding in check.findings] == []
+
+
+def test_the_lock_asks_about_a_clause_with_blanked_text(db_session, director, paragraph):
+    meeting, _ = paragraph
+    decided = next(row for row in load_minutes(db_session, meeting.id).paragraphs if row.draft.clauses)
+    word = max(decided.draft.clauses[0].text.split(), key=len)
+    blank_passage(db_session, actor=director, findings=find(db_session, director, word), ground=GROUND)
+
+    def list_questioned():
+        problems = freezing.list_freezing_problems(db_session, load_minutes(db_session, meeting.id))
+        return [row.position for row in problems if row.code == "freeze.unconfirmed" and ERASED_TEXT in row.sentence]
+
+    assert decided.place in list_questioned()
+    with pytest.raises(DomainError, match=r"freeze\.incomplete"):
+        freezing.freeze_minutes(db_session, actor=director, meeting=meeting)
+    rulings.confirm_text(db_session, actor=director, meeting=meeting, paragraph_id=decided.id)
+    assert decided.place not in list_questioned()
+
+
+def test_a_paragraph_is_labelled_by_its_own_heading(db_session, director, paragraph):
+    _, first = paragraph
+    db_session.get(AgendaItem, first.agenda_item_id).heading = f"Plan för {ERASED_TEXT}"
+    first.heading = f"Plan för {NAME}"
+
+    (group,) = find(db_session, director).groups
+
+    assert {(hit.column, hit.within) for hit in group.hits} == {("heading", ""), ("background", first.heading)}
 
 
 def test_a_recused_officer_neither_reads_nor_blanks(db_session, director, paragraph):

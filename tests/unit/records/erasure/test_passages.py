@@ -8,7 +8,9 @@ from app.records.erasure.domain.passages import Passage
 @pytest.mark.parametrize(
     ("passage", "text", "expected"),
     [
-        ("åsa berg", "Om ÅSA\u00a0 Bergs ärende", "Om #s ärende"),
+        ("åsa berg", "Om ÅSA\u00a0 Berg, ärendet", "Om #, ärendet"),
+        ("Lind", "Lindhé, Berglind, Lind och intyg_lind2.pdf", "Lindhé, Berglind, # och intyg_#2.pdf"),
+        ("123", "1234 och 123", "1234 och #"),
         ("Anna-Lena", "Anna‑Lena och Anna", "# och Anna"),
         ("Anna Berg", "Anna\nBerg\tkvar", "#\n#\tkvar"),
         ("Påhitt", "**På**hitt", "**#"),
@@ -47,7 +49,7 @@ def test_passage_over_two_list_items_goes_from_blocks_and_words():
 
 @pytest.mark.parametrize(
     ("passage", "changes"),
-    [("ann", {"name": "#a", "lines": {"Lön till #a": 5}}), ("2027", {"note": "År #"}), ("text", {})],
+    [("anna", {"name": "#", "lines": {"Lön till #": 5}}), ("2027", {"note": "År #"}), ("text", {})],
 )
 def test_keys_days_and_amounts_in_json_are_not_text(passage, changes):
     data = {"kind": "annex", "name": "Anna", "day": "2027-01-05", "year": "2027", "note": "År 2027", "text": ""}
@@ -55,6 +57,28 @@ def test_keys_days_and_amounts_in_json_are_not_text(passage, changes):
 
     assert Passage(passage).blank_json(data, "#") == data | changes
     assert bool(Passage(passage).find_in_json(data)) == bool(changes)
+
+
+def test_a_part_of_a_word_is_found_and_marked_but_a_whole_word_goes_first():
+    passage = Passage("Lind")
+
+    assert (passage.find("Om Lindhé.").longer_word, passage.blank("Om Lindhé.", "#")) == ("Lindhé", "Om Lindhé.")
+    whole = passage.find_in_json(["Om Lindhé", "Lindhé och Lind"])
+    assert (whole.before, whole.longer_word) == ("Lindhé och ", "")
+
+
+@pytest.mark.parametrize(
+    ("passage", "ground", "word"),
+    [
+        ("Ebba Lönnqvärn", "Uppgift om lönnqvärn", "Lönnqvärn"),
+        ("Ebba Lönnqvärn", "Ebbas uppgift", "Ebba"),
+        ("Ebba Lönnqvärns intyg", "Lönnqvärnärendet", "Lönnqvärns"),
+        ("Bo Ek", "Om Bo", "Bo"),
+        ("Bo Ek fick av oss 2026", "Borde ha tagits bort av ekonomen, § 12/2026", ""),
+    ],
+)
+def test_a_ground_repeats_a_word_of_the_passage(passage, ground, word):
+    assert Passage(passage).find_repeated_word(ground) == word
 
 
 def test_excerpt_offers_the_sentence_around_the_hit():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from unittest.mock import patch
 
 from sqlalchemy import select
 
@@ -44,18 +45,21 @@ def correct_on_pages(browser: Browser, cells: Collection[Cell]) -> None:
         assert answer.location, (address, answer.errors)
 
 
+# One erasure for each of several hundred markers would take minutes, so here a word may end anywhere.
+@patch("app.records.erasure.domain.passages.WORD_END", "")
 def blank_everywhere(browser: Browser, passage: str) -> None:
     """Search, and blank in all places. Where there are too many, write more of the text, as the page asks."""
     found = _send(browser, browser.open(OFFICE, "/diarium/text"), "Sök överallt", text=passage)
     if "Texten står på för många ställen" in found.words:
         for digit in "0123456789":
             blank_everywhere(browser, passage + digit)
-    elif label := next(
-        (label for label in ("Gallra på alla ställen", "Gallra texten här") if label in found.words), ""
-    ):
-        blanked = _send(browser, _send(browser, found, label), "Gallra texten", **_GROUND)
-        assert "Du har gallrat texten" in blanked.words, (passage, blanked.errors)
-        assert "Kan gallras" not in blanked.words, passage
+        return
+    while places := found.tree.xpath("//input[@name='place']/@value"):
+        preview = _send(browser, found, "Gallra på markerade ställen", place="|".join(places))
+        assert "Grund för gallringen" in preview.words, (passage, preview.errors)
+        found = _send(browser, preview, "Gallra texten", **_GROUND)
+        assert "Du har gallrat texten" in found.words, (passage, found.errors)
+        assert found.tree.xpath("//input[@name='place']/@value") != places, passage
 
 
 def _send(browser: Browser, page: Answer, label: str, **typed: str) -> Answer:
