@@ -174,7 +174,7 @@ def list_awards(
     ]
 
 
-def list_grants_between_meetings(session: Session, *, since: date, until: date = date.max) -> list[PublicGrant]:
+def list_grants_between_meetings(session: Session, *, since: date, until: date) -> list[PublicGrant]:
     """List the grants that a delegate or a vote per capsulam decided, as the list of grants shows them."""
     statement = (
         select(Application.id)

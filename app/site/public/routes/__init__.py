@@ -46,8 +46,7 @@ def start() -> ViewResponse:
     session, today = db.session(), clock.today()
     minutes = public_minutes.list_published_minutes(session, today, limit=_START_PAGE_MEETINGS)
     since = min((published.meeting_on for published in minutes), default=date(today.year, 1, 1))
-    between = queries.list_grants_between_meetings(session, since=since)
-    decision_lines = build_decision_lines(session, today, minutes, queries.list_awards(session, since=since), between)
+    decision_lines = build_decision_lines(session, today, minutes, queries.list_awards(session, since=since))
     return render_template(
         "site/public/start.html", lines=decision_lines[:_START_PAGE_LINES], **_build_sidebar_context(session, today)
     )
