@@ -76,7 +76,7 @@ SENTENCES = {
     "preparation.reason_missing": "Skriv varför ansökan går till styrelsen utan beredning.",
     "preparation.no_case": "Ansökan har inget ärende ännu, så underlaget kan inte registreras.",
     "opinion.not_yours": ("Du har inget uppdrag för den medlemmen i gruppen, så du kan inte lämna dess yttrande."),
-    "opinion.locked": "Yttrandet är skickat och låst. Det går inte att ändra.",
+    "opinion.locked": "Yttrandet är redan skickat och låst. Det går inte att ändra.",
     "opinion.not_reopenable": "Bara ett yttrande som medlemmen själv har skickat går att öppna igen.",
     "opinion.reopen_reason_missing": "Skriv varför yttrandet öppnas igen.",
     "opinion.received_in_future": "Datumet ligger i framtiden. Ange när yttrandet kom in.",
@@ -174,18 +174,13 @@ def validate_due_date(due_on: date | None, meets_on: date | None, *, today: date
         raise DomainError("preparation.due_after_meeting", field="due_on", day=meets_on.isoformat())
 
 
-def can_see_opinions(
-    *, unbound: bool, own_states: Sequence[OpinionState], others_open: bool, decided: bool = False
-) -> bool:
+def can_see_opinions(*, own_states: Sequence[OpinionState], others_open: bool, decided: bool = False) -> bool:
     """Return whether a person may see the organisations' opinions (rule PREP).
 
-    ``unbound`` is for those who give no opinion at all: the office, the auditor, the board.
     ``own_states`` are the states of the person's own organisations' opinions; a group member who
     speaks for none of them waits until nobody is left to influence (``others_open``). A person who
     has declared a recusal has no part in the matter before it is ``decided`` (rule K12).
     """
-    if unbound:
-        return True
     if OpinionState.RECUSED in own_states and not decided:
         return False
     if own_states:

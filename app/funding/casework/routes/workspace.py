@@ -226,7 +226,9 @@ def _list_shown_rounds(session: Session, access: Access, actor: Actor) -> list[_
     return shown
 
 
-def render_board_panel(session: Session, application: Application, access: Access, actor: Actor) -> Markup | None:
+def render_board_panel(
+    session: Session, application: Application, access: Access, actor: Actor, rounds: Sequence[_ShownRound]
+) -> Markup | None:
     """Render the panel with proposal, agenda, decision, letter and agreement."""
     visible_states = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
     if application.state not in visible_states or not actor.may(policies.READ_PREPARATION, access):
@@ -234,7 +236,8 @@ def render_board_panel(session: Session, application: Application, access: Acces
     proposal = ruling_queries.find_proposal(session, application.id)
     in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (None, None)
     ruling = ruling_queries.read_ruling(proposal) if proposal else None
-    sees_money = actor.may(policies.SEE_MONEY)
+    sees_proposal = opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
+    sees_money = sees_proposal and actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
         ruling = Ruling(
             DecisionKind.GRANT, get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
@@ -249,6 +252,7 @@ def render_board_panel(session: Session, application: Application, access: Acces
         may_manage=may_manage,
         proposed=placed_queries.list_shown_clauses(session, application, for_office=may_manage),
         row=proposal,
+        sees_proposal=sees_proposal,
         in_effect=in_effect,
         paragraph=paragraph,
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
@@ -351,7 +355,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         requests=[row for row in _build_completion_rows(application, access, completion_requests) if row["href"]],
         questions=build_question_rows(session, application.id) if can_handle else (),
         writers=build_collaborator_rows(session, application.id),
-        board_panel=None if is_writing else render_board_panel(session, application, access, actor),
+        board_panel=None if is_writing else render_board_panel(session, application, access, actor, rounds),
         entries=workspace_queries.list_events(session, application.id),
     )
 

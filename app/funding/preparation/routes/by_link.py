@@ -8,10 +8,10 @@ from app.documents.files.domain import format_size
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import OpinionState
 from app.funding.applications.models import Opinion, Preparation
-from app.funding.preparation.domain import can_see_opinions
 from app.funding.preparation.forms import LinkOpinionForm
 from app.funding.preparation.routes.reading import OpinionTask, Stop, build_document, find_next_stop, is_writable
-from app.funding.preparation.services import links, rounds
+from app.funding.preparation.services import links, opinions, rounds
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored
@@ -113,7 +113,9 @@ def opinion(token: str) -> ViewResponse:
     chosen = _choose_opinion(own_opinions)
     stops = _list_stops(token, link, chosen)
     form = LinkOpinionForm.for_opinion(chosen)
-    if form.validate_on_submit() and form.run_service(
+    if form.is_submitted() and chosen.state is not OpinionState.OPEN:
+        form.add_domain_error(DomainError("opinion.locked"))
+    elif form.validate_on_submit() and form.run_service(
         links.submit_opinion, link=link, opinion=chosen, **form.service_kwargs
     ):
         name = round_.application.title
@@ -144,7 +146,7 @@ def opinion(token: str) -> ViewResponse:
         document=build_document(session, application, content, file_rows),
         task=OpinionTask(round_, chosen, form, _build_url(token, chosen), stops, hints),
         has_withheld=bool(withheld),
-        visible=can_see_opinions(unbound=False, own_states=[row.state for row in own_opinions], others_open=True),
+        visible=opinions.can_members_see_opinions(round_, {row.member_organisation_id for row in own_opinions}),
     )
 
 

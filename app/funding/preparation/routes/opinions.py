@@ -24,7 +24,7 @@ from app.funding.preparation.routes.own_opinion import choose_opinion, list_stop
 from app.funding.preparation.routes.reading import find_next_stop
 from app.funding.preparation.services.opinions import recuse, save_opinion, send_opinion, validate_complete_opinion
 from app.kernel.core import clock
-from app.kernel.core.errors import NotFound
+from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import VersionForm
@@ -102,6 +102,9 @@ def opinion_send(application: Application, access: domain.Access, opinion_id: in
     round_ = db.or_404(queries.find_latest_round(session, application.id))
     own_opinions = queries.list_own_opinions(session, round_, require_actor().person_id)
     own_opinion = db.or_404({candidate.id: candidate for candidate in own_opinions}.get(opinion_id))
+    if own_opinion.state is not domain.OpinionState.OPEN:
+        flash(format_error(DomainError("opinion.locked")), "info")
+        return redirect_to_reviewers_page(access, medlem=own_opinion.member_organisation_id)
     form = VersionForm(version=own_opinion.version_id)
     if form.is_stale():
         return redirect_to_page("applications.opinion_send", application.id, opinion_id=own_opinion.id)

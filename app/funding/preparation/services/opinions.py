@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
+
 from sqlalchemy.orm import Session
 
 from app.funding.applications import domain, notifications, policies
@@ -134,16 +136,37 @@ def can_see_round_opinions(session: Session, *, actor: Actor, access: Access, ro
     A person who represents an organisation in the group must wait until it has answered, whatever
     other roles they have; the office and the auditor give no opinion.
     """
-    own_member_ids = _get_represented_member_ids(session, actor, round_.body_id)
+    if is_office(actor, None) or is_auditor(actor, None):
+        return True
+    return can_members_see_opinions(
+        round_,
+        _get_represented_member_ids(session, actor, round_.body_id),
+        as_board=actor.may(policies.READ_AS_BOARD, access),
+    )
+
+
+def can_members_see_opinions(round_: Preparation, member_ids: Collection[int], *, as_board: bool = False) -> bool:
+    """Return whether someone who speaks for these organisations sees the round, logged in or by link (rule PREP)."""
     # Nobody is kept waiting for opinions that will never be written.
     relevant_opinions = round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
     return can_see_opinions(
-        unbound=is_office(actor, None) or is_auditor(actor, None),
-        own_states=[opinion.state for opinion in relevant_opinions if opinion.member_organisation_id in own_member_ids],
-        others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions)
-        and not actor.may(policies.READ_AS_BOARD, access),
-        decided=access.state in domain.SETTLED,
+        own_states=[opinion.state for opinion in relevant_opinions if opinion.member_organisation_id in member_ids],
+        others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions) and not as_board,
+        decided=round_.application.state in domain.SETTLED,
     )
+
+
+def can_see_proposal(actor: Actor, access: Access, rounds: Iterable[tuple[Preparation, bool]]) -> bool:
+    """Return whether a person may read the proposal, which repeats the group's latest position (rules PREP, K12).
+
+    ``rounds`` come latest first, each with the answer of :func:`can_see_round_opinions`.
+    """
+    if actor.may(policies.READ_AS_BOARD, access):
+        return True
+    for round_, is_visible in rounds:
+        if not is_visible or round_.position is not None:
+            return is_visible
+    return True
 
 
 def _get_represented_member_ids(session: Session, actor: Actor | LinkHolder, body_id: int) -> frozenset[int]:

@@ -109,6 +109,11 @@ class Sheet:
         return [column for column in self.columns if column.is_hidden]
 
     @property
+    def shows_money(self) -> bool:
+        """False if the money left counts a proposal that is hidden, whose amount could then be worked out."""
+        return all(column.application.state is not ApplicationState.ON_AGENDA for column in self.hidden)
+
+    @property
     def calls(self) -> list[Call]:
         return list(dict.fromkeys(column.application.call for column in self.columns if column.application.call))
 

@@ -17,12 +17,15 @@ from app.funding.preparation.services import opinions, rounds
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import frame
+from app.kernel.core.actor import Role
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda
+from app.records.erasure.domain.passages import Passage
+from app.records.erasure.queries.hits import find_passage
 from tests.factories import board
 from tests.factories.meetings import create_meeting
-from tests.factories.people import create_world
+from tests.factories.people import create_seat, create_world
 from tests.integration.funding.preparation.preparing_acts import (
     create_competing_application,
     director_actor,
@@ -403,3 +406,36 @@ def test_a_registered_application_is_taken_up_without_mail(client, db_session, a
     round_ = get_latest_round(db_session, application)
     assert (round_.number, round_.meeting_id, round_.meeting_only) == (1, 1, True)
     assert not outbox()
+
+
+def test_rule_k12_the_proposal_and_the_money_left_give_no_hidden_position_away(
+    client, new_client, sign_in, db_session, world, applications
+):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    for application in applications:
+        send_opinion_for_member(db_session, world, application, 1)
+    for index in (0, 3):
+        own = snapshot_opinion(db_session, applications[1], index)
+        about = {"opinion_id": own.id, "version": own.version_id, "ground": Ground.OTHER}
+        opinions.recuse(db_session, actor=member(world, index), **about)
+    create_seat(db_session, world.group_users[3].person, Role.REGULAR, body=world.board)
+    post(client, TYPED | {"do": f"agenda:{meeting.id}"})
+
+    def read(index):
+        sign_in(reader := new_client(), world.group_users[index])
+        words = " ".join(reader.get(f"/ansokningar/{applications[1].id}").words.split())
+        return "300 000" in words, "bör sökanden betala" in words, bool(read_money(reader.get(URL)))
+
+    recused, answered, silent, on_the_board = map(read, range(4))
+    assert (recused, silent) == ((False, False, False),) * 2
+    assert (answered, on_the_board[:2]) == ((True, True, True), (True, True))
+
+
+def test_an_opinion_on_an_agenda_is_found_under_its_application(client, db_session, world, applications):
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    send_opinion_for_member(db_session, world, applications[1], 0, text="Petra Påhittsdotter behöver stödet.")
+    post(client, TYPED | {"do": f"agenda:{meeting.id}"})
+
+    found = find_passage(db_session, director_actor(world), Passage("Påhittsdotter"))
+
+    assert [group.places[0].name for group in found.groups] == ["Ansökan Tidig kontakt"]

@@ -62,7 +62,8 @@ def test_the_link_leads_to_a_sent_opinion(client, db_session, world, application
         assert client.post(url, data=page.form() | wrong).status_code == 422
     sent = client.post(url, data=page.form() | {"stance": "Tillstyrker"}, follow_redirects=True)
     assert OTHERS_TEXT in sent.text
-    assert client.post(url, data={"stance": "Avstyrker", "text": "Nej."}).status_code == 422
+    again = client.post(url, data=page.form() | {"stance": "Avstyrker", "text": "Nej."})
+    assert (again.status_code, "redan skickat" in again.words, "försök igen" in again.words) == (422, True, False)
 
     opinion = snapshot_opinion(db_session, application, 0)
     assert (opinion.state, opinion.stance) == (OpinionState.SENT, Stance.GRANT)
@@ -185,3 +186,14 @@ def test_the_ground_of_a_recusal_is_not_folded_away(client, db_session, applicat
     assert len(page.findall(".//*[@class='for-recusal']//input[@name='ground']")) == 5
     assert page.findall(".//details//input[@name='ground']") == []
     assert page.find(".//input[@name='stance'][@value='Jäv']") is not None  # forms.css names it
+
+
+def test_sending_again_after_login_says_that_it_is_sent(client, sign_in, db_session, world, application):
+    before = snapshot_opinion(db_session, application, 0)
+    send_opinion_for_member(db_session, world, application, 0)
+    sign_in(client, world.group_users[0])
+
+    url = f"/ansokningar/{application.id}/beredning/yttrande/{before.id}/skicka"
+    words = client.post(url, data={"version": before.version_id}, follow_redirects=True).words
+
+    assert ("redan skickat" in words, "försök igen" in words) == (True, False)

@@ -193,24 +193,23 @@ def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
 
 
 @pytest.mark.parametrize(
-    ("unbound", "own_states", "others_open", "sees"),
+    ("own_states", "others_open", "sees"),
     [
-        (True, [OpinionState.OPEN], True, True),
-        (False, [OpinionState.OPEN], False, False),
-        (False, [OpinionState.SENT, OpinionState.OPEN], False, False),
-        (False, [OpinionState.SENT], True, True),
-        (False, [OpinionState.RECUSED], True, False),
-        (False, [OpinionState.RECUSED, OpinionState.SENT], False, False),
-        (False, [], True, False),
-        (False, [], False, True),
+        ([OpinionState.OPEN], False, False),
+        ([OpinionState.SENT, OpinionState.OPEN], False, False),
+        ([OpinionState.SENT], True, True),
+        ([OpinionState.RECUSED], True, False),
+        ([OpinionState.RECUSED, OpinionState.SENT], False, False),
+        ([], True, False),
+        ([], False, True),
     ],
 )
-def test_rule_prep_others_opinions_are_seen_after_ones_own(unbound, own_states, others_open, sees):
-    assert can_see_opinions(unbound=unbound, own_states=own_states, others_open=others_open) is sees
+def test_rule_prep_others_opinions_are_seen_after_ones_own(own_states, others_open, sees):
+    assert can_see_opinions(own_states=own_states, others_open=others_open) is sees
 
 
 def test_rule_k12_who_is_recused_sees_them_when_the_matter_is_decided():
-    kwargs = {"unbound": False, "own_states": [OpinionState.RECUSED], "others_open": False}
+    kwargs = {"own_states": [OpinionState.RECUSED], "others_open": False}
 
     assert not can_see_opinions(**kwargs)
     assert can_see_opinions(**kwargs, decided=True)
