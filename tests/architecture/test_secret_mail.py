@@ -45,8 +45,8 @@ NOT_GATED = {
 # All that an open text may print: numbers, days, accounts and the program's own words.
 OPEN_VALUES = {
     "amount", "appeal", "claim.account_words", "claim.due_on", "claim.initiative.case.number", "claim.outstanding",
-    "decision.deadline", "due_on", "ore", "paid_on", "period.deadline", "period.is_late", "request.amount_words",
-    "request.due_on", "request.giro", "request.number", "status", "today", "verb",
+    "day", "decision.deadline", "due_on", "last_day", "ore", "paid_on", "period.deadline", "period.is_late",
+    "request.amount_words", "request.due_on", "request.giro", "request.number", "status", "today", "verb",
 }  # fmt: skip
 
 
@@ -91,3 +91,16 @@ def test_an_open_text_prints_nothing_that_was_typed():
     }
 
     assert printed == OPEN_VALUES
+
+
+def test_every_email_that_can_be_withheld_says_what_it_is():
+    exempt = NOT_GATED.keys() - {"funding/applying"}
+    names = [path.relative_to(TEMPLATES) for path in TEMPLATES.rglob("email/[!_]*.txt")]
+    has_subject = {
+        str(name): any(block.target.name == "open_subject" for block in parse(str(name)).find_all(nodes.AssignBlock))
+        for name in names
+        if "/".join(name.parts[:2]) not in exempt
+    }
+
+    assert "funding/agreements/email/signed.txt" in has_subject
+    assert [name for name, has in has_subject.items() if not has] == []

@@ -163,3 +163,13 @@ class HandInForm(forms.ConfirmForm):
     def service_kwargs(self) -> dict[str, Any]:
         upload = self.file.data
         return {"filename": getattr(upload, "filename", "") or "", "content": upload.read() if upload else b""}
+
+
+class ReturnForm(NumbersForm, forms.ConfirmForm):
+    """Why the office needs another copy from the owner."""
+
+    where = "skälet"
+
+    reason = forms.TextField(
+        "Skäl", "Skriv varför exemplaret återsänds.", limit=300, description="Insatsägaren får läsa skälet."
+    )

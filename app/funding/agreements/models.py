@@ -89,6 +89,11 @@ class Agreement(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
+    def is_handed_in(self) -> bool:
+        """Whether the owner's copy waits for the office."""
+        return self.state is AgreementState.OFFERED and self.signed_file_version_id is not None
+
+    @property
     def cuts_by_line(self) -> dict[Line, int]:
         return {(text, int(year)): ore for text, years in (self.cuts or {}).items() for year, ore in years.items()}
 

@@ -20,6 +20,7 @@ from app.funding.agreements.forms import (
     AgreementForm,
     ApproveFindingsForm,
     HandInForm,
+    ReturnForm,
     SigningForm,
     build_agreement_form,
 )
@@ -65,16 +66,19 @@ def letter(application: Application, _: Access) -> ViewResponse:
         if not sent_letter and VersionForm(version=version).is_stale():
             return routes.redirect_to_page("applications.letter", application.id)
         with db.transaction() as transaction:
-            letters.send_letter(transaction, actor=require_actor(), application_id=application.id)
-        outcome = " och skickat." if settings.settings().smtp_host else "."
+            sent_to = letters.send_letter(transaction, actor=require_actor(), application_id=application.id).sent_to
+        outcome = f" och skickat till {sent_to}." if sent_to and settings.settings().smtp_host else "."
         message = routes.message_if_emailed(application, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.redirect_to_page("applications.letter", application.id, message)
-    recipients = _list_recipients(application)
     unapproved_findings = _list_unapproved_findings(application, context)
+    is_secret = notifications.is_secret(session, application)
+    is_withheld = is_secret or bool(unapproved_findings)
+    recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_withheld)
     states: set[MailState] = set()
     if sent_letter:
         created_at = sent_letter.file_version.created_at
         states = _list_mail_states(application, created_at, sent_letter.sent_at or created_at)
+        by_post = [row for row in by_post if row.email not in sent_letter.sent_to.split(", ")]
     return render_template(
         "funding/agreements/letter.html",
         version=version,
@@ -84,8 +88,10 @@ def letter(application: Application, _: Access) -> ViewResponse:
         sent=sent_letter,
         kept_as_file=MailState.KEPT in states,
         undelivered=not states.isdisjoint(UNDELIVERED_STATES),
-        send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
+        send_check=check_before_send(session),
         recipients=recipients,
+        by_post=by_post,
+        is_secret=is_secret,
         lacks_court=bool(context["overklagande"]) and not get_charter(session).appeal_court,
         granting=application.outcome in domain.GRANTED,
         agreement=queries.find_agreement(session, application.id),
@@ -103,6 +109,13 @@ def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: 
     """Run the pre-send check; recipients need a login only if the attachment is held back."""
     names = {person.email: person.name for person in recipients} if is_held_back else None
     return check_before_send(db.session(), names_by_address=names)
+
+
+def _describe_secrecy(application: Application) -> dict[str, Any]:
+    """Return the template values that say whether the agreement is kept out of e-mail, and who then needs paper."""
+    is_secret = notifications.is_secret(db.session(), application)
+    by_post = notifications.split_by_delivery(db.session(), application, is_withheld=True)[1] if is_secret else []
+    return {"is_secret": is_secret, "by_post": by_post}
 
 
 def _list_mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
@@ -223,10 +236,11 @@ def _render_edit_page(application: Application, agreement: Agreement, form: Agre
         recipients=recipients,
         send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
         approval_form=ApproveFindingsForm(formdata=None),
+        **_describe_secrecy(application),
     )
 
 
-def _render_read_page(application: Application, agreement: Agreement) -> ViewResponse:
+def _render_read_page(application: Application, agreement: Agreement, form: ReturnForm | None = None) -> ViewResponse:
     initiative = initiative_routes.build_initiative_link(
         db.session(), application.extends_id or application.id, require_actor()
     )
@@ -235,8 +249,10 @@ def _render_read_page(application: Application, agreement: Agreement) -> ViewRes
         created_at = agreement.file_version.created_at
         offered_at = queries.find_offered_at(db.session(), agreement)
         mail_states = _list_mail_states(application, created_at, offered_at or created_at)
-    return render_template(
+    form = form or ReturnForm(formdata=None, version=agreement.version_id)
+    return form.render(
         "funding/agreements/agreement_read.html",
+        returned=services.find_returned_copy(db.session(), agreement),
         mailed=bool(mail_states),
         kept_as_file=MailState.KEPT in mail_states,
         undelivered=not mail_states.isdisjoint(UNDELIVERED_STATES),
@@ -247,6 +263,7 @@ def _render_read_page(application: Application, agreement: Agreement) -> ViewRes
         revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
         initiative=initiative,
+        **_describe_secrecy(application),
     )
 
 
@@ -267,8 +284,10 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
 
 @routes.application_view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
 def agreement_step(application: Application, _: Access) -> ViewResponse:
-    """Offer or recall the agreement, or approve its sensitive findings."""
+    """Offer or recall the agreement, return a handed-in copy, or approve sensitive findings."""
     action = request.form.get("do", "")
+    if action == "return":
+        return _return_copy(application)
     if action == _RELEASE:
         context = services.get_agreement_context(db.session(), application, _get_agreement_or_404(application))
         _approve_findings(application, context)
@@ -284,6 +303,18 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
     return routes.redirect_to_page(
         "applications.agreement", application.id, routes.message_if_emailed(application, message)
     )
+
+
+def _return_copy(application: Application) -> ViewResponse:
+    agreement = _get_agreement_or_404(application)
+    if not agreement.is_handed_in:
+        flash(format_error(DomainError("agreement.not_handed_in")), "warning")
+        return routes.redirect_to_page("applications.agreement", application.id)
+    form = ReturnForm(version=agreement.version_id)
+    if form.save_on_submit(services.return_copy, application):
+        message = "Exemplaret är återsänt. Insatsägaren kan lämna in ett nytt."
+        return routes.redirect_to_page("applications.agreement", application.id, message)
+    return _render_read_page(application, agreement, form)
 
 
 @routes.application_view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
@@ -382,6 +413,7 @@ def _render_offered(application: Application, access: Access, agreement: Agreeme
         raise NotFound
     return form.render(
         "funding/agreements/applicant_agreement.html",
+        returned=services.find_returned_copy(session, agreement),
         may_hand_in=require_actor().may(SUBMIT_APPLICATION, access),
         application=application,
         d=db.or_404(db.or_404(agreement.file_version).data),

@@ -433,6 +433,45 @@ def hand_in_agreement(
     return agreement
 
 
+def return_copy(session: Session, *, actor: Actor, application_id: int, reason: str) -> Agreement:
+    """Ask the owner for another copy. The agreement stays offered, and the reason is registered as outgoing.
+
+    Raises:
+        DomainError: ``agreement.not_handed_in``; on ``reason`` if it has a personnummer.
+    """
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    if not agreement.is_handed_in:
+        raise DomainError("agreement.not_handed_in")
+    application = agreement.application
+    services.require_no_personal_numbers(session, get_screening_place(application), services.IN_LETTER, reason=reason)
+    agreement.signed_file = None
+    label = "Begäran om nytt exemplar av överenskommelsen"
+    message = services.store_text_file(session, actor, label, reason, [(agreement, "")])
+    services.register_in_case(session, actor, application, RecordDirection.OUT, label, [message.id])
+    email = render_email(
+        "funding/agreements/email/returned.txt",
+        application=application,
+        grounds=reason,
+        link=notifications.build_application_url(application, "/overenskommelse/las"),
+    )
+    notifications.queue_emails(session, application, email)
+    log_text = "återsände det inlämnade exemplaret av överenskommelsen"
+    services.record_audit(session, actor, application, "agreement_returned", log_text)
+    return agreement
+
+
+def find_returned_copy(session: Session, agreement: Agreement) -> domain.ReturnedCopy | None:
+    """Return why the owner's copy was returned, while another is awaited."""
+    if agreement.state is not AgreementState.OFFERED or agreement.is_handed_in:
+        return None
+    message = queries.find_return_message(session, agreement)
+    if message is None:
+        return None
+    return domain.ReturnedCopy(
+        message.created_at, "" if message.is_erased else files.read_content(message).decode().strip()
+    )
+
+
 def _store_signed_copy(
     session: Session, actor: Actor, application: Application, filename: str, content: bytes
 ) -> FileVersion:

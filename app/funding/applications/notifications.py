@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import get_sender_name
+from app.association.accounts.queries import LoginState, get_sender_name, list_people
 from app.documents.screening import queries as screening
 from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core import settings
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, queue_rendered, render_text
+from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, render_text
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -67,6 +67,30 @@ def list_contacts(session: Session, application: Application) -> list[Recipient]
         for person in people
         if person.get("role") == "contact"
     ]
+
+
+def is_secret(session: Session, application: Application) -> bool:
+    """Say whether e-mail about the application goes without names, typed text and attachments (rule O3)."""
+    return find_secret_case(session, SUBJECT_TYPE, application.id) is not None
+
+
+def split_by_delivery(
+    session: Session, application: Application, *, is_withheld: bool
+) -> tuple[list[Recipient], list[Recipient]]:
+    """Return those whom a document reaches by e-mail, and those with an address who need it by post.
+
+    A document that ``is_withheld`` from the e-mail reaches only those who can log in and open the application.
+    """
+    by_address: dict[str, Recipient] = {}
+    for recipient in list_recipients(session, application):
+        if recipient.email:
+            by_address.setdefault(recipient.email.lower(), recipient)
+    recipients = list(by_address.values())
+    if not is_withheld:
+        return recipients, []
+    active = {person.email.lower() for person in list_people(session) if person.login is LoginState.ACTIVE}
+    reached = [row for row in recipients if not row.named_only and row.email.lower() in active]
+    return reached, [row for row in recipients if row not in reached]
 
 
 def get_screening_place(application: Application) -> str:

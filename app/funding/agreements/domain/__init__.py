@@ -3,7 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
 
@@ -96,6 +96,7 @@ SENTENCES = {
     "agreement.signed_too_early": "Dagen ligger före beslutet den {day}. Ange en senare dag.",
     "agreement.no_scan": "Lägg till den undertecknade överenskommelsen som pdf eller bild.",
     "agreement.scan_kind": "Filen ska vara en pdf eller en bild, till exempel en skanning.",
+    "agreement.not_handed_in": "Inget inlämnat exemplar väntar på kansliet.",
     "agreement.no_initiative": (
         "Insatsen som förlängs eller ändras finns inte under Insatser. Den tillkommer när "
         "överenskommelsen om den första ansökan är undertecknad."
@@ -103,6 +104,14 @@ SENTENCES = {
     "agreement.letter_sent": "Beslutsmeddelandet är redan skickat.",
     "agreement.nothing_decided": "Styrelsen har inte beslutat i ärendet ännu.",
 }
+
+
+@dataclass(frozen=True, slots=True)
+class ReturnedCopy:
+    """When and why the office returned the owner's copy; an erased reason is empty."""
+
+    at: datetime
+    reason: str
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ from datetime import date, datetime
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
+from app.documents.files.models import FileSource, FileVersion
 from app.funding.agreements.domain import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import domain as application_domain
@@ -33,6 +34,18 @@ def find_agreement(session: Session, application_id: int) -> Agreement | None:
             joinedload(Agreement.file_version),
             joinedload(Agreement.signed_file),
         )
+    )
+
+
+def find_return_message(session: Session, agreement: Agreement) -> FileVersion | None:
+    """Return the latest message with which a copy of the wording now offered was returned."""
+    return session.scalar(
+        select(FileVersion)
+        .join(FileSource, FileSource.file_version_id == FileVersion.id)
+        .where(FileSource.table_name == Agreement.__tablename__, FileSource.row_id == agreement.id)
+        .where(FileVersion.id > agreement.file_version_id)
+        .order_by(FileVersion.id.desc())
+        .limit(1)
     )
 
 

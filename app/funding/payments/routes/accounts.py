@@ -24,6 +24,7 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
+from app.kernel.mail.templating import find_secret_case
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -200,6 +201,7 @@ def claim(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit() and _run_adjustment(
         form, adjusting.claim_repayment, initiative, claim=_read_claim(form)
     ):
+        _warn_of_secret_claim(initiative)
         return flash_and_redirect("Återkravet är registrerat.", ".show", initiative_id=initiative.id)
     return _render_claim_form(form, initiative, money=account, settles=False)
 
@@ -225,12 +227,28 @@ def settle(initiative_id: int) -> ViewResponse:
     if form.validate_on_submit():
         new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None
         if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim):
+            if new_claim:
+                _warn_of_secret_claim(initiative)
             return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=initiative.id)
     return _render_claim_form(form, initiative, money=account, settles=True, claims=claims, offset=offset)
 
 
+def _is_secret(initiative: Initiative) -> bool:
+    return find_secret_case(db.session(), initiative.__tablename__, initiative.id) is not None
+
+
+def _warn_of_secret_claim(initiative: Initiative) -> None:
+    if _is_secret(initiative):
+        flash(
+            "Ärendet har en sekretessmarkering, så e-posten om återkravet saknar namn och skäl. "
+            "Skicka skälet med posten om insatsägaren inte kan logga in.",
+            "warning",
+        )
+
+
 def _render_claim_form(form: forms.StepForm, initiative: Initiative, **values: Any) -> ViewResponse:
     payees = {payment.request.payee for payment in queries.list_payments(db.session(), initiative) if payment.request}
+    values["is_secret"] = _is_secret(initiative)
     return _render_adjustment_form(
         form, "funding/payments/claim.html", initiative, former=sorted(payees - {initiative.owner}), **values
     )

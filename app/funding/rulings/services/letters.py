@@ -56,6 +56,8 @@ def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
     """Store, register and e-mail the decision letter; close a rejected application.
 
+    Those who could not read it through the e-mail get none: the office sends it to them by post.
+
     Raises:
         DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time.
     """
@@ -71,9 +73,10 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         filename=application_documents.build_filename(context),
         title=f"Beslutsmeddelande, {application.name}",
     )
-    recipients = notifications.list_recipients(session, application)
     appeal = context["overklagande"] if decision.kind in _REFUSED else ""  # rule A5
     attachments = notifications.screen_attachment(session, application, file)
+    is_withheld = not attachments or notifications.is_secret(session, application)
+    recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_withheld)
     email = render_email(
         "funding/rulings/email/decision.txt",
         application=application,
@@ -88,7 +91,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         decision_id=decision.id,
         file_version_id=file.id,
         sent_at=clock.now(),
-        sent_to=", ".join(dict.fromkeys(recipient.email for recipient in recipients if recipient.email)),
+        sent_to=", ".join(recipient.email for recipient in recipients),
     )
     session.add(decision_letter)
     content = f"Beslutsmeddelande, {context['beslutet']}"
@@ -99,6 +102,8 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         if count
         else "registrerade beslutsmeddelandet, som skickas på papper"
     )
+    if count and by_post:
+        log_text += f"; till {pluralize(len(by_post), 'en person', 'personer')} skickas det på papper"
     record_audit(session, actor, application, "letter_sent", log_text)
     if decision.kind is DecisionKind.REJECT and application.state is ApplicationState.DECIDED:
         log_text = "avslutade ärendet sedan avslaget har meddelats"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 from dataclasses import replace
+from datetime import date
 
 import pytest
 from sqlalchemy import select
@@ -11,6 +12,8 @@ from sqlalchemy import select
 from app.association.accounts.models import Person
 from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
+from app.association.register.domain import Confidentiality
+from app.association.register.services import mark_case
 from app.funding.agreements import queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.documents import build_agreement_context
@@ -19,11 +22,15 @@ from app.funding.agreements.services import build_default_terms, read_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
+from app.funding.rulings.models import DecisionLetter
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
+from app.records.erasure.services.passages import blank_passage
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
 from tests.factories.people import create_applicant, create_login, create_seat, create_world
+from tests.integration.records.erasure.conftest import GROUND
+from tests.integration.records.erasure.test_passages import find, settle
 
 
 @pytest.fixture
@@ -118,7 +125,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
 
 
 def test_the_owner_hands_in_the_agreement_and_the_office_confirms_it(
-    office, new_client, sign_in, db_session, world, applicant, application, clock
+    office, new_client, sign_in, db_session, world, applicant, application, clock, outbox
 ):
     board.create_decided_application(db_session, world, application=application)
     clock.stop("2017-02-28T12:00")
@@ -143,8 +150,27 @@ def test_the_owner_hands_in_the_agreement_and_the_office_confirms_it(
 
     assert (hand_in(b"text", "avtal.txt"), agreement.signed_file) == (422, None)
     hand_in()
+    reason, earlier = "Underskriften saknas på sidan 3.", office.get(url).form(f"{url}/steg") | {"do": "return"}
+    earlier["version"] = agreement.version_id
+    hand_in()
+    for wrong in ({"reason": reason}, {"reason": " ", "version": ""}, {"reason": "Se 850709-9805", "version": ""}):
+        assert office.post(f"{url}/steg", data=earlier | wrong).status_code in {409, 422}
+    assert list_tasks() == [False, True]
+    for _ in range(2):
+        office.post(f"{url}/steg", data={"do": "return", "reason": reason})
+    assert list_tasks() == [True, False]
+    assert [mail.recipient for mail in outbox() if reason in mail.body] == [applicant.email]
+    assert (reason in owner.get(f"{url}/las").words, reason in office.get(url).words) == (True, True)
+    settle(db_session)
+    director = world.actor(world.director, Role.DIRECTOR)
+    blank_passage(db_session, actor=director, findings=find(db_session, director, "på sidan 3"), ground=GROUND)
+    assert "Skäl: Underskriften saknas" in (words := owner.get(f"{url}/las").words)
+    assert "på sidan 3" not in words
+
+    hand_in()
     office.post(f"{url}/steg", data={"do": "recall"})
     office.post(f"{url}/steg", data={"do": "offer"})
+    assert reason not in owner.get(f"{url}/las").words
     assert list_tasks() == [True, False]  # the copy was of the recalled wording
 
     hand_in()
@@ -154,6 +180,33 @@ def test_the_owner_hands_in_the_agreement_and_the_office_confirms_it(
     office.post(f"{url}/underskrift", data=office.get(f"{url}/underskrift").form() | {"signed_on": "2017-02-27"})
     db_session.expire_all()
     assert (agreement.state, agreement.signed_file_version_id) == (AgreementState.SIGNED, handed_in_id)
+
+
+@pytest.mark.parametrize("can_log_in", [False, True])
+def test_rule_o3_a_secret_document_goes_by_post_to_whoever_cannot_log_in(
+    office, db_session, world, applicant, application, outbox, can_log_in
+):
+    application.on_paper = True  # its contact gets e-mail, and has no access
+    board.create_decided_application(db_session, world, application=application)
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
+    mark_case(db_session, actor=None, case_id=application.case_id, mark=mark)
+    applicant.email = "fatima@annan.example"
+    if can_log_in:
+        create_login(db_session, applicant)
+    url, count = f"/ansokningar/{application.id}/beslutsmeddelande", len(outbox())
+
+    before, after = office.get(url).words, office.post(url, follow_redirects=True).words
+
+    assert [mail.recipient for mail in outbox()[count:]] == [applicant.email] * can_log_in
+    assert ("Registrera brevet, skickas på papper" in before) is not can_log_in
+    assert db_session.scalars(select(DecisionLetter.sent_to)).one() == (applicant.email if can_log_in else "")
+    url = _create_agreement(office, application)
+    office.post(url, data=_form_values(queries.find_agreement(db_session, application.id)))
+    draft = office.get(url).words
+    offered = office.post(f"{url}/steg", data={"do": "offer"}, follow_redirects=True).words
+    for words in (before, after, draft, offered):
+        assert "E-post i ärendet skickas utan namn" in words
+        assert "Skriv ut dokumentet och skicka det med posten" in words
 
 
 def _signing_form(day: str) -> dict[str, object]:

@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
+from app.association.accounts.models import Person
 from app.association.register.domain import Confidentiality
 from app.association.register.services import mark_case
 from app.association.reminders.models import Arrival, Reminder
@@ -85,3 +86,19 @@ def test_rule_o3_a_mark_covers_the_applications_of_its_initiative_and_no_other(c
         shown = [REASON in message.heading, REASON in message.body, REASON in arrival.text, bool(message.attachments)]
         assert shown == [about is other] * 4
         assert f"{link}\n\nLänken är personlig." in message.body
+
+
+@pytest.mark.parametrize("is_secret", [True, False])
+def test_rule_o3_the_claims_page_says_what_the_email_leaves_out(cashier, client, sign_in, is_secret):
+    cashier.pay(staff=10_000)
+    if is_secret:
+        mark(cashier.session, cashier.initiative.case_id)
+    sign_in(client, cashier.session.get(Person, cashier.director.person_id).user)
+    url = f"/insatser/{cashier.initiative.id}/pengar/aterkrav"
+
+    before = client.get(url)
+    typed = {"amount": "5 000", "giro_kind": "Bankgiro", "giro": "670-6600", "note": REASON}
+    after = client.post(url, data=before.form() | typed, follow_redirects=True).words
+
+    assert "Återkravet är registrerat" in after
+    assert ("utan namn och skäl" in before.words, "saknar namn och skäl" in after) == (is_secret, is_secret)

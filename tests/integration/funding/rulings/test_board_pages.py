@@ -17,7 +17,7 @@ from app.kernel.text.parsing import parse_ore
 from app.meetings.agenda import queries as agenda_queries
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
-from tests.factories.people import create_applicant, create_world
+from tests.factories.people import create_applicant, create_login, create_world
 from tests.support.html_client import form_values
 
 
@@ -288,8 +288,9 @@ def test_rule_a5_rejected_applicant_learns_where_and_when_to_appeal(office, db_s
 
 @pytest.mark.parametrize("reason", ["", "Det är ett beslutsnummer."])
 def test_a_letter_with_what_looks_like_a_personnummer_is_attached_when_somebody_says_why(
-    office, db_session, world, application, outbox, reason
+    office, db_session, world, applicant, application, outbox, reason
 ):
+    create_login(db_session, applicant)  # or a letter that is not attached goes by post
     board.create_decided_application(db_session, world, DecisionKind.GRANT, application=application)
     application.name = "Stöd enligt 811228-9874"
     address = f"/ansokningar/{application.id}/beslutsmeddelande"
