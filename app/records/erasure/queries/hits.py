@@ -360,13 +360,13 @@ def _join_linked(hits: Sequence[Hit]) -> Iterator[list[Hit]]:
 
 
 def _build_group(hits: Sequence[Hit], places: Mapping[Ref, Place], recused: set[Ref]) -> Group:
+    hits = sorted(hits, key=lambda hit: hit.ref.table in COPY_TABLES)  # the original's place heads the group
     hits = [replace(hit, place=next((places[ref] for ref in hit.owners if ref in places), None)) for hit in hits]
     own_places = list(dict.fromkeys(hit.place for hit in hits if hit.place))
     if any(recused.intersection(hit.owners) for hit in hits):
         hidden = {"excerpt": None, "within": "", "fate": Fate.ELSEWHERE, "remark": _RECUSED, "file_case_id": None}
         hits = [replace(hit, **hidden) for hit in hits]  # type: ignore[arg-type]
         own_places = [replace(place, name=place.number.capitalize()) for place in own_places]
-    hits = sorted(hits, key=lambda hit: hit.ref.table in COPY_TABLES)
     return Group(own_places, hits, list_choices([hit for hit in hits if hit.fate is Fate.BLANK]))
 
 
