@@ -335,6 +335,16 @@ def _is_safe_request() -> bool:
 
 
 @contextmanager
+def trial(db_session: Session) -> Iterator[None]:
+    """Undo the block's writes at its end, to learn beforehand what the database would refuse."""
+    savepoint = db_session.begin_nested()
+    try:
+        yield
+    finally:
+        savepoint.rollback()
+
+
+@contextmanager
 def transaction() -> Iterator[Session]:
     """Yield the request's session and commit it at the end of the block.
 

@@ -6,7 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import PurePath
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
@@ -14,10 +14,9 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import services as files
-from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, erasure, holds
+from app.kernel.database import audit_log, db, erasure, holds
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.text.stored_text import BLOCKS_SUFFIX
 from app.kernel.text.swedish import join_words
@@ -34,6 +33,9 @@ from app.records.erasure.queries.scanning import CALENDAR, CONTENT, is_json
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import stop_email
 from app.records.erasure.services.files import drop_draft_packets, get_document_data, redact_document, redact_message
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
 
 _LOG_TABLES = {"audit_entry", "audit_text"}
 _record_audit = audit_log.Recorder("erasure")
@@ -71,7 +73,7 @@ def require_blankable(session: Session, *, actor: Actor, findings: Findings) -> 
     if not findings.blankable:
         raise DomainError("erasure.nothing_to_blank")
     refused = []
-    with session.begin_nested() as trial:
+    with db.trial(session):
         act = record_act(session, actor, findings.subject, Ground(GroundKind.NOT_A_RECORD, ""))
         for hit in findings.blankable:
             if hit.ref.table in COPY_TABLES or (row := find_row(session, hit.ref)) is None:
@@ -81,7 +83,6 @@ def require_blankable(session: Session, *, actor: Actor, findings: Findings) -> 
                     erasure.change_texts(session, act, row, **_blank_cell(findings.passage, row, hit.column))
             except IntegrityError:
                 refused.append(hit)
-        trial.rollback()
     if refused:
         raise DomainError("erasure.not_blankable", places=_describe(refused))
 
@@ -89,7 +90,7 @@ def require_blankable(session: Session, *, actor: Actor, findings: Findings) -> 
 def describe_bookkeeping(session: Session, findings: Findings) -> str:
     """Name the hits that cannot be blanked on the plan's ground yet, or return ""."""
     file_hits = [hit for hit in findings.blankable if hit.ref.table == FILE]
-    return _describe([hit for hit in file_hits if is_recent_bookkeeping(session.get_one(FileVersion, hit.ref.key))])
+    return _describe([hit for hit in file_hits if is_recent_bookkeeping(files.get_file_version(session, hit.ref.key))])
 
 
 def _describe(hits: Sequence[Hit]) -> str:
