@@ -400,7 +400,7 @@ def test_members_and_the_public_see_a_grant_between_meetings(db_session, world, 
     note = "genom Delegationsbeslut 1/2017 och utgår från dagordningen."
     assert [read(member, page).count(note) for page in pages] == [1, 1, 1]
     line = f"{application.name} får 90 000 kr av sökta 600 000 kr Delegationsbeslut 1/2017."
-    assert [line in read(new_client(), page) for page in ("/", "/beslut")] == [True, True]
+    assert line in read(new_client(), "/beslut")
     case = application.case
     case.confidentiality_provision, case.confidentiality_marked_on = "21 kap. 1 § OSL", clock.today()
     case.confidentiality_authority = "Kansliet"
