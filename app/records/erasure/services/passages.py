@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.strong import confirm_strongly
 from app.documents.files import services as files
+from app.documents.files.queries import get_file_version
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, erasure, holds
@@ -90,7 +91,7 @@ def require_blankable(session: Session, *, actor: Actor, findings: Findings) -> 
 def describe_bookkeeping(session: Session, findings: Findings) -> str:
     """Name the hits that cannot be blanked on the plan's ground yet, or return ""."""
     file_hits = [hit for hit in findings.blankable if hit.ref.table == FILE]
-    return _describe([hit for hit in file_hits if is_recent_bookkeeping(files.get_file_version(session, hit.ref.key))])
+    return _describe([hit for hit in file_hits if is_recent_bookkeeping(get_file_version(session, hit.ref.key))])
 
 
 def _describe(hits: Sequence[Hit]) -> str:
