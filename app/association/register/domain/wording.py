@@ -2,6 +2,10 @@
 
 import re
 from collections.abc import Sequence
+from itertools import groupby
+
+from app.kernel.text.cleaning import BULLET
+from app.kernel.text.swedish import join_words
 
 CONDITION_LEAD = "beslutet gäller på villkor att "
 _CONDITION_LEAD_IN_RELEASE_2 = "som villkor ange att "
@@ -21,6 +25,7 @@ _STARTERS = re.compile(
     "Till|För|Efter|Innan|När|Om|Att"
 )
 _SEVERAL = re.compile(r"[.!?]\s+\S|\n")
+_NUMBERED = re.compile(r"(?:\d{1,2}[.)]|[a-z]\))\s")
 
 
 def format_as_subclause(sentence: str) -> str:
@@ -32,7 +37,26 @@ def format_as_subclause(sentence: str) -> str:
 
 def format_reasons_clause(reasons: str) -> str:
     """Format free-text reasons as the ending of an att-sats (rule A5)."""
+    lines = filter(None, map(str.strip, reasons.splitlines()))
+    runs = groupby(lines, lambda line: bool(BULLET.match(line) or _NUMBERED.match(line)))
+    return _format_verbatim_reasons(
+        " ".join(_join_list(list(run)) if is_list else " ".join(run) for is_list, run in runs)
+    )
+
+
+def _format_verbatim_reasons(reasons: str) -> str:
     return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
+
+
+def _join_list(lines: Sequence[str]) -> str:
+    """Run a list into a sentence, since an att-sats is one paragraph: "hyra, resor och mat."."""
+    items = [line[bullet.end() :] if (bullet := BULLET.match(line)) else line for line in lines]
+    if all(item.endswith((".", "!", "?", ",", ";", ":", " och", " eller", " samt")) for item in items[:-1]):
+        text = " ".join(items)  # the writer has joined them
+    else:
+        items = [item.rstrip(",;") for item in items]
+        text = "; ".join(items) if any(re.search(r", | och | eller ", item) for item in items) else join_words(items)
+    return text if text.endswith((".", "!", "?")) else f"{text}."
 
 
 def format_advice(board: str, clauses: Sequence[str]) -> tuple[str, ...]:
@@ -47,13 +71,19 @@ def list_wordings(generated: Sequence[str], reasons: str = "") -> list[tuple[str
 
 
 def word_as_release_3(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
-    """Return generated att-satser as release 3 worded them: a partial grant without its reasons and only year."""
+    """Return generated att-satser as release 3 worded them.
+
+    A partial grant had neither its reasons nor its only year, and a rejection kept the bullets of its reasons.
+    """
     return tuple(_word_clause_as_release_3(clause, reasons) for clause in generated)
 
 
 def _word_clause_as_release_3(clause: str, reasons: str) -> str:
-    bare = clause.removesuffix(f" {format_reasons_clause(reasons)}")
-    return _ONLY_YEAR.sub("", bare) if bare.endswith(PARTIAL_REJECTIONS) else clause
+    ending = f" {format_reasons_clause(reasons)}"
+    bare = clause.removesuffix(ending)
+    if bare.endswith(PARTIAL_REJECTIONS):
+        return _ONLY_YEAR.sub("", bare)
+    return f"{bare} {_format_verbatim_reasons(reasons)}" if clause.endswith(ending) else clause
 
 
 def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str, ...]:
@@ -64,7 +94,7 @@ def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str,
 def _word_clause_as_release_2(clause: str, reasons: str) -> str:
     if clause.startswith(CONDITION_LEAD):
         return _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(CONDITION_LEAD)
-    ending = format_reasons_clause(reasons)
+    ending = _format_verbatim_reasons(reasons)
     if clause.endswith(ending) and not _SEVERAL.search(reasons.strip()):
         return f"{clause.removesuffix(ending)}med motiveringen att {format_as_subclause(reasons)}"
     return clause

@@ -6,7 +6,12 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain.wording import format_as_subclause, word_as_release_2
+from app.association.register.domain.wording import (
+    format_as_subclause,
+    format_reasons_clause,
+    list_wordings,
+    word_as_release_2,
+)
 from app.funding.applications.domain import ApplicationKind, DecisionKind
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.rulings.domain import (
@@ -269,3 +274,23 @@ def test_conditions_are_still_recognised_as_release_2_worded_them():
     clauses = ("bevilja medel", "beslutet gäller på villkor att insatsen redovisar")
 
     assert word_as_release_2(clauses) == ("bevilja medel", "som villkor ange att insatsen redovisar")
+
+
+@pytest.mark.parametrize(
+    ("reasons", "worded", "in_release_3"),
+    [
+        (
+            "För:\n• hyra\n• mat\n• resor\nSök igen.",
+            "För: hyra, mat och resor. Sök igen",
+            "För: • hyra • mat • resor Sök igen",
+        ),
+        ("- Dyrt.\n- Oklart.", "Dyrt. Oklart", "- Dyrt. - Oklart"),
+        ("• hyra och el\n• resor", "hyra och el; resor", "• hyra och el • resor"),
+        ("1. hyra\n2. resor", "1. hyra och 2. resor", "1. hyra 2. resor"),
+    ],
+)
+def test_a_list_of_reasons_becomes_a_sentence_and_its_signed_wording_is_still_known(reasons, worded, in_release_3):
+    lead = "avslå ansökan med följande motivering: "
+    clause = f"avslå ansökan {format_reasons_clause(reasons)}"
+
+    assert list_wordings([clause], reasons) == [(lead + worded,), (lead + in_release_3,)]
