@@ -7,7 +7,7 @@
 import { fieldOf } from "../core/dom.js";
 
 import { afterMouseRelease } from "../core/pointer-release.js";
-import { deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
+import { ALL_SAVED, deleteDraft, hasEarlyInput, recoverDrafts, saveDraft } from "./drafts.js";
 import { applySaveResponse, showFieldErrors } from "./response.js";
 import { setSaveStatus } from "./status.js";
 
@@ -67,8 +67,12 @@ export function start(form) {
     applySaveResponse(form, hasSameBase ? saved : { ...saved, version: undefined, hidden: undefined });
     if (dirty) return saveDraft(form);
     const errorText = showFieldErrors(form, saved.wrong ?? []);
-    if (!errorText) return setSaveStatus(form, `Sparat kl. ${saved.saved_at}`, "saved");
-    saveDraft(form);
+    if (!errorText) {
+      form.dispatchEvent(new Event(ALL_SAVED));
+      return setSaveStatus(form, `Sparat kl. ${saved.saved_at}`, "saved");
+    }
+    const refused = saved.wrong.map(({ name }) => name);
+    saveDraft(form, refused);
     return setSaveStatus(form, `Sparat kl. ${saved.saved_at}, men inte ${errorText}`, "failed");
   };
   const onConflict = () => {

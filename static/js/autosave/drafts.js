@@ -10,12 +10,15 @@ import { readValues, restore } from "./restore-draft.js";
 import { setSaveStatus } from "./status.js";
 
 /**
- * `writer` is the page load that stored it; drafts of earlier releases have none.
- * @typedef {import("./restore-draft.js").Values & {saved: string, to?: string, writer?: string}} Draft
+ * `writer` is the page load that stored it; drafts of earlier releases have none. `refused` names the fields that the
+ * server has answered that it would not save.
+ * @typedef {import("./restore-draft.js").Values & {saved: string, to?: string, writer?: string, refused?: string[]}} Draft
  */
 /** @typedef {{key: string, subject: string, isOwn: boolean, draft: Draft}} StoredDraft */
 
 export const DRAFTS_CHANGED = "klubba:drafts-changed";
+/** Sent on a form when the server has saved every field as it now reads. */
+export const ALL_SAVED = "klubba:all-saved";
 
 /** Two tabs may write the same row, and neither may replace or delete the other's draft. */
 const WRITER = crypto.getRandomValues(new Uint32Array(2)).join("-");
@@ -147,12 +150,13 @@ export const isSameAs = (draft, form) => normalizeFields(draft.fields) === norma
 /**
  * Stores a draft of the form, with the version that it is based on.
  * @param {HTMLFormElement} form
+ * @param {string[]} [refused]
  * @returns {boolean} whether it was stored
  */
-export function saveDraft(form) {
+export function saveDraft(form, refused) {
   if ("forgotten" in document.documentElement.dataset) return false;
   const submitUrl = "anywhere" in form.dataset ? form.action : undefined; // send-drafts.js may send it from another page
-  const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER };
+  const draft = { saved: new Date().toISOString(), ...readValues(form), to: submitUrl, writer: WRITER, refused };
   try {
     const earlier = draftsOf(form);
     const foreign = earlier.find((stored) => stored.key === keyOf(form) && stored.draft.writer !== WRITER);
@@ -210,6 +214,49 @@ function takeOver(form, key, draft) {
 }
 
 /**
+ * Returns a field's value for comparison, without the spaces and the unit that the server rewrites in an amount.
+ * @param {[string, string][]} fields
+ * @param {string} name
+ */
+const comparableValue = (fields, name) =>
+  normalizeFields(fields.filter(([other]) => other === name)).replace(/(?<=\d) ?kr(?=")|(?<=\d) (?=\d)/g, "");
+
+/**
+ * Lets a refused one-line value in an offered draft give way to the one that has since been saved in its place.
+ * Running text never gives way.
+ * @param {HTMLFormElement} form
+ * @param {Draft} draft
+ * @param {[string, string][]} loaded the form's fields when the draft was offered
+ * @returns {boolean} whether the draft still holds anything that has not been saved
+ */
+function takeCorrections(form, draft, loaded) {
+  const saved = readValues(form).fields;
+  const isAsSaved = (/** @type {string} */ name, /** @type {[string, string][]} */ other) =>
+    comparableValue(saved, name) === comparableValue(other, name);
+  draft.fields = draft.fields.map(([name, value]) => {
+    const field = fieldOf(form, name);
+    const isRefusedLine = draft.refused.includes(name) && field instanceof HTMLInputElement && field.type === "text";
+    return [name, isRefusedLine && !isAsSaved(name, loaded) ? field.value : value];
+  });
+  return draft.fields.some(
+    ([name]) =>
+      !name.endsWith("-version") &&
+      !isAsSaved(name, draft.fields) &&
+      comparableValue(draft.fields, name) !== comparableValue(loaded, name),
+  );
+}
+
+/** @param {string} key @param {[string, string][]} fields */
+function replaceFields(key, fields) {
+  try {
+    const stored = parseDraft(localStorage.getItem(key));
+    if (stored) localStorage.setItem(key, JSON.stringify({ ...stored, fields }));
+  } catch {
+    // the storage is full, and keeps the draft as it was
+  }
+}
+
+/**
  * Asks whether to restore a draft.
  * @param {HTMLFormElement} form
  * @param {StoredDraft} stored
@@ -234,6 +281,13 @@ function offerDraft(form, stored) {
     removeDraft(key);
     setSaveStatus(form, "", "saved");
     notice.remove();
+  });
+  const loaded = readValues(form).fields;
+  form.addEventListener(ALL_SAVED, () => {
+    if (!draft.refused || !notice.isConnected) return;
+    if (takeCorrections(form, draft, loaded)) return replaceFields(key, draft.fields);
+    notice.remove();
+    return removeDraft(key);
   });
   form.before(notice);
   if (!form.isConnected) setSaveStatus(form, "det finns text på den här enheten som inte är sparad.", "failed");

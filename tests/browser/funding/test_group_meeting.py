@@ -83,6 +83,46 @@ def test_three_registered_applications_reach_the_agenda(open_house, enter, recor
     assert (counter.total - typed).clicks <= 3
 
 
+def test_a_corrected_amount_is_not_offered_back_but_the_reason_that_it_held_back_is(open_house, enter):
+    director = open_house(load_assigned).visitor()
+    page = director.page
+    enter(page, Role.DIRECTOR)
+    director.goto(URL)
+    offer = page.get_by_role("button", name="Hämta tillbaka texten")
+    amount, reason = page.locator("[name=round2-ore_2017]"), page.get_by_role("textbox", name="Skäl, Tidig kontakt")
+
+    def refuse_reload_and_correct(kronor):
+        amount.fill("500 000")
+        amount.blur()
+        expect(page.locator("[data-not-saved]")).to_be_visible()
+        expect(page.locator("[data-save-state]")).to_contain_text("men inte")
+        director.goto(URL)
+        expect(offer).to_be_visible()
+        amount.fill(kronor)
+        amount.blur()
+        expect(page.locator("form[data-autosave]:not([data-unsaved])")).to_be_attached()
+
+    director.fill("Belopp 2017, Steg för steg", "200000")  # comes back with a space
+    refuse_reload_and_correct("300 000")
+    expect(offer).to_have_count(0)
+    assert page.evaluate("Object.keys(localStorage)") == []
+
+    amount.fill("500 000")
+    reason.fill("Utan lokal.")
+    with page.expect_response(lambda response: "Utan lokal." in (response.request.post_data or "")):
+        reason.blur()
+    refuse_reload_and_correct("250 000")
+    offer.click()
+    expect(reason).to_have_text("Utan lokal.")
+    expect(amount).to_have_value("250 000")
+    expect(page.locator("form[data-autosave]:not([data-unsaved])")).to_be_attached()
+    expect_left(page, "250 000 kr kvar")
+
+    page.set_viewport_size({"width": 1280, "height": 600})
+    reason.evaluate("field => field.scrollIntoView()")
+    expect(page.locator(".share-names").get_by_text("Tidig kontakt")).to_be_in_viewport()
+
+
 def test_the_meeting_is_held_by_keyboard_without_scripts(open_house, enter, db_session):
     director = open_house(load_assigned, scripts=False).visitor(width=320)
     page = director.page
