@@ -6,6 +6,9 @@ from datetime import date
 from typing import Any
 
 from app.devtools.seed_files import read_seed
+from app.kernel.text.notation import Notation, parse_notation
+from app.kernel.text.rich_text import RichText
+from app.kernel.text.stored_text import is_plain, pack_texts
 
 Answers = dict[str, dict[str, Any]]
 
@@ -91,8 +94,15 @@ def build_answers(seed: SeedInitiative) -> Answers:
     answers["budget"] = _build_budget(seed)
     if seed.answers:
         for key, written in read_seed(seed.answers).items():
-            answers[key] |= written
+            answers[key] |= pack_texts({name: _format_as_in_editor(value) for name, value in written.items()})
     return answers
+
+
+def _format_as_in_editor(value: Any) -> Any:
+    """Turn the hyphens and tabs of a text into a list and a table."""
+    if not isinstance(value, str) or is_plain(blocks := parse_notation(value, Notation.PASTED)):
+        return value
+    return RichText.from_blocks(blocks, value.replace("\n- ", "\n• "))
 
 
 def _describe_owner(seed: SeedInitiative) -> dict[str, str]:

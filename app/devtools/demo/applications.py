@@ -32,6 +32,7 @@ from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
+from app.kernel.text.rich_text import RichText
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import set_ruling
@@ -78,7 +79,7 @@ class ApplicationPlayer:
                 title=title,
                 text="Parterna och andra som arbetar för förbundets målgrupp kan söka medel "
                 "till insatser som ger samordnat stöd till arbete, studier och hälsa.",
-                criteria="\n".join(f"- {criterion}" for criterion in _CRITERIA),
+                criteria=RichText.from_blocks([{"punkt": criterion} for criterion in _CRITERIA]),
                 opens_on=self.today + timedelta(days=opens),
                 closes_on=self.today + timedelta(days=closes),
                 open_to_all=True,
