@@ -212,6 +212,7 @@ GRUPPRAPPORT = DocumentKind(
         "narvarande": people("De som var med.", Empty.GAP),
         "franvarande": people("De som inte var med."),
         "sammanstallning": prose("En tabell med sökta och föreslagna belopp, och förslagens summa för varje år."),
+        "medel_kvar": optional("Vad som finns att fördela varje år, och vad som återstår eller fattas."),
         "arenden": Rows(
             "Ansökningarna som gruppen tog upp, i ordning.",
             {
@@ -252,8 +253,10 @@ BEREDNINGSUNDERLAG = DocumentKind(
     about=Metadata(keywords=("beredningsunderlag",), title="Beredningsunderlag, {rubrik}"),
     fields={
         **COMMON_FIELDS,
+        "om": optional("En mening om vad insatsen är."),
+        "ansoker": optional("En mening om vem som ansöker och om hur mycket."),
         "uppgifter": Rows(
-            "Ansökan i korthet, en uppgift på varje rad.",
+            "Uppgifter om ansökan, en uppgift på varje rad.",
             {"etikett": expected("”Sökande”."), "text": expected("Uppgiften.")},
             Empty.GAP,
         ),

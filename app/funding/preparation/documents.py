@@ -20,10 +20,10 @@ from app.funding.applications.domain.in_short import describe_in_short
 from app.funding.applications.domain.shares import express_position
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground
+from app.funding.preparation.domain import GROUND_WORDS, OPINION_WORDS, Ground, MoneyYear
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period, get_office_signatory
-from app.funding.rulings.domain import Ruling, build_clauses, summarize_ruling
+from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear
 from app.funding.rulings.domain.positions import Position
 from app.funding.rulings.queries.positions import get_position
@@ -32,13 +32,19 @@ from app.kernel.text.notation import Notation
 from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
 
-_MAX_OPINION_CHARS = 280  # Per opinion in the brief; the whole opinion is in the case.
+_MAX_CELL_CHARS = 280  # In the brief; the whole text is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount
 _MAX_HEADER_NUMBERS = 3  # Each application also has its number under its heading.
 
 
-def build_group_report_context(session: Session, meeting: GroupMeeting) -> Context:
-    """Build the GRUPPRAPPORT template data for a group's meeting."""
+def build_group_report_context(
+    session: Session, meeting: GroupMeeting, years: Sequence[MoneyYear] | None = None
+) -> Context:
+    """Build the GRUPPRAPPORT template data for a group's meeting.
+
+    Without ``years`` the money left is as the stored report has it: later decisions do not outdate a report.
+    """
+    stored = (meeting.file_version.data if meeting.file_version else None) or {}
     rounds = queries.list_meeting_rounds(session, meeting.id)
     applications = sorted({preparation.application for preparation in rounds}, key=lambda application: application.id)
     numbers = [application.case_number for application in applications if application.case_number]
@@ -53,6 +59,7 @@ def build_group_report_context(session: Session, meeting: GroupMeeting) -> Conte
         "narvarande": [_parse_attendee(line) for line in meeting.present.splitlines() if line.strip()],
         "franvarande": [_parse_attendee(line) for line in meeting.absent.splitlines() if line.strip()],
         "sammanstallning": _build_report_sums(session, rounds),
+        "medel_kvar": stored.get("medel_kvar", "") if years is None else _describe_money_left(years),
         "arenden": [
             _build_report_item(number, round_, describe_in_short(answers[round_.application_id]))
             for number, round_ in enumerate(rounds, start=1)
@@ -87,15 +94,36 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
             years = applied[round_.application_id]
             share = express_position(round_.position, round_.position_ore, years, divisible=True)
             by_year.update(share.years or round_.share.years)
-        stance = domain.STANCE_WORDS[round_.position] if round_.position else "Inget"
-        amounts = map(money.format_kronor, (round_.application.applied_ore, ore))
-        rows.append([" ".join(round_.application.name.split()), stance, *amounts])
+        stance = domain.STANCE_WORDS[round_.position] if round_.position else "Har inte tagit ställning"
+        proposed = "–" if round_.position in {None, Stance.REFER_BACK} else money.format_kronor(ore)
+        name = " ".join(round_.application.name.split())
+        rows.append([name, stance, money.format_kronor(round_.application.applied_ore), proposed])
     applied_total = sum(round_.application.applied_ore for round_ in latest)
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
     blocks: list[Any] = [{"stycke": "\n".join(map("\t".join, rows)), "tabell": {"rubrikrad": True}}]
     if total and by_year.total() == total:  # an older partial grant has no amounts by year
         blocks.append({"stycke": f"Gruppens förslag innebär {_format_years(by_year)}."})
     return blocks
+
+
+def _describe_money_left(years: Iterable[MoneyYear]) -> str:
+    sentences = []
+    for row in years:
+        if row.available is None:
+            continue
+        if row.available < 0:
+            sentences.append(f"Ramen för {row.year} är redan överskriden med {money.format_kronor(-row.available)}.")
+        else:
+            sentences.append(f"För {row.year} finns {money.format_kronor(row.available)} att fördela.")
+        if row.excess:
+            sentences.append(describe_excess({row.year: row.excess}))
+        elif (left := row.available - row.proposed) >= 0:
+            sentences.append(f"Med gruppens förslag återstår {money.format_kronor(left)}.")
+    return " ".join(sentences)
+
+
+def describe_excess(years: Mapping[int, int]) -> str:
+    return f"Gruppens förslag överstiger det som finns kvar med {_format_years(years)}."
 
 
 def _format_years(years: Mapping[int, int]) -> str:
@@ -185,6 +213,8 @@ def build_brief_context(
     group_name = preparation.group if preparation else ""
     return {
         **build_header(session, "Beredningsunderlag", application.name, application.case_number, issuer=group_name),
+        "om": describe_in_short(answers),
+        "ansoker": describe_application(ruling_queries.build_matter(application), application.applied_ore),
         "uppgifter": _build_fact_rows(application, answers),
         "sammanfattning": _build_summary(session, application, answers),
         "belopp": [] if application.topic else _build_amount_rows(years, application.applied_ore),
@@ -224,7 +254,7 @@ def _build_summary(session: Session, application: Application, answers: dict[str
 
 def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
     initiative = answers.get("initiative", {})
-
+    target_group = read_value(answers.get("target_group", {}), "description") or ""
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
         ("Sökande", application.applicant),
@@ -233,7 +263,7 @@ def _build_fact_rows(application: Application, answers: dict[str, Any]) -> list[
         ("Inriktning", application.direction_words),
         ("Tid", "" if application.topic else _format_period(application)),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
-        ("Målgrupp", spell_out_links(read_value(answers.get("target_group", {}), "description") or "")),
+        ("Målgrupp", _shorten_for_cell(spell_out_links(target_group), "Hela texten finns i ansökan.")),
         ("Sökt belopp", describe_applied_amount(application.applied_ore).capitalize()),
     )
     return build_labelled_rows(pairs)
@@ -301,14 +331,14 @@ def _format_reasons(opinion: Opinion) -> str:
     return _shorten_for_cell(spell_out_links(opinion.text))
 
 
-def _shorten_for_cell(text: str) -> str:
+def _shorten_for_cell(text: str, see: str = "Hela yttrandet finns i ärendet.") -> str:
     """Shorten a text for a table cell, keeping its points on separate lines and its own cells apart."""
     text = text.replace("\t", " | ")
     lines = "\n".join(" ".join(line.split()) for line in text.splitlines() if line.strip())
-    if len(lines) <= _MAX_OPINION_CHARS:
+    if len(lines) <= _MAX_CELL_CHARS:
         return lines
-    *_, last_end = (0, *(word.start() for word in _WORD_END.finditer(lines, 0, _MAX_OPINION_CHARS)))
-    return f"{lines[: last_end or _MAX_OPINION_CHARS]} … (Förkortat. Hela yttrandet finns i ärendet.)"
+    *_, last_end = (0, *(word.start() for word in _WORD_END.finditer(lines, 0, _MAX_CELL_CHARS)))
+    return f"{lines[: last_end or _MAX_CELL_CHARS]} … (Förkortat. {see})"
 
 
 def _build_brief_frame_row(year: FrameImpact) -> dict[str, str]:
@@ -346,9 +376,18 @@ def _clean_name(name: str) -> str:
 
 
 def build_official_letter_context(
-    session: Session, application: Application, ruling: Ruling, *, frame: Sequence[FrameYear]
+    session: Session,
+    application: Application,
+    ruling: Ruling,
+    *,
+    frame: Sequence[FrameYear],
+    placed: Ruling | None = None,
 ) -> Context:
-    """Build the TJANSTESKRIVELSE template data for the office's letter to the board."""
+    """Build the TJANSTESKRIVELSE template data for the office's letter to the board.
+
+    ``placed`` is what the agenda proposes, if that is something else.
+    """
+    on_agenda = (placed or ruling) if application.state is ApplicationState.ON_AGENDA else None
     lines = ruling_queries.list_applied_lines(session, application.id)
     answers = application_queries.get_answers(session, application.id)
     preparation = queries.find_latest_round(session, application.id)
@@ -368,7 +407,7 @@ def build_official_letter_context(
         "beredning": parse_prose(
             join_texts((position_text, preparation.reasons if preparation else ""), Notation.PASTED), pasted=True
         ),
-        "ram": _build_frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
+        "ram": _build_frame_rows(frame, ruling, on_agenda),
         "skal": parse_prose(ruling.reasons, pasted=True),
         "foreslas_inledning": _get_proposal_lead_in(session),
         "forslag": list(build_clauses(ruling, ruling_queries.build_matter(application), lines)),
@@ -376,24 +415,18 @@ def build_official_letter_context(
     }
 
 
-def _build_frame_rows(frame: Sequence[FrameYear], ruling: Ruling, *, proposed: bool) -> list[dict[str, str]]:
+def _build_frame_rows(frame: Sequence[FrameYear], ruling: Ruling, on_agenda: Ruling | None) -> list[dict[str, str]]:
     """Build a row, from frame to remainder, for each year that the ruling draws on.
 
-    ``proposed`` means that the amount on agendas already includes the ruling.
+    ``on_agenda`` is what the amount on agendas already includes for the application.
     """
-    ore_by_year = ruling.by_year
-    return [
-        _build_frame_row(
-            frame_year,
-            ore_by_year[frame_year.year],
-            other_proposals_ore=frame_year.on_agenda - proposed * ore_by_year[frame_year.year],
-        )
-        for frame_year in frame
-        if ore_by_year.get(frame_year.year)
-    ]
+    counted = on_agenda.by_year if on_agenda else None
+    return [_build_frame_row(row, ore, counted) for row in frame if (ore := ruling.by_year.get(row.year))]
 
 
-def _build_frame_row(frame_year: FrameYear, proposed_ore: int, *, other_proposals_ore: int) -> dict[str, str]:
+def _build_frame_row(frame_year: FrameYear, proposed_ore: int, counted: Mapping[int, int] | None) -> dict[str, str]:
+    other_proposals_ore = frame_year.on_agenda - (counted or {}).get(frame_year.year, 0)
+    uncounted = 0 if counted is None else proposed_ore - counted.get(frame_year.year, 0)
     return {
         "ar": str(frame_year.year),
         "ram": money.format_kronor(frame_year.frame) if frame_year.frame is not None else "saknas",
@@ -401,5 +434,5 @@ def _build_frame_row(frame_year: FrameYear, proposed_ore: int, *, other_proposal
         "reserverat": money.format_kronor(frame_year.elsewhere),
         "andra": money.format_kronor(other_proposals_ore),
         "forslag": money.format_kronor(proposed_ore),
-        "kvar": money.format_kronor(frame_year.if_here) if frame_year.if_here is not None else "okänt",
+        "kvar": money.format_kronor(frame_year.if_here - uncounted) if frame_year.if_here is not None else "okänt",
     }

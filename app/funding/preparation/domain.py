@@ -307,3 +307,22 @@ def is_same_organisation(name: str, other_name: str) -> bool:
 
 def _is_distinctive(word: str) -> bool:
     return len(word) >= _MIN_DISTINCTIVE_LENGTH and word not in _GENERIC_WORDS
+
+
+@dataclass(frozen=True, slots=True)
+class MoneyYear:
+    """One year's öre; ``available`` is what a meeting's applications compete for, or None without a frame."""
+
+    year: int
+    available: int | None
+    applied: int
+    proposed: int
+
+    @property
+    def left(self) -> int | None:
+        return None if self.available is None else self.available - self.proposed
+
+    @property
+    def excess(self) -> int:
+        """What is proposed beyond what is available."""
+        return 0 if self.available is None else max(self.proposed - max(self.available, 0), 0)

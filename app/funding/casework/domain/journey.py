@@ -161,7 +161,7 @@ _PREPARE = NextStep("Lämna till beredning", "applications.prepare", "Välj den 
 _TAKE_POSITION = NextStep(
     "Skriv gruppens ställningstagande",
     "applications.position",
-    "Det skrivs på gruppens möte, och blir förslaget till styrelsen.",
+    "Gruppen tar ställning på sitt möte. Ställningstagandet blir förslaget till styrelsen.",
 )
 _HAND_OVER = NextStep(
     "Öppna gruppens möte",

@@ -330,6 +330,12 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         task = own_opinion.build_task(session, access, latest_round, posted_opinion)
     # A member who is about to give her opinion needs neither the office's steps nor its proposal.
     is_writing = task is not None and task.is_writable and not can_handle
+    reads_proposal = (
+        is_on_agenda
+        and not can_handle
+        and actor.may(policies.READ_PREPARATION, access)
+        and opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
+    )
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
@@ -356,6 +362,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         questions=build_question_rows(session, application.id) if can_handle else (),
         writers=build_collaborator_rows(session, application.id),
         board_panel=None if is_writing else render_board_panel(session, application, access, actor, rounds),
+        proposed=placed_queries.list_shown_clauses(session, application, for_office=False) if reads_proposal else (),
         entries=workspace_queries.list_events(session, application.id),
     )
 

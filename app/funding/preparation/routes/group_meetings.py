@@ -14,7 +14,7 @@ from app.funding.applications.models import GroupMeeting
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS
 from app.funding.preparation import queries
-from app.funding.preparation.documents import build_group_report_context, is_report_current
+from app.funding.preparation.documents import build_group_report_context, describe_excess, is_report_current
 from app.funding.preparation.forms.group_meetings import (
     GroupMeetingForm,
     MatterForm,
@@ -56,12 +56,13 @@ def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
     return meeting
 
 
-def _get_meeting_for_report(meeting_id: int) -> GroupMeeting:
+def _get_meeting_for_report(meeting_id: int) -> tuple[GroupMeeting, Sheet]:
     """Return a meeting whose report the user may read; 404 if any position is hidden from her (rule PREP)."""
     meeting = _get_meeting_or_404(meeting_id)
-    if load_sheet(db.session(), meeting, require_actor()).hidden:
+    sheet = load_sheet(db.session(), meeting, require_actor())
+    if sheet.hidden:
         raise NotFound(_REPORT_HIDDEN)
-    return meeting
+    return meeting, sheet
 
 
 @routes.pages.get(_LIST)
@@ -218,7 +219,10 @@ def _redirect_after_handover(
         count = pluralize(len(result.proposed), "Ett förslag", "förslag")
         place = "står på dagordningen, med underlag" if board_meeting_id else "finns under Väntande ärenden"
         message = f"{message} {count} {place}."
-    flash(message, "success")
+    if result.excess:
+        flash(f"{describe_excess(result.excess)} {message}", "warning")
+    else:
+        flash(message, "success")
     if names := join_words(result.without_position):
         flash(f"Kvar hos gruppen, utan ställningstagande: {names}.", "warning")
     if names := join_words(result.awaiting_completion):
@@ -264,14 +268,14 @@ def group_matter(meeting_id: int) -> ViewResponse:
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> ViewResponse:
     """Preview the group's report; on POST, the office stores it in Word."""
-    meeting = _get_meeting_for_report(meeting_id)
+    meeting, sheet = _get_meeting_for_report(meeting_id)
     can_edit = require_actor().may(KEEP_GROUPS)
     form = Form()
     if can_edit and form.run_on_submit(handover.deliver_report, meeting_id=meeting_id):
         message = "Rapporten är gjord och registrerad."
         return flash_and_redirect(message, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version
-    context = build_group_report_context(db.session(), meeting)
+    context = build_group_report_context(db.session(), meeting, sheet.years_by_positions)
     return form.render(
         "funding/preparation/group_report.html",
         meeting=meeting,
@@ -286,4 +290,5 @@ def group_report(meeting_id: int) -> ViewResponse:
 @requires(READ_GROUPS)
 def group_report_file(meeting_id: int) -> ViewResponse:
     """Download the group's stored report."""
-    return routes.download_file_or_404(_get_meeting_for_report(meeting_id).file_version)
+    meeting, _ = _get_meeting_for_report(meeting_id)
+    return routes.download_file_or_404(meeting.file_version)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -42,7 +42,10 @@ def build_official_letter(session: Session, application: Application) -> Context
         raise DomainError("application.no_proposal")
     ruling = ruling_queries.read_ruling(proposal)
     frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
-    return preparation_documents.build_official_letter_context(session, application, ruling, frame=frame_years)
+    difference = placed_queries.find_difference(session, application)
+    return preparation_documents.build_official_letter_context(
+        session, application, ruling, frame=frame_years, placed=difference.placed if difference else None
+    )
 
 
 _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
@@ -80,19 +83,12 @@ def _compute_frame_impact(
     )
     if all(year.frame is None for year in years):
         return []
-    if application.state in domain.PENDING or (saved and application.state is ApplicationState.ON_AGENDA):
-        counted = Counter(frame_queries.compute_frame_usage(session, application, saved or whole))
+    if application.state in domain.PENDING:
+        counted = frame_queries.compute_frame_usage(session, application, saved or whole)
+    elif saved and application.state is ApplicationState.ON_AGENDA:
+        counted = frame_queries.map_agenda_usage(session).get(application.id, {})
     else:
-        counted = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
-    # The frame counts what the office has saved for the others, but the board reads their items.
-    for other in placed_queries.list_placements(session):
-        if other.application.id != application.id and other.differs:
-            theirs, placed = (
-                ruling_queries.read_ruling(other.proposal),
-                placed_queries.read_placed_ruling(session, other),
-            )
-            counted.update(frame_queries.compute_frame_usage(session, other.application, theirs))
-            counted.subtract(frame_queries.compute_frame_usage(session, other.application, placed))
+        counted = ruling_queries.sum_granted_by_year(session, [application.id])
     return frame.compute_frame_impact(
         years,
         applied=frame_queries.compute_frame_usage(session, application, whole),
@@ -125,6 +121,13 @@ def renew_briefs(session: Session, actor: Actor | None, meeting: Meeting) -> Non
     """Make the briefs of an agenda anew as its summons is sent, so that all show the same money left."""
     for item, application in placed_queries.list_application_items(session, meeting.id):
         renew_attached_brief(session, actor, application, item)
+
+
+def renew_unsent_briefs(session: Session, actor: Actor, meeting: Meeting, *, skip: Collection[int]) -> None:
+    """Make the briefs that no summons has sent anew, except those of the applications with these ids."""
+    for item, application in placed_queries.list_application_items(session, meeting.id):
+        if application.id not in skip and placed_queries.is_unsent(item):
+            renew_attached_brief(session, actor, application, item)
 
 
 def _says_the_same(brief: FileVersion, context: Context) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
@@ -15,7 +15,7 @@ from app.funding.applications.domain.shares import divide_over_lines
 from app.funding.applications.models import Application, GroupMeeting, Preparation
 from app.funding.preparation import documents, queries
 from app.funding.preparation.models import ReportMatter
-from app.funding.preparation.services import agenda, meetings, rounds, sheet
+from app.funding.preparation.services import agenda, briefs, meetings, rounds, sheet
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import draft_proposal
@@ -39,6 +39,7 @@ _REFER_BACK_PURPOSE = "för ny beredning"
 class Handover:
     """The names of the applications that went on to the board, and of those that stayed with the group."""
 
+    excess: Mapping[int, int]  # öre by year that the positions take beyond what is left
     proposed: list[str] = field(default_factory=list)
     without_position: list[str] = field(default_factory=list)
     awaiting_completion: list[str] = field(default_factory=list)
@@ -63,7 +64,7 @@ def hand_over(
     if board_meeting_id is not None and all(row.meeting_id != board_meeting_id for row in list_board_meetings(session)):
         raise DomainError("board.no_such_meeting")
     meeting = queries.lock_group_meeting(session, meeting_id)
-    handover = Handover()
+    handover = Handover(excess=sheet.load_sheet(session, meeting, actor).excess)
     ready = []
     for round_ in _list_pending_rounds(session, meeting):
         if round_.position is None:
@@ -76,9 +77,11 @@ def hand_over(
     deliver_report(session, actor=actor, meeting_id=meeting_id, board_meeting_id=board_meeting_id, again=bool(ready))
     for round_ in ready:
         _send_on(session, actor, round_, board_meeting_id, replaces=round_.id in replacing)
-    if board_meeting_id is not None:  # last, so that every brief has counted all the proposals
+    if board_meeting_id is not None and ready:  # last, so that every brief has counted all the proposals
         for round_ in ready:
             _attach_papers(session, actor, round_.application, board_meeting_id)
+        board_meeting = agenda_queries.get_meeting(session, board_meeting_id)
+        briefs.renew_unsent_briefs(session, actor, board_meeting, skip=[round_.application_id for round_ in ready])
     return handover
 
 
@@ -159,7 +162,7 @@ def deliver_report(
     """
     meeting = queries.lock_group_meeting(session, meeting_id)
     is_first = meeting.file_version is None
-    if not documents.is_report_current(meeting, documents.build_group_report_context(session, meeting)):
+    if not documents.is_report_current(meeting, meetings.build_report(session, actor, meeting)):
         meetings.make_report(session, actor=actor, meeting_id=meeting_id)
     if is_first:
         meetings.announce_report(session, meeting)

@@ -19,6 +19,7 @@ from app.funding.applications.services import IN_OPINION, require_no_personal_nu
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.preparation.services.opinions import require_open_round
+from app.funding.preparation.services.sheet import load_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -29,6 +30,7 @@ from app.kernel.mail.templating import Email, queue_rendered, render_email
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.documents.files.models import FileVersion
+    from app.funding.applications.documents import Context
 
 
 _record_audit = audit_log.Recorder("group_meeting")
@@ -224,6 +226,12 @@ def leave_meeting(preparation: Preparation) -> None:
         preparation.meeting = None
 
 
+def build_report(session: Session, actor: Actor, meeting: GroupMeeting) -> Context:
+    """Build the report's template data, with the money as the meeting's page counts it."""
+    years = load_sheet(session, meeting, actor).years_by_positions
+    return preparation_documents.build_group_report_context(session, meeting, years)
+
+
 def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersion:
     """Make the group's report in Word and register it in the case of every matter treated.
 
@@ -238,7 +246,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
         raise DomainError("group.nobody_present")
-    context = preparation_documents.build_group_report_context(session, meeting)
+    context = build_report(session, actor, meeting)
     version = meeting.file_version = files.render_and_store(
         session,
         GRUPPRAPPORT,

@@ -16,6 +16,7 @@ from app.funding.applications.domain.in_short import describe_in_short
 from app.funding.applications.domain.shares import Share, derive_position, express_position
 from app.funding.applications.models import Application, Call, GroupMeeting, Preparation
 from app.funding.preparation import queries
+from app.funding.preparation.domain import MoneyYear
 from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
@@ -39,6 +40,7 @@ class Column:
     takes_in_full: Mapping[int, int]  # from the frame; a change may give back less than it says
     is_divisible: bool
     is_pending: bool  # on no agenda and undecided, so the frame has not counted its proposal
+    placed: Mapping[int, int] | None  # what its item takes from the frame, if it is on an agenda and shown
     is_hidden: bool  # the opinions and the position, from this person
     is_recused: bool  # this person's organisation
     share: Share
@@ -61,10 +63,17 @@ class Column:
         return derive_position(self.share, self.applied)
 
     @property
+    def competes(self) -> bool:
+        """Whether it is counted among the meeting's proposals, rather than deducted before them."""
+        return self.is_pending or self.placed is not None
+
+    @property
     def takes(self) -> Mapping[int, int]:
-        """What the share would take from the money left."""
-        if not self.is_pending:
-            return {}
+        """What it would take from the money left: its share, or else what its agenda item proposes."""
+        return self.share_takes if self.is_pending else self.placed or {}
+
+    @property
+    def share_takes(self) -> Mapping[int, int]:
         if self.share.chosen:
             return self.takes_in_full if self.share.chosen is Stance.GRANT else {}
         return self.share.years
@@ -77,20 +86,6 @@ class Column:
         ruling = ruling_queries.read_ruling(self.proposal)
         position = get_position(self.round)
         return summarize_ruling(ruling) if self.is_open or position is None or position.differs_from(ruling) else ""
-
-
-@dataclass(frozen=True, slots=True)
-class MoneyYear:
-    """One year's öre; ``available`` is what the pending applications compete for, or None without a frame."""
-
-    year: int
-    available: int | None
-    applied: int
-    proposed: int
-
-    @property
-    def left(self) -> int | None:
-        return None if self.available is None else self.available - self.proposed
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,12 +114,30 @@ class Sheet:
 
     @property
     def years(self) -> list[MoneyYear]:
+        return self._list_years([column.takes for column in self.columns])
+
+    @property
+    def years_by_positions(self) -> list[MoneyYear] | None:
+        """The money if the board follows the positions taken; None once no application competes for it."""
+        competing = [column for column in self.columns if column.competes]
+        if not competing:
+            return None
+        if any(column.undivided_ore for column in competing):
+            return []
+        return self._list_years([column.share_takes for column in competing if column.round.position])
+
+    @property
+    def excess(self) -> dict[int, int]:
+        """The öre by year that the positions take beyond what is left."""
+        return {row.year: row.excess for row in self.years_by_positions or () if row.excess}
+
+    def _list_years(self, takes: Sequence[Mapping[int, int]]) -> list[MoneyYear]:
         return [
             MoneyYear(
                 year,
                 self.available.get(year),
-                applied=sum(column.applied.get(year, 0) for column in self.pending),
-                proposed=sum(column.takes.get(year, 0) for column in self.columns),
+                applied=sum(column.applied.get(year, 0) for column in self.columns if column.competes),
+                proposed=sum(taken.get(year, 0) for taken in takes),
             )
             for year in sorted({year for column in self.columns for year in column.applied})
         ]
@@ -145,6 +158,8 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
     sees_drafts = is_office(actor, None)
     proposals = queries.map_proposals(session, ids) if sees_drafts else {}
     own_member_ids = queries.map_represented_members(session, actor.person_id, clock.today()).get(meeting.body_id, ())
+    is_any_placed = any(round_.application.state is ApplicationState.ON_AGENDA for round_ in rounds)
+    placed = frame_queries.map_agenda_usage(session) if is_any_placed else {}
     columns = []
     for round_ in rounds:
         application = round_.application
@@ -163,6 +178,7 @@ def load_sheet(session: Session, meeting: GroupMeeting, actor: Actor) -> Sheet:
             takes_in_full=_compute_full_usage(session, application, applied),
             is_divisible=is_divisible,
             is_pending=round_.id in latest_ids and is_pending(round_),
+            placed=placed.get(application.id) if round_.id in latest_ids and not is_hidden else None,
             is_hidden=is_hidden,
             is_recused=OpinionState.RECUSED in own_states,
             share=share,
@@ -204,16 +220,17 @@ def _compute_full_usage(session: Session, application: Application, applied: Map
 
 
 def _compute_available(session: Session, columns: Sequence[Column]) -> dict[int, int]:
-    """Return what the frame has left if the agendas are followed, with these applications' reservations released."""
+    """Return what the frame has left if the agendas are followed, before these applications' items and reservations."""
     if Feature.MONEY in get_hidden_features(session):
         return {}
-    reserved: Counter[int] = Counter()
+    own: Counter[int] = Counter()
     for column in columns:
+        own.update(column.placed or {})
         if column.is_pending and column.application.reserved:
-            reserved.update({year: ore for year, ore in column.applied.items() if ore > 0})
+            own.update({year: ore for year, ore in column.applied.items() if ore > 0})
     years = {year for column in columns for year in column.applied}
     return {
-        frame.year: frame.if_agenda + reserved[frame.year]
+        frame.year: frame.if_agenda + own[frame.year]
         for frame in frame_queries.load_frame_years(session, extra_years=years)
         if frame.if_agenda is not None
     }

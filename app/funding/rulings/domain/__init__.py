@@ -247,6 +247,11 @@ def get_cell_field_name(year: int, position: int) -> str:
     return f"ore_{year}_{position}"
 
 
+def parse_cell_field_name(name: str) -> Cell:
+    _, year, position = name.split("_")
+    return int(year), int(position)
+
+
 def validate_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
     """Refuse a ruling that lacks what its kind requires (rules PART, A5).
 

@@ -102,6 +102,14 @@ def is_same(placed: MatterRuling, proposed: Ruling, matter: Matter) -> bool:
     return (placed.verdict, words) == (own.verdict, own.terms) and has_same_amounts
 
 
+def read_amounts(placed: MatterRuling) -> dict[domain.Cell, int] | None:
+    """Return what a ruling grants; None for all that is applied for, when that cannot be granted in part."""
+    if placed.verdict is not Verdict.ADOPT:
+        return {}
+    cells = {domain.parse_cell_field_name(name): ore for name, ore in placed.terms.items() if isinstance(ore, int)}
+    return {cell: ore for cell, ore in cells.items() if ore} if cells else None
+
+
 def lacks_reasons(placed: MatterRuling) -> bool:
     """Return whether a ruling has reasons that its att-satser leave out, as release 3 did for a partial grant."""
     reasons = str(placed.terms.get("reasons") or "")

@@ -1,22 +1,23 @@
 """A proposal as the deciding body's agenda has it, and as its summons sent it."""
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Select, and_, func, join, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.documents import kinds
 from app.documents.files.models import Document, FileVersion
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, Stage, terms
-from app.funding.rulings.models import ApplicationDecision
+from app.funding.rulings.domain import GRANTING, Amounts, Cell, Ruling, Stage, get_full_amounts, terms
+from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.database import db
-from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 
 
@@ -42,23 +43,68 @@ class Placement:
         return not terms.is_same(placed, queries.read_ruling(self.proposal), queries.build_matter(self.application))
 
 
-def _select_placements() -> Select[AgendaItem, ApplicationDecision]:
+def _is_up_for_decision() -> ColumnElement[bool]:
+    """Hold for the latest proposal of an application that is on an agenda."""
     latest_round = (
         select(func.max(ApplicationDecision.round))
         .where(ApplicationDecision.application_id == Application.id)
         .correlate(Application)
         .scalar_subquery()
     )
+    return and_(
+        Application.state == ApplicationState.ON_AGENDA,
+        ApplicationDecision.stage == Stage.PROPOSAL,
+        ApplicationDecision.round == latest_round,
+    )
+
+
+def _is_its_item() -> ColumnElement[bool]:
+    return and_(
+        AgendaItem.ruling.is_not(None),
+        ApplicationDecision.meeting_on == Meeting.held_on,  # a meeting that has tabled the matter keeps its item
+        Meeting.state != MeetingState.CANCELLED,
+    )
+
+
+def map_placed_amounts(session: Session) -> dict[int, Amounts]:
+    """Return what the agendas propose to grant each application, whatever the office has saved since.
+
+    An item of releases 1 and 2 has no ruling, and counts as the office's proposal.
+    """
+    rows = session.execute(
+        select(Application.id, ApplicationDecision.kind, AgendaItem.ruling, GrantLine)
+        .select_from(Application)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .outerjoin(GrantLine, GrantLine.decision_id == ApplicationDecision.id)
+        .outerjoin(
+            join(AgendaItem, Meeting, AgendaItem.meeting_id == Meeting.id),
+            and_(AgendaItem.case_id == Application.case_id, _is_its_item()),
+        )
+        .where(_is_up_for_decision())
+        .order_by(Meeting.starts_at, AgendaItem.position)
+    ).all()
+    saved: defaultdict[int, dict[Cell, int]] = defaultdict(dict)
+    for row in rows:
+        if (line := row.GrantLine) is not None and row.kind in GRANTING:
+            saved[row.id][line.year, line.position] = line.ore
+    placed: dict[int, Amounts] = {}
+    for application_id, row in {row.id: row for row in rows}.items():
+        ruling = MatterRuling.from_json(row.ruling)
+        amounts = terms.read_amounts(ruling) if ruling else saved[application_id]
+        if amounts is None and row.kind is not DecisionKind.GRANT:
+            amounts = get_full_amounts(queries.list_applied_lines(session, application_id))
+        placed[application_id] = saved[application_id] if amounts is None else amounts
+    return placed
+
+
+def _select_placements() -> Select[AgendaItem, ApplicationDecision]:
     return (
         select(AgendaItem, ApplicationDecision)
         .select_from(AgendaItem)
         .join(AgendaItem.meeting)
         .join(Application, Application.case_id == AgendaItem.case_id)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
-        .where(Application.state == ApplicationState.ON_AGENDA, AgendaItem.ruling.is_not(None))
-        .where(ApplicationDecision.stage == Stage.PROPOSAL, ApplicationDecision.round == latest_round)
-        # A meeting that has tabled the matter keeps its item.
-        .where(ApplicationDecision.meeting_on == Meeting.held_on, Meeting.state != MeetingState.CANCELLED)
+        .where(_is_up_for_decision(), _is_its_item())
         .options(contains_eager(AgendaItem.meeting).joinedload(Meeting.body))
         .options(contains_eager(ApplicationDecision.application), joinedload(ApplicationDecision.lines))
         .order_by(Meeting.held_on, Meeting.starts_at, AgendaItem.position)
@@ -137,17 +183,22 @@ def list_shown_clauses(session: Session, application: Application, *, for_office
     return queries.build_matter_ruling(session, application, queries.read_ruling(proposal)).clauses if proposal else ()
 
 
+def is_unsent(item: AgendaItem) -> bool:
+    return item.meeting.state in UNSENT or (item.meeting.state is MeetingState.SUMMONED and not item.sent_as)
+
+
 def find_sent_item(session: Session, item: AgendaItem) -> Mapping[str, Any] | None:
     """Return an item as the newest summons has it, or None if that lacks it."""
     if not item.sent_as:
         return None
-    sent = session.scalar(
+    newest = (
         select(FileVersion.data)
         .join(Summons, Summons.file_version_id == FileVersion.id)
         .where(Summons.meeting_id == item.meeting_id)
         .order_by(Summons.version.desc())
         .limit(1)
     )
+    sent = db.memoize(session, f"newest summons of {item.meeting_id}", lambda: session.scalar(newest))
     return next((each for each in (sent or {}).get("arenden", ()) if each["id"] == item.id), None)
 
 

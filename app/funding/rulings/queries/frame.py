@@ -16,12 +16,14 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.domain import Amounts, Ruling
 from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, compute_frame_years
-from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
-from app.kernel.core import clock
+from app.funding.rulings.models import FundFrame
+from app.funding.rulings.queries.agenda import map_placed_amounts
+from app.kernel.core import clock, money
 from app.kernel.core.features import Feature
 from app.kernel.core.hooks import Hook
+from app.kernel.database import db
 
 budgeted: Hook[[Session, int], str] = Hook()
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
@@ -101,17 +103,24 @@ def list_frame_uses(session: Session, application: Application, ruling: Ruling) 
     return [FrameUse(year, takes[year], ore - ledger.committed(year)) for year, ore in sorted(frames.items())]
 
 
+def map_agenda_usage(session: Session) -> dict[int, dict[int, int]]:
+    """Return the öre by year that each application's agenda item would take from the frame; memoized."""
+
+    def compute_usage(application_id: int, amounts: Amounts) -> dict[int, int]:
+        ruling = Ruling(domain.DecisionKind.GRANT, amounts)
+        if min(amounts.values(), default=0) >= 0:
+            return ruling.by_year
+        return compute_frame_usage(session, session.get_one(Application, application_id), ruling)
+
+    def load() -> dict[int, dict[int, int]]:
+        return {key: compute_usage(key, amounts) for key, amounts in map_placed_amounts(session).items()}
+
+    return db.memoize(session, "frame usage of agendas", load)
+
+
 def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:
-    """Sum the öre that proposals on agendas would take, recomputing those that give back."""
-    rows = session.execute(_select_proposed_by_year().add_columns(func.min(GrantLine.ore))).all()
-    ore_by_year = Counter({year: int(ore) for year, ore, _ in rows})
-    if any(smallest_line < 0 for *_, smallest_line in rows):
-        lowering = _select_proposed_by_year().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
-        for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
-            proposal = session.get_one(ApplicationDecision, decision_id)
-            ore_by_year.update(compute_frame_usage(session, proposal.application, queries.read_ruling(proposal)))
-            ore_by_year.subtract(queries.read_ruling(proposal).by_year)
-    return {year: ore for year, ore in ore_by_year.items() if ore}
+    total = money.sum_by_key(pair for usage in map_agenda_usage(session).values() for pair in usage.items())
+    return {year: ore for year, ore in total.items() if ore}
 
 
 def load_frame_facts(
@@ -167,23 +176,4 @@ def _select_reserved_by_year() -> Select[*tuple[Any, ...]]:
         .join(Application, Application.id == models.AppliedYear.application_id)
         .where(Application.reserved.is_(True), models.AppliedYear.ore > 0)
         .group_by(models.AppliedYear.year)
-    )
-
-
-def _select_proposed_by_year() -> Select[*tuple[Any, ...]]:
-    """Select the öre by year of each on-agenda application's latest proposal."""
-    latest = (
-        select(func.max(ApplicationDecision.round))
-        .where(ApplicationDecision.application_id == Application.id)
-        .correlate(Application)
-        .scalar_subquery()
-    )
-    return (
-        queries.select_granted_by_year()
-        .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(
-            Application.state == domain.ApplicationState.ON_AGENDA,
-            ApplicationDecision.stage == Stage.PROPOSAL,
-            ApplicationDecision.round == latest,
-        )
     )

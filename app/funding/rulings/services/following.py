@@ -20,12 +20,12 @@ from app.funding.applications.models import Application
 from app.funding.preparation.services import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
-from app.funding.rulings.queries.agenda import find_placement
+from app.funding.rulings.queries.agenda import find_placement, is_unsent
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, ItemKind, MeetingState
+from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 def follow_proposal(
     session: Session, actor: Actor, application: Application, proposed: Ruling, former: Ruling | None
 ) -> None:
-    """Rewrite the items about an application that no summons has sent, and their briefs."""
+    """Rewrite the items about an application that no summons has sent, and the briefs on their agendas."""
     if application.case_id is None:
         return
     for item in agenda_queries.list_items_about_case(session, application.case_id):
@@ -42,7 +42,7 @@ def follow_proposal(
             continue
         agenda_queries.lock_meeting(session, item.meeting_id)  # a summons may be on its way out
         session.refresh(item)
-        if not _is_unsent(item):
+        if not is_unsent(item):
             continue
         ruling = queries.build_matter_ruling(session, application, proposed)
         if item.ruling:
@@ -52,6 +52,8 @@ def follow_proposal(
                 session, actor, application, item, queries.build_matter_ruling(session, application, former), ruling
             )
         briefs.renew_attached_brief(session, actor, application, item)
+        if application.state is ApplicationState.ON_AGENDA:  # only then do the others count its amount
+            briefs.renew_unsent_briefs(session, actor, item.meeting, skip=[application.id])
 
 
 def catch_up(session: Session, actor: Actor | None, case_id: int) -> None:
@@ -60,10 +62,6 @@ def catch_up(session: Session, actor: Actor | None, case_id: int) -> None:
     placement = find_placement(session, application) if application else None
     if actor and placement and placement.differs:
         follow_proposal(session, actor, placement.application, queries.read_ruling(placement.proposal), None)
-
-
-def _is_unsent(item: AgendaItem) -> bool:
-    return item.meeting.state in UNSENT or (item.meeting.state is MeetingState.SUMMONED and not item.sent_as)
 
 
 def _reword(

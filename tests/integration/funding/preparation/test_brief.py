@@ -152,3 +152,23 @@ def test_a_brief_without_answers_leaves_out_what_is_not_known(db_session, world)
     context = build_brief_context(db_session, application, frame=(), clauses=())
     assert [fact["etikett"] for fact in context["uppgifter"]] == ["Gäller", "Sökt belopp"]
     assert (context["belopp"], context["ram"]) == ([], [])
+
+
+def test_the_brief_begins_with_the_sentence_the_amount_and_the_proposal(db_session, world):
+    answers = {
+        "initiative": {"name": "Kort", "in_short": "Unga får stöd", "summary": "En lång sammanfattning."},
+        "target_group": {"description": "Unga vuxna. " * 100},
+    }
+    application = create_application(db_session, state=ApplicationState.READY_FOR_BOARD, answers=answers)
+    application.applied_ore = 150_000_00
+    board.propose(db_session, world, application, DecisionKind.REJECT, reasons="Sök själva för:\n• hyra\n• resor")
+
+    brief = briefs.make_brief(db_session, actor=director_actor(world), application_id=application.id)
+
+    lines = read_docx_text(brief).replace("\xa0", " ").splitlines()
+    heading, sentence, amount, next_heading, _, clause, last = lines[2:9]
+    assert (heading, sentence) == ("Ansökan i korthet", "Unga får stöd.")
+    assert "ansöker om 150 000 kr" in amount
+    assert (next_heading, last) == ("Förslag till beslut", "Om ansökan")
+    assert clause.rstrip(".").endswith("Sök själva för: hyra och resor")
+    assert lines[lines.index("Målgrupp") + 1] == "Unga vuxna. " * 23 + "… (Förkortat. Hela texten finns i ansökan.)"

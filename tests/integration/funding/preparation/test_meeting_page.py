@@ -34,6 +34,7 @@ from tests.integration.funding.preparation.preparing_acts import (
     send_opinion_for_member,
     snapshot_opinion,
 )
+from tests.integration.funding.preparation.test_brief import read_docx_text
 from tests.support.snapshots import snapshot
 
 pytestmark = pytest.mark.usefixtures("clock")
@@ -159,6 +160,11 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     table, by_year = (block["stycke"].replace("\xa0", " ") for block in report.data["sammanstallning"])
     assert table.splitlines()[-1] == "Summa\t\t1 290 000 kr\t900 000 kr"
     assert by_year == "Gruppens förslag innebär 550 000 kr för 2017 och 350 000 kr för 2018."
+    assert report.data["medel_kvar"].replace("\xa0", " ") == (
+        "För 2017 finns 700 000 kr att fördela. Med gruppens förslag återstår 150 000 kr. "
+        "För 2018 finns 400 000 kr att fördela. Med gruppens förslag återstår 50 000 kr."
+    )
+    assert "överstiger" not in page.words
     assert report.data["arenden"][1]["om"] == "Tidig kontakt ger stöd till unga."
     assert report.data["arenden"][1]["yttranden"] == ["Arbetsförmedlingen tillstyrker delvis, med 200\xa0000\xa0kr."]
 
@@ -170,6 +176,28 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     told = [mail for mail in outbox() if mail.heading == "Rapport från mötet i LSG 15 februari"]
     assert len(told) == 5
     assert not any(name in told[0].body for name in APPLIED)
+
+
+def test_a_press_with_one_left_blank_and_then_too_much_says_so(client, db_session, world, applications):
+    press = {"do": f"agenda:{create_meeting(db_session, world, held_on=date(2017, 3, 24)).id}"}
+
+    def read_report():
+        db_session.expire_all()
+        return read_docx_text(db_session.get_one(GroupMeeting, 1).file_version).replace("\xa0", " ")
+
+    page = post(client, TYPED | press | {"round3-ore_2017": "", "round3-text": ""}, follow_redirects=True)
+    detail = " ".join("".join(page.tree.find_class("money-detail")[0].itertext()).split())
+    assert detail == "Av 700 000 kr föreslås 550 000 kr. Sökt: 940 000 kr."
+    assert "Skapande vardag\nHar inte tagit ställning\n310 000 kr\n–\n" in read_report()
+
+    page = post(client, press | {"round3-ore_2017": "180 001", "round3-text": "Dyr."}, follow_redirects=True)
+    excess = "Gruppens förslag överstiger det som finns kvar med 30 001 kr för 2017."
+    assert f"{excess} Rapporten är klar." in page.words.replace("\xa0", " ")
+    assert page.tree.find_class("notice-success") == []
+    assert f"För 2017 finns 700 000 kr att fördela. {excess} För 2018" in read_report()
+    briefs = [queries.find_stored_brief(db_session, application.case_id) for application in applications]
+    assert [brief.number for brief in briefs] == [2, 2, 1]
+    assert {brief.data["ram"][0]["enligt_forslaget"] for brief in briefs} == {"−30\xa0001\xa0kr"}
 
 
 def test_without_a_board_meeting_everything_waits_and_the_report_finds_its_item(

@@ -19,6 +19,7 @@ from app.funding.preparation.services import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.models import FundFrame
 from app.funding.rulings.queries.agenda import find_attached_brief, find_difference, find_placement
+from app.funding.rulings.queries.frame import load_frame_facts
 from app.funding.rulings.services import following, letters
 from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
@@ -92,15 +93,26 @@ def test_the_briefs_of_one_summons_leave_the_same_money(db_session, world, clock
         return [read_money(db_session, application)["Kvar enligt förslaget"] for application in applications]
 
     assert list_left() == [710_000, 620_000, 620_000]  # adding one remakes no other
+    propose_part(db_session, world, applications[1], 80_000)
+    assert list_left() == [630_000] * 3
+    propose_part(db_session, world, applications[1], 90_000)
     clock.stop(now() + timedelta(days=1))
     send_summons(db_session, world, meeting)
 
     assert list_left() == [620_000] * 3
-    assert [briefs.find_sent_brief(db_session, application).number for application in applications] == [2, 1, 1]
+    assert [briefs.find_sent_brief(db_session, application).number for application in applications] == [3, 3, 3]
 
     # A proposal that has not reached the agenda is in no brief of a revised summons.
     propose_part(db_session, world, applications[0], 10_000)
     propose_part(db_session, world, applications[1], 50_000)
+    assert list_left() == [620_000] * 3
+    assert load_frame_facts(db_session).on_agenda == {2017: 230_000 * KR}
+    (row,) = briefs.build_official_letter(db_session, applications[0])["ram"]
+    assert [row[name].replace("\xa0", " ") for name in ("andra", "forslag", "kvar")] == [
+        "90 000 kr",
+        "10 000 kr",
+        "750 000 kr",
+    ]
     following.update_item(db_session, actor=cycle.office(world), application_id=applications[1].id)
     send_summons(db_session, world, meeting, after_version=1)
 
@@ -133,6 +145,9 @@ def test_after_the_summons_readers_see_what_was_sent_and_the_office_must_choose(
 
     assert list_told() == [True] * 3
     assert list_read() == [(True, False)] * 2
+    (panel,) = member.get(address).tree.xpath("//section[h2='Inför beslutet']")
+    assert "högst 140 000 kr" in " ".join("".join(panel.itertext()).split())
+    assert "710 000" in office.get("/ansokningar/ram").words.replace("\xa0", " ")
 
     version = queries.find_proposal(db_session, application.id).version_id
     office.post(f"{address}/forslag/{choice}", data={"version": version + 1})
