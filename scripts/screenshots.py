@@ -1,4 +1,4 @@
-"""Pictures of the demonstration: ``python -m scripts.screenshots [readme|handbook]``.
+"""Pictures of the demonstration: ``python -m scripts.screenshots [readme|handbook [NAME ...]]``.
 
 Needs the developer's packages and a chromium; the pictures come out the same on the same machine.
 """
@@ -12,7 +12,7 @@ import shutil
 import sys
 import tempfile
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -53,6 +53,7 @@ class Shot(NamedTuple):
     login: str
     path: str
     scroll_to: str = ""  # a CSS selector
+    typed: tuple[tuple[str, str], ...] = ()  # a field's name and its text
 
 
 HANDBOOK_PICTURES = (
@@ -69,11 +70,11 @@ HANDBOOK_PICTURES = (
     Shot("arende", "helena", "/diarium/9"),
     Shot("handlingar", "karin", "/sammantraden/2018-10-26/las-handlingar"),
     Shot("justera", "karin", "/sammantraden/2018-10-05/justering", scroll_to="#justera"),
-    Shot("yttrande", "hakan", "/ansokningar/6"),
+    Shot("yttrande", "david", "/ansokningar/11"),
     Shot("sok-medel", "", "/sok-medel/1"),
     Shot("ansokan", "fatima", "/ansokningar/10"),
     Shot("utlysning", "helena", "/ansokningar/utlysningar/1"),
-    Shot("handlaggning", "helena", "/ansokningar/9"),
+    Shot("handlaggning", "helena", "/ansokningar/11"),
     Shot("forslag", "helena", "/ansokningar/5/forslag"),
     Shot("overenskommelse", "helena", "/ansokningar/2/overenskommelse"),
     Shot("rapporter", "helena", "/rapporter"),
@@ -86,6 +87,12 @@ HANDBOOK_PICTURES = (
     Shot("enkat", "helena", "/enkater/2018/3"),
     Shot("import", "helena", "/forbundet/flytta-in"),
     Shot("mallar", "helena", "/forbundet/brevpapper"),
+    Shot(  # last, since what is typed is saved
+        "gruppmote",
+        "helena",
+        "/ansokningar/grupper/7",
+        typed=(("round7-ore_2019", "240 000"), ("round7-ore_2020", "320 000"), ("round8-ore_2019", "140 000")),
+    ),
 )
 
 
@@ -93,14 +100,21 @@ def main() -> None:
     """Regenerate the README's screenshots, or the handbook's if the argument says so."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
-    take = _take_handbook_pictures if parser.parse_args().target == "handbook" else _take_readme_screenshots
+    parser.add_argument("names", nargs="*", help="the handbook's pictures to take; all by default")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.names) - {shot.name for shot in HANDBOOK_PICTURES}:
+        parser.error(f"The handbook has no picture called {', '.join(sorted(unknown))}.")
+    shots = [shot for shot in HANDBOOK_PICTURES if shot.name in arguments.names or not arguments.names]
     with (
         tempfile.TemporaryDirectory() as folder,
         clock.frozen_at(TODAY),
         _serve(_create_demo_app(Path(folder))) as address,
         _launch_chromium() as chromium,
     ):
-        take(chromium, address)
+        if arguments.target == "handbook":
+            _take_handbook_pictures(chromium, address, shots)
+        else:
+            _take_readme_screenshots(chromium, address)
 
 
 def _create_demo_app(folder: Path) -> Flask:
@@ -159,16 +173,20 @@ def _take_readme_screenshots(chromium: Browser, base_url: str) -> None:
         print(FOLDER / f"{name}.png")
 
 
-def _take_handbook_pictures(chromium: Browser, address: str) -> None:
+def _take_handbook_pictures(chromium: Browser, address: str, shots: Sequence[Shot]) -> None:
     pages = {
         login: _open_page(chromium, address, login, PICTURE_WIDTH, PICTURE_HEIGHT)
-        for login in {shot.login for shot in HANDBOOK_PICTURES}
+        for login in {shot.login for shot in shots}
     }
-    for shot in HANDBOOK_PICTURES:
+    for shot in shots:
         page = pages[shot.login]
         response = page.goto(shot.path, wait_until="networkidle")
         if response is None or not response.ok:
             sys.exit(f"{shot.path} did not open for the picture {shot.name}.")
+        for name, text in shot.typed:
+            page.locator(f"[name={name}]").fill(text)
+        if shot.typed:
+            page.wait_for_selector("form[data-autosave]:not([data-unsaved])")
         if shot.scroll_to:
             page.locator(shot.scroll_to).first.evaluate("element => element.scrollIntoView()")
         file = PICTURE_FOLDER / f"{shot.name}.webp"
