@@ -3,9 +3,11 @@
 import json
 import re
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any
 
 from sqlalchemy import JSON, Table, select
+from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session, object_mapper
 
 from app.kernel.core import clock
@@ -164,10 +166,11 @@ def release_file(session: Session, sha256: str) -> None:
 
 
 def release_file_on_rollback(session: Session, sha256: str) -> None:
-    """Queue an uploaded file for removal if the transaction rolls back."""
+    """Queue a stored file for removal if the transaction rolls back."""
 
     def release() -> None:
-        with db.new_transaction() as own_session:
+        # If the database is what failed, the first error is the one to report.
+        with suppress(SQLAlchemyError), db.new_transaction() as own_session:
             release_file(own_session, sha256)
 
     db.after_rollback(session, release)

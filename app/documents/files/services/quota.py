@@ -10,7 +10,6 @@ from app.documents.files.services.versions import store
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
-from app.kernel.database import erasure
 
 QUOTA_MEGABYTES = 250
 QUOTA_PERIOD = timedelta(days=365)
@@ -30,11 +29,9 @@ def store_applicant_upload(
     """
     if not is_office(actor, None):
         _check_limits(session, actor, len(content))
-    version = store(
+    return store(
         session, actor=actor, kind=kind, title=title, filename=filename, media_type=media_type, content=content
     )
-    erasure.release_file_on_rollback(session, version.sha256)
-    return version
 
 
 def _check_limits(session: Session, actor: Actor, size: int) -> None:

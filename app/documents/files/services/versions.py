@@ -11,7 +11,7 @@ from app.documents.files.models import Document, FileSource, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log
+from app.kernel.database import audit_log, erasure
 from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import get_storage, hash_file
 
@@ -68,6 +68,7 @@ def store(
     session.add(version)
     session.flush()  # first, or the cleanup after an erasure could remove the same bytes again
     get_storage().put_file(file)
+    erasure.release_file_on_rollback(session, version.sha256)  # or no erasure would ever find it
     log_stored(session, actor, version, kind)
     return version
 

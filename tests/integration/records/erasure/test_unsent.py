@@ -14,7 +14,7 @@ from app.funding.applications.models import ApplicationFile
 from app.funding.applying.services import drafts, submissions
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_chain, audit_log
+from app.kernel.database import audit_chain, audit_log, db
 from app.kernel.ops import cleanup
 from app.meetings.agenda.services import agenda, annexes
 from app.records.erasure import services
@@ -120,3 +120,17 @@ def test_login_is_limited_to_ten_open_drafts_and_twenty_new_a_day(db_session, ap
         begin(1)
     clock.move(days=1)
     assert (len(begin(1)), len(begin(11, director))) == (1, 11)
+
+
+def test_a_document_that_was_made_for_a_refused_action_leaves_no_trace(db_session):
+    def store_and_refuse():
+        with db.new_transaction() as session:
+            file = {"filename": "Beslut.txt", "media_type": "text/plain", "content": DIAGNOSIS.encode()}
+            files.store(session, actor=None, kind="bilaga", title="Beslut", **file)
+            raise DomainError("delegation.twice", label="1/2017")
+
+    with pytest.raises(DomainError):
+        store_and_refuse()
+
+    assert "files" in traces.find_traces(DIAGNOSIS)
+    traces.assert_erased(DIAGNOSIS)
