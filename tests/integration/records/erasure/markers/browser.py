@@ -24,9 +24,11 @@ from app.kernel.http.autosave import walk_fields
 from app.kernel.http.forms import Form
 from tests.integration.kernel.http.rights.people import find_user
 from tests.support import people, second_factor
+from tests.support.authenticator import Authenticator
 
-WORD = "Qzvik"  # every marker is this word and a number
-MARKER = re.compile(rf"{WORD}\d+", re.IGNORECASE)
+WORD = "Qzvik"  # every marker is this word and four letters, as some fields read meaning into digits
+LETTERS = "bcfhjmpvwx"  # none of them is an ending that the index takes off
+MARKER = re.compile(rf"{WORD}[{LETTERS}]{{4}}", re.IGNORECASE)
 OFFICE, ANONYMOUS = "helena", "anonymous"
 PEOPLE = (OFFICE, "fatima", "ingrid", "lena", ANONYMOUS)
 _ERRORS = "//*[contains(@class, 'error-summary')]//li//text()"
@@ -74,9 +76,9 @@ class Browser:
     written: set[str] = field(default_factory=set)
     committed: set[str] = field(default_factory=set)
 
-    def sign_in(self) -> None:
+    def sign_in(self, *names: str) -> None:
         with self.app.app_context(), db.new_session() as session:
-            for name in PEOPLE:
+            for name in names or PEOPLE:
                 self.clients[name] = FlaskClient(self.app, use_cookies=True)
                 if name != ANONYMOUS:
                     people.sign_in(session, self.clients[name], find_user(session, name))
@@ -92,7 +94,7 @@ class Browser:
 
         def note_write(_connection: Any, _cursor: Any, statement: str, values: Any, *_: Any) -> None:
             if statement.startswith(("INSERT", "UPDATE")):
-                self.written.update(MARKER.findall(str(values)))
+                self.written.update(map(str.capitalize, MARKER.findall(str(values))))
 
         listeners = {
             "before_cursor_execute": note_write,
@@ -119,7 +121,7 @@ class Browser:
         return Answer(address, response.status_code, response.location or "", tree, forms, self.committed)
 
     def _complete(self, who: str, values: dict[str, Any] | None) -> dict[str, Any] | None:
-        """Add the password and a code where they are asked for, and open the files."""
+        """Add the password, a code and a new passkey where they are asked for, and open the files."""
         if values is None:
             return None
         values = {n: (io.BytesIO(v.content), v.name) if isinstance(v, Upload) else v for n, v in values.items()}
@@ -127,6 +129,10 @@ class Browser:
             with self.app.app_context(), db.new_transaction() as session:
                 code = second_factor.code_for(session, find_user(session, who))
             values |= {name: PASSWORD, name.removesuffix("password") + "code": code}
+        if "credential" in values:
+            token = {"csrf_token": values.get("csrf_token", "")}
+            options = self.clients[who].post("/mitt-konto/tvasteg/passnyckel/fraga", data=token)
+            values["credential"] = Authenticator("http://127.0.0.1:8000", "127.0.0.1").create(options.text)
         return values
 
     def find_route(self, address: str, method: str = "GET") -> tuple[str, dict[str, Any]] | None:

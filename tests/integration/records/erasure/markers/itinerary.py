@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from sqlalchemy import text
 from sqlalchemy.orm import Session
 
+from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core import clock
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
 from tests.factories.applications import create_application
 from tests.integration.kernel.http.rights.people import find_user
-from tests.integration.records.erasure.markers.browser import OFFICE
+from tests.integration.records.erasure.markers import states
+from tests.integration.records.erasure.markers.browser import OFFICE, Upload
+from tests.integration.records.erasure.markers.states import NUMBER
 
 APPLICANT, CHAIR, PREPARER = "fatima", "ingrid", "lena"
 
@@ -27,9 +31,13 @@ class Visit:
     links: str = ""  # go to the page's links that match this
     each: bool = False  # visit every address
     press: str = ""  # send the form that has this button, at once
-    values: Mapping[str, str] = field(
-        default_factory=dict
-    )  # send the form that has these; * is any text, {} a new marker
+    # Send the form that has these; * is any text, {} a new marker.
+    values: Mapping[str, Any] = field(default_factory=dict)
+    unseen: Mapping[str, str] = field(default_factory=dict)  # fields that the page shows only after a refusal
+    via: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # buttons on the way; a value may be a SELECT
+
+
+Step = Visit | Callable[[Session], None]
 
 
 def meeting(state: str, path: str = "") -> str:
@@ -57,6 +65,12 @@ def request(state: str) -> str:
     return f"SELECT {address} FROM payment_request WHERE state = '{state}'"
 
 
+def rule_on(address: str, rejection: dict[str, str], *others: dict[str, str], **more: Any) -> list[Visit]:
+    """Enter each ruling. The rejection's reasons have a personnummer, so that its explanation is stored too."""
+    explained = {"values": rejection | {"ruling_reasons": f"{{}} {NUMBER}"}, "unseen": {"ruling_what_number": "{}"}}
+    return [Visit(OFFICE, address, **explained, **more), *(Visit(OFFICE, address, values=v, **more) for v in others)]
+
+
 ITEM = (
     "SELECT '/sammantraden/' || day || '/dagordning?oppen=' || i.id FROM agenda_item i "
     "JOIN meeting m ON m.id = meeting_id WHERE state = 'drafting' AND standing = 'none' ORDER BY position DESC"
@@ -71,13 +85,36 @@ SURVEY = "SELECT '/enkater/' || year || '/' || id || '/grupp/staff' FROM survey 
 RECORD_REQUEST = "SELECT '/diarium/utlamnande/' || min(id) || '{}' FROM record_request"
 REPORT = {"new-women": "0", "goal-*-verdict": "reached", "used-*": "0", "forecast": "0"}
 ANNUAL_REPORT = "/aret/2026/arsredovisning"
+AUDITED = "/aret/2024/arsredovisning"
+SIGNED_WITH_NUMBER = Upload("Staten.pdf", one_page_pdf(f"Signerat {NUMBER}"))
+EXAMPLE = "SELECT '/mal/' || year || '/goda-exempel/' || id FROM good_example WHERE state = 'asked'"
+LOCKED_PARAGRAPH = (
+    "SELECT '/sammantraden/' || day || '/paragraf/' || p.number || '/omedelbar' FROM minutes_version v "
+    "JOIN paragraph p ON p.id = paragraph_id JOIN meeting m ON m.id = p.meeting_id ORDER BY v.id DESC"
+)
+SECRET_EXTRACT = (
+    "SELECT '/sammantraden/' || day || '/expediering/skicka?p=' || number FROM dispatch_recipient r "
+    "JOIN paragraph p ON p.id = paragraph_id JOIN meeting m ON m.id = p.meeting_id WHERE r.position = 99"
+)
+COMMITTEE_MEMBER = "SELECT '/forbundet/platser/' || max(id) FROM seat WHERE role = 'regular' AND body_id = 1"
+NO_NUMBER = {"no_personal_numbers": NUMBER, "what_number": "{}"}
+MOTION = meeting("in_session", "/protokoll/skriv/6/yrkande")
+GRANT = {"ruling_verdict": "adopt", "ruling_conditions": "{}"}
+REJECTION = {"ruling_verdict": "reject", "ruling_reasons": "{}"}
+REFERRAL = {"ruling_verdict": "refer_back", "ruling_reason": "{}"}
+AMENDMENT, NO_CLAUSE, NO_QUOTATION = {"kind": "amendment", "text": ""}, {"clauses-0": ""}, {"was": "", "should_be": ""}
+BY_OFFICE = NO_CLAUSE | {"decided_by_id": "1", "heading": "{}", "ground": "{}"}
+NEWEST_CASE = {"case_id": "SELECT max(case_id) FROM application"}
+NEWEST_DECISION = "SELECT '/sammantraden/beslut/arende/' || case_id || '/' || id FROM record ORDER BY id DESC LIMIT 1"
 IN_SESSION = "/protokoll/skriv/5"
 
 LAST = ("accounts.", "association.")  # these change who may do what, and the names that every e-mail has
 
 VALUES: dict[str, dict[str, str]] = {  # by the endpoint that is posted to
     "applications.save_section": {"aids-0-granted_on": "2026-01-15", "aids-0-euro": "100"},
-    "applications.questions": {"text": "{} 19121212-1212", "what_number": "{}"},
+    "applications.questions": {"text": f"{{}} {NUMBER}", "what_number": "{}"},
+    "association.add_paragraph_pattern": {"pattern": "{} {nummer}"},
+    "association.newcomer": {"appointed_by": "{}"},  # not on the page, but the form takes it
     "money.claim": {"giro": "670-6600"},
     "meetings.new": {"held_on": "2027-09-15", "digital_link": "https://example.org/{}"},
     "applications.set_frame": {"year": "2030", "ore": "1000"},
@@ -86,6 +123,8 @@ VALUES: dict[str, dict[str, str]] = {  # by the endpoint that is posted to
 FIRST = [
     Visit(OFFICE, "/ansokningar?kind=new"),
     Visit(APPLICANT, application("draft"), links="/del/|/bilagor$|/fragor$", each=True),
+    Visit(APPLICANT, application("draft", "/del/purpose"), values={"text": f"{{}} {NUMBER}"}, unseen=NO_NUMBER),
+    Visit(APPLICANT, application("draft", "/del/budget"), values={"costs-1-text": NUMBER}, unseen=NO_NUMBER),
     Visit(APPLICANT, application("draft", "/skicka-in"), press="Skicka in"),
     Visit(OFFICE, CALL, values={"own-0-label": "{}", "own-0-sort": "choice", "own-0-choices": "Ja\n{}"}),
     Visit(APPLICANT, "SELECT '/ansokningar/' || application_id || '/komplettering/' || number FROM completion_request"),
@@ -102,6 +141,8 @@ FIRST = [
     Visit(APPLICANT, initiative("/rekvirera")),
     Visit(APPLICANT, request("returned"), press="Skicka in"),
     Visit(OFFICE, request("sent"), press="till attest"),
+    states.approve_payment,
+    Visit(OFFICE, request("approved"), press="Stoppa"),
     Visit(OFFICE, initiative("/pengar/aterfor")),
     Visit(OFFICE, initiative("/pengar/tidigare")),
     Visit(OFFICE, initiative("/pengar/omfordela")),
@@ -110,7 +151,7 @@ FIRST = [
     Visit(OFFICE, initiative("/rapporter/1")),
     Visit(OFFICE, meeting("drafting", "/dagordning")),
     Visit(OFFICE, ITEM, values={"background": "En deltagare, {}, är sjukskriven och har klagat på insatsen."}),
-    Visit(OFFICE, ITEM, values={"background": "{}"}),  # the first is now an earlier wording
+    Visit(OFFICE, ITEM, values={"background": "{}", "heading": "{}"}),  # the first is now an earlier wording
     Visit(OFFICE, meeting("drafting", "/dagordning"), links="/stryk$"),
     Visit(OFFICE, meeting("summoned")),
     Visit(CHAIR, meeting("summoned", "/las-handlingar")),
@@ -130,16 +171,19 @@ FIRST = [
     Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
     Visit(OFFICE, meeting("posted", "/publicering")),
     Visit(OFFICE, "/budget/2027/1/andra", values={"new-0-name": "{}", "new-0-0": "1000"}),
+    Visit(OFFICE, "/budget/2027/1/andra", values={"pasted": "Kostnader\t2027\n{}\t1000"}),
     Visit(OFFICE, "/ekonomi/2026/rader/member-4", values={"ore": "5000000"}),
     Visit(OFFICE, "/samrad/2027/medlemmar/5"),
     Visit(OFFICE, "/sammantraden/2016-11-18/expediering/skicka?p=66", values={"recipients-0-way": "letter"}),
     Visit(OFFICE, ITEM.replace("?oppen=' || i.id", "/' || i.id || '/skriv'")),
     Visit(OFFICE, "/forbundet/flytta-in", values={"text": "Namn;Uppdrag\nÅsa {};Ledamot"}),
+    Visit(OFFICE, "/mal/2026/24/resultat", values={"result": "91 av 92 {}"}),
     Visit(OFFICE, "/mal/2026", links="/resultat$", each=True),
     Visit(
         OFFICE,
         RECORD_REQUEST.format("/svar"),
-        values={"outcome": "refused", "delivery": "email", "email": "a@example.org"},
+        values={"outcome": "refused", "delivery": "email", "email": "a@example.org", "message": f"{{}} {NUMBER}"},
+        unseen={"release_reason": "{}"},
     ),
     Visit(OFFICE, RECORD_REQUEST.format(""), press="Registrera begäran om beslut"),
 ]
@@ -154,6 +198,59 @@ AFTER_WRITING = [
 ]
 
 AFTER_ENDING = [Visit(OFFICE, "SELECT '/forbundet/organ/' || id || '/andra' FROM body WHERE kind = 'preparatory'")]
+
+RARE: list[Step] = [  # last, so that the other pages are seen as the demonstration has them
+    Visit(OFFICE, "/diarium/text", via={"Sök överallt": {"text": "Korta"}, "Gallra": {}}, press="Gallra texten"),
+    states.add_letter_with_number,
+    Visit(OFFICE, application("decided", "/beslutsmeddelande"), press="Godkänn för utskick"),
+    states.add_idea,
+    Visit(OFFICE, application("registered", "/hela-ansokan"), values={"message": "{}"}),
+    states.add_late_paper,
+    Visit(OFFICE, application("draft", "/skicka-in"), values={"late_reason": "{}"}),
+    states.add_imported_initiative,
+    Visit(OFFICE, "SELECT '/insatser/' || max(id) || '/mal' FROM initiative"),
+    states.put_application_before_board,
+    Visit(OFFICE, MOTION, values=GRANT | AMENDMENT),
+    Visit(OFFICE, MOTION, values=REJECTION | AMENDMENT),
+    *rule_on(meeting("in_session", "/protokoll/skriv?oppen=6"), REJECTION, GRANT, REFERRAL),
+    states.add_undecided_application,
+    *rule_on("/per-capsulam/ny", REJECTION | NO_CLAUSE, GRANT | NO_CLAUSE, via={"Spara och lägg": NEWEST_CASE}),
+    states.add_undecided_application,
+    *rule_on("/delegationsbeslut/nytt", REJECTION | BY_OFFICE, via={"Registrera": NEWEST_CASE}),
+    states.add_undecided_application,
+    Visit(OFFICE, "/delegationsbeslut/nytt", via={"Registrera": NEWEST_CASE}, values=GRANT | BY_OFFICE),
+    states.add_paragraph_without_ruling,
+    *rule_on(NEWEST_DECISION, REJECTION, GRANT, REFERRAL),
+    Visit(OFFICE, "/sammantraden/2026-05-25/paragraf/13/ratta", values=GRANT | NO_QUOTATION),
+    Visit(OFFICE, "/sammantraden/2026-09-21/paragraf/30/ratta", values=REJECTION | NO_QUOTATION),
+    states.lock_paragraph,
+    Visit(OFFICE, LOCKED_PARAGRAPH, press="Lås upp"),
+    states.add_recipient_of_secret,
+    Visit(OFFICE, SECRET_EXTRACT, values={"recipients-0-way": "mail", "recipients-0-address": "a@example.org"}),
+    states.add_decision_finding,
+    Visit(OFFICE, "/sammantraden/beslut/kontroll/fynd", values={"note": "{}"}),
+    states.add_unsent_budget,
+    Visit(OFFICE, "/samrad/2028", values={"message": "{}"}),
+    states.ask_chair_to_read,
+    Visit(CHAIR, EXAMPLE, values={"recognisable": "ja"}),
+    states.write_report_with_number,
+    Visit(OFFICE, "/aret/2016/arsredovisning/las", values={"release_reason": "{}"}),
+    states.adopt_report,
+    Visit(OFFICE, "/aret/2016/arsredovisning/skriver-inte-under", values={"reason": "{}"}),
+    Visit(OFFICE, "/aret/2016/arsredovisning/ratta", values={"reason": "{}"}),
+    Visit(OFFICE, AUDITED, press="Publicera"),
+    Visit(OFFICE, f"{AUDITED}/revisionsberattelse", values={"auditor": "Staten", "file": SIGNED_WITH_NUMBER}),
+    Visit(
+        OFFICE,
+        f"SELECT '{AUDITED}/revisionsberattelse/' || max(file_id) || '/publicera' FROM audit_report",
+        values={"release_reason": "{}"},
+    ),
+    states.mark_reported_initiatives,
+    Visit(OFFICE, AUDITED, via={"Pröva och publicera": {}}, values={"release_reason": "{}"}),
+    Visit(OFFICE, f"{AUDITED}/skicka", values={"release_reason": "{}"}),
+    states.add_committee,
+    Visit(OFFICE, COMMITTEE_MEMBER, values={"appointed_by": "{}"}),
+]
 
 
 def add_objects(session: Session) -> None:

@@ -25,10 +25,10 @@ from app.kernel.ops import backup, backup_database
 from app.meetings.minutes.models import MinutesVersion
 from app.records.erasure.queries.links import Ref, map_owners, to_ref
 from app.records.erasure.queries.protection import map_lasting_protections
-from tests.integration.records.erasure.markers.browser import WORD
+from tests.integration.records.erasure.markers.browser import MARKER, WORD
 from tests.support import s3
 
-_MARKER = re.compile(rf"{WORD}(\d{{4}})".encode(), re.IGNORECASE)
+_MARKER = re.compile(MARKER.pattern.encode(), re.IGNORECASE)
 _FOLDED_LINE = re.compile(rb"\r?\n ")  # in a calendar invitation
 
 
@@ -60,7 +60,7 @@ def find_markers(content: bytes) -> frozenset[str]:
         document = pypdfium2.PdfDocument(content)
         parts += [page.get_textpage().get_text_bounded().encode() for page in document]
         document.close()
-    return frozenset(WORD + number.decode() for part in parts for number in _MARKER.findall(part))
+    return frozenset(found.decode().capitalize() for part in parts for found in _MARKER.findall(part))
 
 
 def list_cells(session: Session) -> set[Cell]:

@@ -30,8 +30,9 @@ from tests.conftest import build_settings
 from tests.integration.kernel.http.rights import objects
 from tests.integration.kernel.http.rights.test_rights import TODAY
 from tests.integration.kernel.ops.test_s3 import use_bucket
-from tests.integration.records.erasure.markers import eraser, itinerary, search
-from tests.integration.records.erasure.markers.browser import Browser
+from tests.integration.records.erasure.markers import eraser, itinerary, search, set_up
+from tests.integration.records.erasure.markers.browser import OFFICE, Browser
+from tests.integration.records.erasure.markers.fields import list_declared_fields
 from tests.integration.records.erasure.markers.typist import Typist
 from tests.support import demonstration, postgres, s3
 from tests.support.installations import empty_app, run
@@ -91,6 +92,7 @@ def marked(tmp_path_factory) -> Path:
 def test_every_free_text_field_gets_a_marker_or_has_a_reason(marked):
     typed = json.loads((marked / "typed.json").read_text())
     patterns = [pattern for reason in REASONS for pattern in reason["fields"].split() if reason["why"]]
+    patterns += set_up.FIELDS  # the test of a new installation answers for these
 
     def is_excused(name):
         return any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
@@ -107,7 +109,9 @@ def test_every_free_text_field_gets_a_marker_or_has_a_reason(marked):
     assert not any(faults.values()), json.dumps(faults, indent=1, ensure_ascii=False)
 
 
-def erase_and_search(app, fields: dict[str, str]) -> None:
+def erase_and_search(app, fields: dict[str, str]) -> tuple[set[str], set[str]]:
+    """Return the columns and the formats of files that had a marker."""
+
     def describe(cells):
         return sorted({f"{cell.place}: {fields.get(cell.marker, cell.marker)}" for cell in cells})
 
@@ -116,12 +120,10 @@ def erase_and_search(app, fields: dict[str, str]) -> None:
         must_stay = search.filter_staying(session, before)
         formats = set(session.scalars(select(FileVersion.media_type).where(FileVersion.sha256.in_(files_before))))
     places = {cell.place for cell in before}
-    assert {"audit_text.sentence", "earlier_wording.words", "outbox_message.body", "search_passage.text"} <= places
     assert not {"audit_entry.sentence", "audit_entry.details", "state_change.note"} & places
-    assert len(formats) >= 3  # Word, PDF and text: the search sees into each
 
     browser = Browser(app)
-    browser.sign_in()
+    browser.sign_in(OFFICE)
     eraser.correct_on_pages(browser, before)
     for passage in sorted({cell.marker[:-2] for cell in before}):
         eraser.blank_everywhere(browser, passage)
@@ -148,6 +150,7 @@ def erase_and_search(app, fields: dict[str, str]) -> None:
     assert not any(faults.values()), json.dumps(faults, indent=1, ensure_ascii=False)
     verified = run(app, "audit", "verify")
     assert verified.exit_code == 0, verified.output
+    return places, formats
 
 
 @pytest.mark.parametrize(
@@ -160,4 +163,15 @@ def test_only_what_is_declared_to_stay_is_left(marked, kind, tmp_path, monkeypat
         restored = run(app, "restore", marked / "backup")
         assert restored.exit_code == 0, restored.output
         with clock.frozen_at(TODAY):
-            erase_and_search(app, json.loads((marked / "typed.json").read_text())["fields"])
+            places, formats = erase_and_search(app, json.loads((marked / "typed.json").read_text())["fields"])
+    assert {"audit_text.sentence", "earlier_wording.words", "outbox_message.body", "search_passage.text"} <= places
+    assert len(formats) >= 3  # Word, PDF and text: the search sees into each
+
+
+def test_what_is_typed_in_a_new_installation_can_be_erased(app):
+    typed = set_up.type_set_up(Browser(app))
+    declared = {name for pattern in set_up.FIELDS for name in fnmatch.filter(list_declared_fields(), pattern)}
+    assert declared - set(typed.values()) == set()
+    with app.app_context(), db.new_transaction() as session:
+        audit_chain.seal_new_rows(session)
+    erase_and_search(app, typed)

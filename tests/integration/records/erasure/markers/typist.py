@@ -8,7 +8,8 @@ import re
 from collections import Counter
 from datetime import timedelta
 from enum import IntEnum
-from itertools import count
+from functools import cache
+from itertools import product
 from typing import Any
 from urllib.parse import urljoin
 
@@ -27,6 +28,7 @@ from tests.integration.kernel.http.rights import objects
 from tests.integration.records.erasure.markers import fields, itinerary
 from tests.integration.records.erasure.markers.browser import (
     ANONYMOUS,
+    LETTERS,
     MARKER,
     OFFICE,
     PEOPLE,
@@ -35,7 +37,7 @@ from tests.integration.records.erasure.markers.browser import (
     Browser,
     Upload,
 )
-from tests.integration.records.erasure.markers.itinerary import Visit
+from tests.integration.records.erasure.markers.itinerary import Step, Visit
 from tests.support.html_client import form_values
 
 _CORRECTIONS = 6  # of one form
@@ -56,8 +58,9 @@ class Typist:
         self.fields = fields.list_declared_fields()  # and those that pages turn out to have
         self.stored: dict[str, str] = {}  # the name of the field, by marker
         self.obstacles: dict[str, str] = {}  # what was last said, by the name of a field
-        self._numbers = count(1000)
+        self._endings = product(LETTERS, repeat=4)
         self._reached: set[str] = set()
+        self._first_read: dict[str, str] = {}  # by marker; a pasted row is stored through another field
         self._given_up: set[str] = set()
         self._steps_taken: set[str] = set()
         self._waiting: dict[Phase, list[tuple[Visit, str, list[str]]]] = {phase: [] for phase in Phase}
@@ -65,6 +68,9 @@ class Typist:
     @property
     def unreached(self) -> set[str]:
         return self.fields - self._reached
+
+    def make_marker(self) -> str:
+        return WORD + "".join(next(self._endings))
 
     def type_everywhere(self) -> None:
         with self.browser.app.app_context(), db.new_session() as session:
@@ -74,15 +80,16 @@ class Typist:
         endpoints = dict.fromkeys(rule.endpoint for rule in rules if "GET" in rule.methods and rule.rule in posted)
         last = [endpoint for endpoint in endpoints if endpoint.startswith(itinerary.LAST)]
 
-        self._follow(itinerary.FIRST)
+        self.follow(itinerary.FIRST)
         for addresses in self._list_personal_links():
             self._visit(Visit(ANONYMOUS), ANONYMOUS, addresses, Phase.WRITING)
         for endpoint in (endpoint for endpoint in endpoints if endpoint not in last):
             self._visit(Visit(OFFICE), OFFICE, samples.get(endpoint, []), Phase.WRITING)
-        self._follow(itinerary.AFTER_WRITING)
+        self.follow(itinerary.AFTER_WRITING)
         self._resume(Phase.SENDING)
         self._resume(Phase.ENDING)
-        self._follow(itinerary.AFTER_ENDING)
+        self.follow(itinerary.AFTER_ENDING)
+        self.follow(itinerary.RARE)
         for endpoint in last:
             self._visit(Visit(OFFICE), OFFICE, samples.get(endpoint, []), Phase.SENDING)
 
@@ -95,12 +102,13 @@ class Typist:
             links.setdefault(link.rpartition("/")[0], []).append(link)
         return list(links.values())
 
-    def _follow(self, visits: list[Visit]) -> None:
-        for visit in visits:
-            addresses = [visit.address]
-            if visit.address.startswith("SELECT"):
-                with self.browser.app.app_context(), db.new_session(read_only=True) as session:
-                    addresses = list(session.scalars(text(visit.address)))
+    def follow(self, steps: list[Step]) -> None:
+        for visit in steps:
+            if not isinstance(visit, Visit):
+                with self.browser.app.app_context(), db.new_transaction() as session:
+                    visit(session)
+                continue
+            addresses = self._look_up(visit.address)
             if visit.links and addresses:
                 hrefs = self.browser.open(visit.who, addresses[0]).tree.xpath("//a/@href")
                 found = (
@@ -110,6 +118,12 @@ class Typist:
             for group in ([address] for address in addresses) if visit.each else [addresses]:
                 self._visit(visit, visit.who, group, Phase.ENDING if visit.press or visit.values else Phase.WRITING)
 
+    def _look_up(self, value: str) -> list[str]:
+        if not value.startswith("SELECT"):
+            return [value]
+        with self.browser.app.app_context(), db.new_session(read_only=True) as session:
+            return list(map(str, session.scalars(text(value))))
+
     def _resume(self, phase: Phase) -> None:
         for visit, who, addresses in self._waiting[phase]:
             self._visit(visit, who, addresses, phase)
@@ -118,6 +132,8 @@ class Typist:
         """Try the addresses in turn, until one has forms and nothing is left to do in them."""
         for place, address in enumerate(addresses):
             page = self.browser.open(who, address)
+            for label, typed in visit.via.items():
+                page = send(self.browser, who, page, label, **{n: self._look_up(v)[0] for n, v in typed.items()})
             for form in page.forms:
                 self.fields |= fields.list_fields_of(fields.find_defined_class(type(form)))
             if page.status == 403 and who == OFFICE and not place:
@@ -188,10 +204,11 @@ class Typist:
         long_texts = {name: present[name] for name in form.xpath(".//textarea/@name") if present.get(name)}
         patterns = {control: f"{long_texts.get(control, '')} {{}}".strip() for control in controls.values()}
         patterns |= itinerary.VALUES.get(endpoint, {})
+        patterns |= visit.unseen
         for name, value in visit.values.items():
             patterns |= dict.fromkeys(fnmatch.filter(form.xpath(".//@name"), name), value)
         for button in _find_button(form, visit.press) if visit.press else list_buttons(form):
-            markers = {control: f"{WORD}{next(self._numbers)}" for control in patterns if "{}" in patterns[control]}
+            markers = {control: self.make_marker() for control in patterns if "{}" in patterns[control]}
             typed = patterns | {control: patterns[control].replace("{}", markers[control]) for control in markers}
             if self._send(who, press(page, form, button), typed, markers, names):
                 self._steps_taken.add(endpoint)
@@ -225,7 +242,10 @@ class Typist:
             if changes:
                 values |= changes
             elif answer.status == 200 and following:
+                sent = address, values
                 address, values = press(answer, following[0], list_buttons(following[0])[0])
+                if (address, values) == sent:  # a search, which shows its form again
+                    break
             else:
                 break
         return False
@@ -234,12 +254,14 @@ class Typist:
         texts = [pair for form in answer.forms for pair in fields.list_text_fields(form)]
         names = {control: control for control in markers} | names  # a field that the page does not show yet
         for control, marker in markers.items():
+            if marker not in self._first_read:
+                self._first_read[marker] = next((name for name, f in texts if marker in (f.data or "")), "")
             if marker in answer.stored:  # a page may have several forms with such a field; the view knows which
                 self.stored[marker] = next((name for name, f in texts if marker in (f.data or "")), names[control])
                 self._given_up.add(names[control])
                 if ":" in names[control]:  # the page has the control without its form
                     self._reached.add(names[control])
-                self._reached.add(self.stored[marker])
+                self._reached |= {self.stored[marker], self._first_read[marker]}
             else:
                 self.obstacles[names[control]] = f"{who} {answer.address} {answer.status} {answer.errors}"
 
@@ -273,6 +295,15 @@ def press(page: Answer, form: Any, button: Any) -> tuple[str, dict[str, Any]]:
     return address, form_values(form) | pressed
 
 
+def send(browser: Browser, who: str, page: Answer, label: str, **typed: str) -> Answer:
+    """Press the page's first button whose label begins so, with every place of a search ticked."""
+    button = next(button for button in page.tree.iter("button") if button.text_content().strip().startswith(label))
+    address, values = press(page, next(button.iterancestors("form")), button)
+    if places := page.tree.xpath("//input[@type='checkbox'][@name='place']/@value"):
+        values["place"] = "|".join(places)
+    return browser.open(who, address, values | typed)
+
+
 def _suggest_values(refused: Any, original: Any) -> list[Any]:
     """List what to try in a field that was refused."""
     if isinstance(refused, SelectFieldBase):
@@ -294,6 +325,7 @@ def _suggest_values(refused: Any, original: Any) -> list[Any]:
     )
 
 
+@cache
 def _draw_picture() -> bytes:
     Image.new("RGB", (1600, 900), "white").save(file := io.BytesIO(), "PNG")
     return file.getvalue()

@@ -1,0 +1,142 @@
+"""Puts the demonstration into the rare states in which some forms are shown. Nothing here types a marker."""
+
+from __future__ import annotations
+
+from datetime import date
+from types import SimpleNamespace
+
+from sqlalchemy import select, text
+from sqlalchemy.orm import Session
+
+from app.association.register import services as register
+from app.association.register.domain.rulings import Verdict
+from app.finance.budget import services as budgets
+from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.applications.domain import ApplicationState, tailoring
+from app.funding.initiatives.services import import_initiative
+from app.funding.payments.models import PaymentRequest
+from app.funding.payments.services import requesting
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Paragraph
+from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.writing import save_paragraph
+from app.reporting.annual_report.models import YearDocument
+from app.reporting.goals.models import GoodExample
+from app.reporting.goals.services.examples import request_review
+from tests.factories import decisions, year_documents
+from tests.factories.applications import create_application
+from tests.integration.kernel.http.rights.objects import MARK_CASES, YEAR, copy_row, insert_row
+from tests.integration.kernel.http.rights.people import find_user
+from tests.integration.records.erasure.markers.browser import OFFICE
+from tests.support.people import actor_of
+
+NUMBER = "19121212-1212"  # a personnummer that belongs to nobody
+
+
+def _get_office(session: Session) -> Actor:
+    return actor_of(session, find_user(session, OFFICE))
+
+
+def add_letter_with_number(session: Session) -> None:
+    create_application(session, actor=_get_office(session), state=ApplicationState.DECIDED).name += f" {NUMBER}"
+
+
+def approve_payment(session: Session) -> None:
+    row = session.scalars(select(PaymentRequest).filter_by(state="checked")).first()
+    chair = actor_of(session, find_user(session, "ingrid"))
+    requesting.approve_request(session, actor=chair, row=row, version=row.version_id, confirmed=True)
+
+
+def add_idea(session: Session) -> None:
+    idea = create_application(session, actor=_get_office(session), state=ApplicationState.REGISTERED)
+    form = tailoring.build_preset_form(tailoring.FormPreset.IDEA)
+    idea.form_version, idea.own_form = form.version, tailoring.serialize_form(form)
+
+
+def add_late_paper(session: Session) -> None:
+    closed = session.scalar(text("SELECT id FROM application_call WHERE closes_on < :day"), {"day": str(clock.today())})
+    create_application(session, on_paper=True, call_id=closed)
+
+
+def add_imported_initiative(session: Session) -> None:
+    grant = EarlierGrant(
+        "Omstarten", "Norsjö kommun", {YEAR + 1: 900_000}, date(YEAR + 1, 1, 1), date(YEAR + 1, 12, 31)
+    )
+    case = register.open_case(session, actor=_get_office(session), heading=grant.name)
+    import_initiative(session, actor=_get_office(session), grant=grant, case_id=case.id)
+
+
+def put_application_before_board(session: Session) -> None:
+    application = create_application(session, actor=_get_office(session), state=ApplicationState.ON_AGENDA)
+    meeting = session.scalars(select(Meeting).filter_by(state="in_session")).one()
+    row = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id, position=6)).one()
+    row.case_id = application.case_id
+    session.flush()
+    ruling = decisions.build_ruling(session, application.case_id, Verdict.REJECT)
+    words = {"heading": application.name, "kind": ItemKind.DECISION, "ruling": ruling}
+    save_paragraph(
+        session, actor=_get_office(session), meeting=meeting, paragraph_id=row.id, version=row.version_id, **words
+    )
+
+
+def add_undecided_application(session: Session) -> None:
+    create_application(session, actor=_get_office(session), state=ApplicationState.READY_FOR_BOARD)
+
+
+def add_paragraph_without_ruling(session: Session) -> None:
+    application = create_application(session, actor=_get_office(session), state=ApplicationState.ON_AGENDA)
+    decisions.record_paragraph(session, application.case_id, ["bevilja ansökan"])
+
+
+def lock_paragraph(session: Session) -> None:
+    meeting = session.scalars(select(Meeting).filter_by(state="minutes_drafting").order_by(Meeting.held_on)).first()
+    paragraph = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id, position=5)).one()
+    for step in (freezing.declare_immediate, freezing.freeze_immediate):
+        step(session, actor=_get_office(session), meeting=meeting, paragraph_id=paragraph.id)
+
+
+def add_recipient_of_secret(session: Session) -> None:
+    paragraph = text(
+        "SELECT p.id AS paragraph_id, p.meeting_id, v.id AS minutes_version_id FROM paragraph p "
+        "JOIN case_file c ON c.id = p.case_id JOIN meeting m ON m.id = p.meeting_id "
+        "JOIN minutes_version v ON v.meeting_id = m.id AND v.paragraph_id IS NULL AND voided_at IS NULL "
+        "WHERE m.state = 'posted' AND confidentiality_marked_on IS NOT NULL"
+    )
+    copy_row(session, "dispatch_recipient", 1, position=99, **session.execute(paragraph).mappings().first())
+
+
+def add_decision_finding(session: Session) -> None:
+    words = {"sentence": "Beslutet saknar grund.", "title": "Budget", "case_number": "", "reference": "", "note": ""}
+    insert_row(session, "decision_finding", key="fynd", kind="ground", invariant="", found_at=clock.now(), **words)
+
+
+def add_unsent_budget(session: Session) -> None:
+    budgets.create_draft(session, actor=_get_office(session), year=YEAR + 2)
+
+
+def ask_chair_to_read(session: Session) -> None:
+    example = session.scalars(select(GoodExample).filter_by(year=YEAR)).first()
+    request_review(session, actor=_get_office(session), example=example, chair=True)
+
+
+def write_report_with_number(session: Session) -> None:
+    world = SimpleNamespace(director=None, actor=lambda *_: _get_office(session))  # all that these factories ask of it
+    year_documents.import_books(session, world)
+    document = year_documents.create_written_document(session, world)
+    year_documents.write_section(session, world, document, "events", f"Beslut {NUMBER} verkställdes.")
+
+
+def adopt_report(session: Session) -> None:
+    year_documents.decide(session, session.scalars(select(YearDocument).filter_by(year=2016)).one())
+
+
+def mark_reported_initiatives(session: Session) -> None:
+    session.execute(text(f"{MARK_CASES} WHERE id IN (SELECT case_id FROM initiative WHERE name = 'Samkraft')"))
+
+
+def add_committee(session: Session) -> None:
+    body_id = insert_row(session, "body", name="Arbetsutskottet", kind="committee")
+    copy_row(session, "seat", session.scalar(text("SELECT max(id) FROM seat WHERE role = 'regular'")), body_id=body_id)
