@@ -57,7 +57,8 @@ def map_section_rows_by_key(session: Session, application_id: int) -> dict[str, 
 
 def get_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
     """Return all of an application's answers, by section key."""
-    return map_answers_by_application(session, [application_id])[application_id]
+    key = f"answers of {application_id}"
+    return dict(db.memoize(session, key, lambda: map_answers_by_application(session, [application_id])[application_id]))
 
 
 def map_answers_by_application(

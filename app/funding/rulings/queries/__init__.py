@@ -17,7 +17,7 @@ from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Change, Grant
 from app.funding.applications.domain.form import Content, DisplayTable
 from app.funding.applications.models import Application
-from app.funding.applications.queries import find_section_row, get_effective_answers
+from app.funding.applications.queries import get_answers, get_effective_answers
 from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
@@ -199,8 +199,7 @@ def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.A
     if change := session.get_one(Application, application_id).form.change:
         after = changes.compute_requested_grant(change, get_effective_answers(session, application_id))
         return domain.build_change_lines(changes.compute_difference(change.before, after))
-    section = find_section_row(session, application_id, form.BUDGET)
-    budget = read_budget(section.content if section else None)
+    budget = read_budget(get_answers(session, application_id).get(form.BUDGET))
     lines = domain.build_applied_lines(budget)
     if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(session, application_id):
         return domain.build_applied_lines(budget, in_one=True)
