@@ -124,6 +124,12 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
     assert "Det finns inga Word-mallar i" in imported.stderr
 
 
+PREPARATION_FIELDS = {
+    "beredningsunderlag": ["om", "ansoker", "avvikelse", "ram.foreslaget", "ram.enligt_forslaget"],
+    "grupprapport": ["sammanstallning", "medel_kvar", "arenden.om", "arenden.yttranden_antal", "arenden.yttranden"],
+}
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("release", "omitted"),
@@ -135,14 +141,16 @@ def test_a_folder_that_is_no_checkout_is_refused(shared_app, home: Path, checkou
                 "publicerat_protokoll": ["franvarande"],
                 "beslutsmeddelande": ["andring"],
                 "overenskommelse": ["forbund.orgnr", "forbund.postadress", "andring"],
-            },
+            }
+            | PREPARATION_FIELDS,
         ),
         (
             2,
             {
                 "overenskommelse": ["forbund.orgnr", "forbund.postadress"],
                 "rapport": ["omslag", "medlemmar", "omslagstext"],
-            },
+            }
+            | PREPARATION_FIELDS,
         ),
     ],
 )

@@ -6,6 +6,7 @@ searches the whole installation. A neighbouring text must stay.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from pathlib import Path
 
@@ -16,6 +17,7 @@ import app
 from app.association.register.models import Record
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.services import consulting
+from app.funding.agreements import services as agreements
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
@@ -31,9 +33,10 @@ from app.records.erasure import services
 from app.records.record_requests import domain as request_domain
 from app.records.record_requests import services as requests
 from app.records.record_requests.services.answering import answer_request
-from tests.factories import economy
+from tests.factories import board, economy
 from tests.factories import reports as report_factories
 from tests.factories.applications import create_application
+from tests.factories.meetings import PDF
 from tests.factories.people import actor_for, create_login, create_person
 from tests.integration.records.erasure.conftest import DIAGNOSIS, GROUND, NAME
 from tests.support import traces
@@ -66,12 +69,28 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     assert writers == {
         "documents/files/services/versions.py",
         "finance/budget/services/consulting.py",
+        "funding/agreements/services.py",
         "funding/applications/services.py",
         "funding/applying/services/completions.py",
         "funding/applying/services/questions.py",
         "funding/payments/services/__init__.py",
         "records/record_requests/services/answering.py",
     }
+
+
+def test_the_reason_for_returning_an_agreement_is_erased_everywhere(db_session, world, director):
+    application = board.create_decided_application(db_session, world)
+    about = {"actor": director, "application_id": application.id}
+    agreement = agreements.begin_agreement(db_session, **about)
+    terms = replace(agreements.read_terms(agreement), our_signatory="Maj Ek")
+    agreements.save_agreement(db_session, version=agreement.version_id, terms=terms, **about)
+    agreements.offer_agreement(db_session, **about)
+    agreements.hand_in_agreement(db_session, filename="avtal.pdf", content=PDF, **about)
+    agreements.return_copy(db_session, reason=MARKED, **about)
+
+    erase_and_assert_no_trace(db_session, director, find_last_record(db_session))
+
+    assert agreements.find_returned_copy(db_session, agreement).reason == ""
 
 
 def test_question_and_completion_texts_are_erased_everywhere(db_session, director, outbox):

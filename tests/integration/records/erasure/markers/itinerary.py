@@ -137,6 +137,8 @@ FIRST = [
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "grant"}),
     Visit(OFFICE, application("decided", "/overenskommelse"), press="Skriv överenskommelsen"),
     Visit(OFFICE, application("decided", "/overenskommelse")),
+    states.hand_in_agreement,
+    Visit(OFFICE, application("decided", "/overenskommelse/las"), press="Återsänd exemplaret"),
     Visit(OFFICE, request("checked"), press="Skicka tillbaka"),
     Visit(APPLICANT, initiative("/rekvirera")),
     Visit(APPLICANT, request("returned"), press="Skicka in"),

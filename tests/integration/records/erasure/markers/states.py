@@ -11,7 +11,9 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
 from app.finance.budget import services as budgets
+from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.models import Agreement
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest
@@ -28,6 +30,7 @@ from app.reporting.goals.models import GoodExample
 from app.reporting.goals.services.examples import request_review
 from tests.factories import decisions, year_documents
 from tests.factories.applications import create_application
+from tests.factories.meetings import PDF
 from tests.integration.kernel.http.rights.objects import MARK_CASES, YEAR, copy_row, insert_row
 from tests.integration.kernel.http.rights.people import find_user
 from tests.integration.records.erasure.markers.browser import OFFICE
@@ -42,6 +45,13 @@ def _get_office(session: Session) -> Actor:
 
 def add_letter_with_number(session: Session) -> None:
     create_application(session, actor=_get_office(session), state=ApplicationState.DECIDED).name += f" {NUMBER}"
+
+
+def hand_in_agreement(session: Session) -> None:
+    draft = session.scalars(select(Agreement).filter_by(state="draft").order_by(Agreement.id.desc())).first()
+    about = {"actor": _get_office(session), "application_id": draft.application_id}
+    agreements.offer_agreement(session, **about)
+    agreements.hand_in_agreement(session, filename="avtal.pdf", content=PDF, **about)
 
 
 def approve_payment(session: Session) -> None:
