@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 from types import SimpleNamespace
 
@@ -50,8 +51,15 @@ def add_letter_with_number(session: Session) -> None:
 def hand_in_agreement(session: Session) -> None:
     draft = session.scalars(select(Agreement).filter_by(state="draft").order_by(Agreement.id.desc())).first()
     about = {"actor": _get_office(session), "application_id": draft.application_id}
+    terms = replace(agreements.read_terms(draft), our_signatory="Ingrid Sandahl", owner_signatory="Birger Norlander")
+    agreements.save_agreement(session, version=draft.version_id, terms=terms, **about)
     agreements.offer_agreement(session, **about)
     agreements.hand_in_agreement(session, filename="avtal.pdf", content=PDF, **about)
+
+
+def recall_agreement(session: Session) -> None:
+    offered = session.scalars(select(Agreement).filter_by(state="offered").order_by(Agreement.id.desc())).first()
+    agreements.recall_agreement(session, actor=_get_office(session), application_id=offered.application_id)
 
 
 def approve_payment(session: Session) -> None:
