@@ -455,7 +455,7 @@ def return_copy(session: Session, *, actor: Actor, application_id: int, reason: 
         link=notifications.build_application_url(application, "/overenskommelse/las"),
     )
     notifications.queue_emails(session, application, email)
-    log_text = "återsände det inlämnade exemplaret av överenskommelsen"
+    log_text = f"återsände det inlämnade exemplaret av överenskommelsen: {reason}"
     services.record_audit(session, actor, application, "agreement_returned", log_text)
     return agreement
 
