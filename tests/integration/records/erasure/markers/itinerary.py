@@ -137,7 +137,7 @@ FIRST = [
     Visit(OFFICE, application("in_preparation", "/forslag"), values={"kind": "grant"}),
     Visit(OFFICE, application("decided", "/overenskommelse"), press="Skriv överenskommelsen"),
     states.hand_in_agreement,
-    Visit(OFFICE, application("decided", "/overenskommelse/las"), press="Återsänd exemplaret"),
+    Visit(OFFICE, application("decided", "/overenskommelse"), press="Återsänd exemplaret"),
     states.recall_agreement,
     Visit(OFFICE, application("decided", "/overenskommelse")),
     Visit(OFFICE, request("checked"), press="Skicka tillbaka"),
