@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain.rulings import Verdict
+from app.devtools.seed_minutes_play import one_page_pdf
 from app.finance.budget import services as budgets
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
@@ -31,7 +32,6 @@ from app.reporting.goals.models import GoodExample
 from app.reporting.goals.services.examples import request_review
 from tests.factories import decisions, year_documents
 from tests.factories.applications import create_application
-from tests.factories.meetings import PDF
 from tests.integration.kernel.http.rights.objects import MARK_CASES, YEAR, copy_row, insert_row
 from tests.integration.kernel.http.rights.people import find_user
 from tests.integration.records.erasure.markers.browser import OFFICE
@@ -54,7 +54,7 @@ def hand_in_agreement(session: Session) -> None:
     terms = replace(agreements.read_terms(draft), our_signatory="Ingrid Sandahl", owner_signatory="Birger Norlander")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **about)
     agreements.offer_agreement(session, **about)
-    agreements.hand_in_agreement(session, filename="avtal.pdf", content=PDF, **about)
+    agreements.hand_in_agreement(session, filename="avtal.pdf", content=one_page_pdf("Avtal"), **about)
 
 
 def recall_agreement(session: Session) -> None:
