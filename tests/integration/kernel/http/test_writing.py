@@ -14,6 +14,7 @@ from app.funding.applications.forms.section import SectionForm
 from app.funding.applying.forms.budget import BudgetForm
 from app.funding.applying.services import drafts
 from app.funding.preparation.forms import OpinionForm
+from app.funding.preparation.forms.group_meetings import GroupMeetingForm
 from app.funding.reports.forms import ReportForm
 from app.kernel.core.actor import Role
 from app.kernel.database import wordings
@@ -32,6 +33,7 @@ from tests.factories.applications import create_application
 from tests.factories.people import create_login, create_person, create_seat
 from tests.factories.reports import create_initiative
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, get_latest_round
+from tests.integration.funding.preparation.test_meeting_page import create_round_of_three
 from tests.support.html_client import HtmlClient, form_values
 from tests.support.writing import list_form_classes
 
@@ -120,6 +122,11 @@ def write_opinion(session, world, as_user):
     return Writing(as_user(world.group_users[0]), url, (f"{url}/beredning/yttrande/{opinion.id}/skicka",))
 
 
+def write_group_meeting(session, world, as_user):
+    create_round_of_three(session, world)
+    return Writing(as_user(world.director), "/ansokningar/grupper/1", ())  # the form itself hands it over
+
+
 def write_report(session, world, as_user):
     person = create_applicant(session)
     url = f"/insatser/{create_initiative(session, cycle.office(world), owner=person).id}/rapporter/1"
@@ -143,6 +150,7 @@ CASES = {
     write_application: ("funding/applying/section.html", SectionForm),
     write_budget: ("funding/applying/budget.html", BudgetForm),
     write_opinion: ("funding/preparation/_own_opinion.html", OpinionForm),
+    write_group_meeting: ("funding/preparation/group_meeting.html", GroupMeetingForm),
     write_report: ("funding/reports/write.html", ReportForm),
     write_annual_report: ("reporting/annual_report/section.html", annual_report.SectionForm),
 }
