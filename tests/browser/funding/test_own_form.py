@@ -77,7 +77,7 @@ def test_an_applicant_answers_a_short_form(open_house, clock, tmp_path):
     fatima.expect_text(re.compile("diarienummer"))
     helena.goto(draft, "Vägen vidare")
     for words in ("En kollega", "Genomförandefas", "Utrustning och material"):
-        expect(helena.page.locator("#svaren")).to_contain_text(words)
+        expect(helena.page.get_by_role("article", name="Ansökan")).to_contain_text(words)
 
 
 def publish_short_form_call(helena):
