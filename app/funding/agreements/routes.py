@@ -416,7 +416,7 @@ def _render_offered(application: Application, access: Access, agreement: Agreeme
         returned=services.find_returned_copy(session, agreement),
         may_hand_in=require_actor().may(SUBMIT_APPLICATION, access),
         application=application,
-        d=db.or_404(db.or_404(agreement.file_version).data),
+        d=db.or_404(db.require(agreement.file_version).data),
         agreement=agreement,
         replaced_by=in_force.find_replacing_change(session, application),
         revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
