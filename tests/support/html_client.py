@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextvars
 import re
 import secrets
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cached_property
@@ -116,6 +117,9 @@ def form_values(form: Element) -> dict[str, Any]:
     return values
 
 
+_SHARED_SESSION = threading.RLock()  # clients in several threads use the one session of their test
+
+
 class HtmlClient(FlaskClient):
     """Commits the test's session, sends the request, lints the page and expires the session."""
 
@@ -131,10 +135,12 @@ class HtmlClient(FlaskClient):
         kwargs.setdefault("buffered", True)
         session = self.prepared()
         if session is not None:
-            session.commit()
+            with _SHARED_SESSION:
+                session.commit()
         response = contextvars.Context().run(super().open, *args, **kwargs)
         if session is not None:
-            session.expire_all()
+            with _SHARED_SESSION:
+                session.expire_all()
         uncommitted: list[str] = self.application.extensions.pop("left_uncommitted", [])
         assert not uncommitted, f"{response.request.path} left uncommitted: {uncommitted}"
         if response.status_code < _SERVER_ERROR and response.mimetype == "text/html":
@@ -151,7 +157,8 @@ class HtmlClient(FlaskClient):
         """Return a CSRF token that the application accepts from this client."""
         session = self.prepared()
         if session is not None:
-            session.commit()
+            with _SHARED_SESSION:
+                session.commit()
         with self.session_transaction() as cookie_session:
             raw = cookie_session.setdefault("csrf_token", secrets.token_hex(20))
         key = self.application.secret_key

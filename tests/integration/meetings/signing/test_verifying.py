@@ -59,7 +59,7 @@ def test_frozen_version_pointing_at_another_file_is_reported(db_session, world):
 
     from app.meetings.signing.services.returned import _check_frozen_file
 
-    assert [f.sentence for f in _check_frozen_file(row)] == ["Kontrollsumman är en annan än den låsta filens."]
+    assert [f.sentence for f in _check_frozen_file(row, set())] == ["Kontrollsumman är en annan än den låsta filens."]
     assert [f.sentence for f in _check_versions(db_session, [row], row.attestations)] == [
         "Protokollet från 2016-11-18, version 1, avser en annan fil än den som låstes."
     ]
