@@ -235,7 +235,7 @@ def test_the_conflict_page_marks_and_keeps_a_small_change_that_is_overruled(item
     action = item.find_form().get("action")
 
     conflict = item.client.post(action, data=stale | {"background": f"{TEXT} Det kostar 480 000 kr. Bra."})
-    assert conflict.tree.xpath("//mark/text()") == ["380"]
+    assert conflict.tree.xpath("//mark/text()") == ["380 000"]
     [form] = conflict.tree.xpath("//form[@data-leave-warning]")
     assert item.client.post(action, data=form_values(form)).status_code == 303
 
