@@ -224,7 +224,8 @@ def test_only_settings_that_differ_are_stored() -> None:
     [
         ({"summons_days": 61}, "summons_days", "från 0 till 60"),
         ({"term_years": 0}, "term_years", "från 1 till 4"),
-        ({"attestation_reminder_days": 15}, "attestation_reminder_days", "högst 14 dagar"),
+        ({"attestation_days": 15}, "attestation_days", "från 1 till 14"),
+        ({"attestation_days": 12, "attestation_reminder_days": 13}, "attestation_reminder_days", "högst 12 dagar"),
         ({"paragraph_pattern": "§ 7"}, "paragraph_pattern", "{nummer}"),
         ({"paragraph_pattern": "§ {nummer}"}, "paragraph_pattern", "{nummer} eller {år}"),
         ({"paragraph_pattern": "§ {number"}, "paragraph_pattern", "går inte att läsa"),

@@ -24,15 +24,9 @@ def find_refusal(check, ruling=GRANT, **situation):
 
 
 @pytest.mark.parametrize(
-    ("terms", "needs_two"),
-    [
-        ({"ore_2017_0": 99}, True),
-        ({"ends_on": "2018-12-31"}, True),
-        ({"conditions": "x"}, True),
-        ({"reasons": "x"}, False),
-    ],
+    "terms", [{"ore_2017_0": 99}, {"ends_on": "2018-12-31"}, {"conditions": "x"}, {"reasons": "x"}]
 )
-def test_all_terms_but_the_reasons_need_the_chair_and_a_justerare(terms, needs_two):
+def test_every_term_needs_the_chair_and_a_justerare(terms):
     corrected = replace(GRANT, terms=GRANT.terms | terms)
     signers = [(1, CorrectorRole.DIRECTOR), (2, CorrectorRole.CHAIR), (3, CorrectorRole.ATTESTER)]
 
@@ -41,7 +35,7 @@ def test_all_terms_but_the_reasons_need_the_chair_and_a_justerare(terms, needs_t
         for count in range(4)
     ]
 
-    assert [code is not None for code in refusals] == [True, needs_two, needs_two, False]
+    assert [code is not None for code in refusals] == [True, True, True, False]
 
 
 def test_a_rattelse_may_restore_the_verdict_that_an_earlier_one_overturned():
