@@ -63,7 +63,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
 
 def _measure_finding_everywhere(app: Flask, client: FlaskClient) -> Iterator[BenchRow]:
     """Time the page that finds a text to erase. Its floor reads the same columns with one LIKE each."""
-    columns = [column for found in map_typed_columns().values() for column in found] + [SearchPassage.text]
+    columns = [column for of_table in map_typed_columns().values() for column in of_table] + [SearchPassage.text]
 
     def read_all() -> None:
         with app.app_context(), db.new_session(read_only=True) as session:

@@ -329,9 +329,9 @@ def _find_changed_texts(session: Session) -> Iterator[Finding]:
     statement = select(entries.c.id, first_sha256, texts.c.salt, texts.c.sentence, sql_cast(texts.c.details, Text))
     rows = session.connection().execute(statement.outerjoin(texts, texts.c.id == entries.c.id).order_by(entries.c.id))
     for entry_id, first, salt, sentence, details in rows:
-        found = "" if salt is None else hash_text(salt, sentence, details)
-        if _follow_erasures(erasures, entry_id, first or "") != found:
-            change = "ändrad" if found else "borttagen"
+        text_sha256 = "" if salt is None else hash_text(salt, sentence, details)
+        if _follow_erasures(erasures, entry_id, first or "") != text_sha256:
+            change = "ändrad" if text_sha256 else "borttagen"
             yield Finding(f"{entries.name} {entry_id}", f"Händelsens text är {change} utan gallring.")
 
 

@@ -364,10 +364,10 @@ def countersign_correction(
 
 def _describe_for_board(session: Session, paragraph: Paragraph, correction: Correction) -> str:
     """Say who made a rättelse and what it changed. The item that reports it has no secrecy mark."""
-    made = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
+    byline = f"gjord den {clock.today().isoformat()} av {correction.made_by}"
     if paragraph.case_id and register_queries.get_case(session, paragraph.case_id).confidentiality_provision:
-        return made
-    return f"{made}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
+        return byline
+    return f"{byline}: ”{correction.was}” ska rätteligen vara ”{correction.should_be}”"
 
 
 def call_off_correction(session: Session, *, actor: Actor, meeting: Meeting, number: int, sha256: str) -> None:

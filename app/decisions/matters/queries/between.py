@@ -31,8 +31,8 @@ class Note(NamedTuple):
 
 def is_being_asked(session: Session, case_id: int) -> bool:
     """Tell whether a question that may settle the case's matter awaits answers."""
-    asked = select(PerCapsulamDecision.id).filter_by(case_id=case_id, state=PcState.ASKED, leaves_matter=False)
-    return session.scalar(select(asked.exists())) is True
+    open_questions = select(PerCapsulamDecision.id).filter_by(case_id=case_id, state=PcState.ASKED, leaves_matter=False)
+    return session.scalar(select(open_questions.exists())) is True
 
 
 def list_notes(session: Session, case_id: int) -> list[Note]:
@@ -77,9 +77,11 @@ def describe_mentions(session: Session, case_id: int, name: str, since: date) ->
 def map_settled(session: Session, case_numbers: Collection[str]) -> dict[str, str]:
     """Say, by case number, which decision between meetings has settled each case's matter."""
     delegated = select(Case.number, DelegatedDecision).join(DelegatedDecision.case).where(_HAS_RULING)
-    asked = select(Case.number, PerCapsulamDecision).join(Case, Case.id == PerCapsulamDecision.case_id)
+    questions = select(Case.number, PerCapsulamDecision).join(Case, Case.id == PerCapsulamDecision.case_id)
     is_wanted = Case.number.in_(case_numbers)
-    carried = [(number, row) for number, row in session.execute(asked.where(is_wanted)) if row.carried and row.ruling]
+    carried = [
+        (number, row) for number, row in session.execute(questions.where(is_wanted)) if row.carried and row.ruling
+    ]
     return {
         number: f"Ärendet avgjordes den {format_day(row.decided_on)} genom {row.label} och utgår från dagordningen."
         for number, row in (*session.execute(delegated.where(is_wanted)), *carried)

@@ -242,8 +242,8 @@ def group_meeting_move(meeting_id: int) -> ViewResponse:
             meetings.move_meeting, actor=require_actor(), meeting_id=meeting_id, **form.service_kwargs
         )
         if count is not None:
-            told = f" {pluralize(count, 'En person', 'personer')} i gruppen får besked med e-post." if count else ""
-            flash(f"Datumet är sparat.{told}", "success")
+            notice = f" {pluralize(count, 'En person', 'personer')} i gruppen får besked med e-post." if count else ""
+            flash(f"Datumet är sparat.{notice}", "success")
     form.flash_errors()
     return redirect_to(".group_meeting", meeting_id=meeting_id)
 

@@ -133,10 +133,10 @@ def request_opinions(session: Session, rounds: Iterable[Preparation]) -> int:
     Each person gets one e-mail for a meeting. It lists all that she owes for that meeting.
     """
     session.flush()
-    asked = set(rounds)
+    new_rounds = set(rounds)
     count = 0
-    for batch in (batch for batch in list_batches(session) if asked.intersection(batch.rounds)):
-        for addressee in (a for a in list_addressees(session, batch) if asked.intersection(a.waiting)):
+    for batch in (batch for batch in list_batches(session) if new_rounds.intersection(batch.rounds)):
+        for addressee in (a for a in list_addressees(session, batch) if new_rounds.intersection(a.waiting)):
             email = render_email(
                 "funding/preparation/email/opinion_request.txt",
                 names=[round_.application.name for round_ in addressee.waiting],

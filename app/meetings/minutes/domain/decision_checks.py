@@ -141,8 +141,8 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
 def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
     """Return whether the stored confirmation is of this very decision and query."""
     answer = paragraph.draft.confirmation
-    asked = (decision.digest, query.statement, query.upholds)
-    return answer is not None and (answer.digest, answer.statement, answer.upholds) == asked
+    expected = (decision.digest, query.statement, query.upholds)
+    return answer is not None and (answer.digest, answer.statement, answer.upholds) == expected
 
 
 def confirmation_problems(
