@@ -10,11 +10,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from io import BytesIO
 from pathlib import PurePath
+from urllib.parse import unquote
 
 from lxml import etree
 
 from app.kernel.core.errors import DomainError
 from app.kernel.text import table_reader
+from app.kernel.text.old_office import DOC, PPT, XLS, sniff_compound_file
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.swedish import capfirst
 
@@ -30,6 +32,7 @@ PPTX = f"{_OOXML}presentationml.presentation"
 _ODF = "application/vnd.oasis.opendocument."
 ODT, ODS, ODP = f"{_ODF}text", f"{_ODF}spreadsheet", f"{_ODF}presentation"
 PDF, PNG, JPEG = "application/pdf", "image/png", "image/jpeg"
+TIFF, HEIC = "image/tiff", "image/heic"
 TXT, CSV = "text/plain", "text/csv"
 LOGOTYPE, LETTERHEAD = "logotype", "letterhead"
 
@@ -48,12 +51,18 @@ _KINDS = (
     FileKind("docx", DOCX, "ett Word-dokument (.docx)"),
     FileKind("xlsx", XLSX, "en Excel-fil (.xlsx)"),
     FileKind("pptx", PPTX, "en PowerPoint-fil (.pptx)"),
+    FileKind("doc", DOC, "ett äldre Word-dokument (.doc)"),
+    FileKind("xls", XLS, "en äldre Excel-fil (.xls)"),
+    FileKind("ppt", PPT, "en äldre PowerPoint-fil (.ppt)"),
     FileKind("odt", ODT, "ett OpenDocument-dokument (.odt)"),
     FileKind("ods", ODS, "ett OpenDocument-kalkylark (.ods)"),
     FileKind("odp", ODP, "en OpenDocument-presentation (.odp)"),
     FileKind("png", PNG, "en PNG-bild"),
     FileKind("jpg", JPEG, "en JPEG-bild"),
     FileKind("jpeg", JPEG, "en JPEG-bild"),
+    FileKind("tif", TIFF, "en TIFF-bild"),
+    FileKind("tiff", TIFF, "en TIFF-bild"),
+    FileKind("heic", HEIC, "en HEIC-bild"),
     FileKind("txt", TXT, "en textfil (.txt)"),
     FileKind("csv", CSV, "en CSV-fil (.csv)"),
 )
@@ -66,19 +75,15 @@ OCTET_STREAM = "application/octet-stream"
 _INCOMING_TYPES = {
     "msg": "application/vnd.ms-outlook",
     "eml": "message/rfc822",
-    "doc": "application/msword",
-    "xls": "application/vnd.ms-excel",
-    "ppt": "application/vnd.ms-powerpoint",
     "rtf": "application/rtf",
-    "tif": "image/tiff",
-    "tiff": "image/tiff",
-    "heic": "image/heic",
     "zip": "application/zip",
 }
 _MACRO_EXTENSIONS = {"docm": "docx", "dotm": "docx", "xlsm": "xlsx", "xltm": "xlsx",
                      "pptm": "pptx", "potm": "pptx"}  # fmt: skip
-_LEGACY_EXTENSIONS = {"doc": "docx", "dot": "docx", "xls": "xlsx", "ppt": "pptx", "rtf": "docx"}
-_MAGIC = ((b"%PDF-", PDF), (b"\x89PNG\r\n\x1a\n", PNG), (b"\xff\xd8\xff", JPEG))
+_LEGACY_EXTENSIONS = {"dot": "docx", "rtf": "docx"}
+_MAGIC = ((b"%PDF-", PDF), (b"\x89PNG\r\n\x1a\n", PNG), (b"\xff\xd8\xff", JPEG),
+          (b"II*\x00", TIFF), (b"MM\x00*", TIFF))  # fmt: skip
+_HEIC_HEAD = re.compile(rb".{4}ftyp(?:.{4}){0,8}?hei[cx]", re.DOTALL)  # as the main brand or a compatible one
 _MAIN_PARTS = {
     f"{_OOXML}wordprocessingml.document.main+xml": DOCX,
     f"{_OOXML}spreadsheetml.sheet.main+xml": XLSX,
@@ -92,8 +97,7 @@ _WINDOWS_RESERVED = re.compile(r"con|prn|aux|nul|com\d|lpt\d", re.IGNORECASE)
 _BINARY_CHARS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f\ufffe\uffff]")
 
 ALLOWED_TYPES_TEXT = (
-    "PDF, Word (.docx), Excel (.xlsx), PowerPoint (.pptx), OpenDocument (.odt, .ods, .odp), "
-    "bild (.png, .jpg) eller text (.txt, .csv)"
+    "PDF, Word, Excel, PowerPoint, OpenDocument, bild (.png, .jpg, .tiff, .heic) eller text (.txt, .csv)"
 )
 
 SENTENCES = {
@@ -231,7 +235,7 @@ def validate_upload(filename: str, content: bytes) -> str:
         raise _upload_error("unreadable", name, said=kind.words) from None
     if detected == "macros":
         raise _upload_error("macros", name, instead=kind.extension)
-    if detected == "ole" and kind.media_type in {DOCX, XLSX, PPTX}:
+    if detected == "locked" or (detected == "ole" and kind.media_type in {DOCX, XLSX, PPTX}):
         raise _upload_error("locked", name)
     if detected == TXT and kind.media_type == CSV:
         return CSV
@@ -292,12 +296,14 @@ def _get_file_kind(name: str) -> FileKind:
 
 
 def _sniff(content: bytes) -> str:
-    """Detect the media type from the content. May also return "macros", "ole" or "" (unknown)."""
+    """Detect the media type from the content. May also return "macros", "locked", "ole" or "" (unknown)."""
     for magic, media_type in _MAGIC:
         if content.startswith(magic):
             return media_type
     if content.startswith(table_reader.OLE_MAGIC):
-        return "ole"
+        return sniff_compound_file(content)
+    if _HEIC_HEAD.match(content):
+        return HEIC
     if content.startswith(table_reader.ZIP_MAGIC):
         return _sniff_zip(content)
     return TXT if _is_text(content) else ""
@@ -313,20 +319,29 @@ def _sniff_zip(content: bytes) -> str:
             return "macros"
         if "[Content_Types].xml" in names:
             with archive.open("[Content_Types].xml") as part:
-                return _sniff_ooxml(part.read(_MAX_MANIFEST_SIZE))
+                return _sniff_ooxml(part.read(_MAX_MANIFEST_SIZE), names)
         if "mimetype" in names:
             with archive.open("mimetype") as part:
                 return part.read(_MAX_MANIFEST_SIZE).decode("ascii", "replace").strip()
     return ""
 
 
-def _sniff_ooxml(content_types_xml: bytes) -> str:
-    """Detect the media type from the main part listed in [Content_Types].xml."""
+def _sniff_ooxml(content_types_xml: bytes, names: Sequence[str]) -> str:
+    """Detect the media type from the types that [Content_Types].xml gives to the parts that exist.
+
+    Some programs declare a type for macros in every workbook.
+    """
     root = parse_untrusted_xml(content_types_xml)
-    types = {element.get("ContentType", "") for element in root.iter("{*}Override", "{*}Default")}
+    by_name = {_normalise_part(e.get("PartName", "")): e.get("ContentType", "") for e in root.iter("{*}Override")}
+    by_extension = {e.get("Extension", "").lower(): e.get("ContentType", "") for e in root.iter("{*}Default")}
+    types = {by_name.get(_normalise_part(name)) or by_extension.get(get_extension(name), "") for name in names}
     if any("macroenabled" in content_type.lower() or "vbaproject" in content_type.lower() for content_type in types):
         return "macros"
     return next((media_type for part, media_type in _MAIN_PARTS.items() if part in types), "")
+
+
+def _normalise_part(name: str) -> str:
+    return unquote(name).replace("\\", "/").lstrip("/").lower()
 
 
 def _is_text(content: bytes) -> bool:

@@ -49,8 +49,8 @@ BAD = [
     ("utan-punkt", files.TEXT, "kind_not_allowed", "Spara den som PDF"),
     ("sida.html", b"<html>", "kind_not_allowed", "sida.html"),
     ("ritning.svg", b"<svg>", "kind_not_allowed", "ritning.svg"),
-    ("gammal.doc", files.OLE, "old_office", ".docx eller PDF"),
-    ("gammal.xls", files.OLE, "old_office", ".xlsx eller PDF"),
+    ("gammal.rtf", b"{\\rtf1}", "old_office", ".docx eller PDF"),
+    ("trasig.xls", files.OLE, "unreadable", "en äldre Excel-fil"),
     ("makro.docm", files.office("docm"), "macros", ".docx utan makron"),
     ("makro.xlsm", files.office("xlsx"), "macros", ".xlsx utan makron"),
     ("dold.docx", files.office("docm"), "macros", "makron"),
@@ -136,7 +136,7 @@ def test_a_damaged_word_file_never_breaks_the_check(junk: bytes, place: int):
     ("name", "content", "kept_as"),
     [
         ("Svar från kommunen.msg", files.OLE, "application/vnd.ms-outlook"),
-        ("Ansökan.doc", files.OLE, "application/msword"),
+        ("Trasig.doc", files.OLE, "application/octet-stream"),
         ("Protokoll.docx", files.OLE, "application/octet-stream"),  # locked by a password
         ("ritning.dwg", b"AC1032", "application/octet-stream"),
         ("sida.html", b"<html>", "application/octet-stream"),
