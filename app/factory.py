@@ -10,6 +10,7 @@ from app import environment
 from app.association.accounts import wiring as accounts
 from app.association.bounces import wiring as bounces
 from app.association.organisation import wiring as organisation
+from app.association.outgoing import wiring as outgoing
 from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
 from app.config import COMMAND, ROOT, Settings, SettingsError
@@ -86,6 +87,7 @@ PACKAGES = (
     organisation,
     reminders,
     register,
+    outgoing,
     applications,
     rulings,
     preparation,

@@ -12,7 +12,7 @@ from app.kernel.core import clock
 from app.kernel.database import db, outages
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.kernel.mail import outbox
-from app.kernel.mail.message import Mailer, build_message
+from app.kernel.mail.message import Author, Mailer, author_of_mail, build_message
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError, TemporaryError, UncertainError
 from app.kernel.mail.statuses import OUTAGE_PREFIX, UNCERTAIN_NOTE
@@ -32,6 +32,7 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
     """
     with db.new_session(read_only=True) as read_session:
         due, outage = outbox.has_due_messages(read_session), outbox.get_outage(read_session)
+        author = next(filter(None, author_of_mail(read_session)), None) if due else None
     if not due:
         mailer.close()
         return False
@@ -47,13 +48,13 @@ def deliver_next(settings: Settings, mailer: Mailer) -> bool:
             return False
         with db.committing(session):
             message = outbox.claim_next(session)
-        return message is not None and _send(session, settings, mailer, message)
+        return message is not None and _send(session, settings, mailer, message, author)
 
 
-def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage) -> bool:
+def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxMessage, author: Author | None) -> bool:
     """Send a claimed message and record the outcome. Returns whether to go on with others."""
     try:
-        mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage()))
+        mailer.send(build_message(message, sender=settings.mail_from, storage=get_storage(), author=author))
     except HaltedError as halted:
         log.warning("Meddelandet %s väntar. %s", message.message_id, halted)
         with db.committing(session):

@@ -1,16 +1,32 @@
 """Build the MIME message and SMTP envelope for an outbox row, and define the mailer interface."""
 
+import re
 from dataclasses import dataclass
 from email.header import Header
+from email.headerregistry import Address
 from email.message import EmailMessage
 from email.policy import EmailPolicy
 from email.utils import format_datetime
-from typing import Any
+from typing import Any, NamedTuple
+
+from sqlalchemy.orm import Session
 
 from app.kernel.core.days import fold_calendar_lines
+from app.kernel.core.hooks import Hook
 from app.kernel.database.storage import Storage
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.smtp_errors import HaltedError, RefusedError
+
+
+class Author(NamedTuple):
+    """Whom the e-mail is from, as its reader sees it. The address, to which replies go, may be empty."""
+
+    name: str
+    address: str
+
+
+author_of_mail: Hook[[Session], Author | None] = Hook()
+"""Answers with the association, once it has been set up."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,15 +94,20 @@ def encode_domain(address: str) -> str:
 # An event is sent both as a calendar part and as a file: some mail clients act on the part without
 # showing it, and others show only attachments.
 _CALENDAR_FILENAME = "kalender.ics"
+_PLAIN_ADDRESS = re.compile(r"[\w.!#$%&'*+/=?^`{|}~-]+@[\w-]+(\.[\w-]+)*", re.ASCII)
 
 
-class SubjectFoldingPolicy(EmailPolicy):
-    """Encode a non-ASCII Subject as a single string.
+class WholeTextPolicy(EmailPolicy):
+    """Encode a non-ASCII subject or sender's name as a single string.
 
     Python's default policy drops the space when it folds a line between two words with å, ä or ö.
     """
 
     def fold(self, name: str, value: Any) -> str:
+        senders = getattr(value, "addresses", ()) if name.lower() == "from" and not self.utf8 else ()
+        if len(senders) == 1 and not senders[0].display_name.isascii():
+            words = Header(senders[0].display_name, "utf-8", header_name=name).encode(linesep=self.linesep)
+            return f"{name}: {words}{self.linesep} <{senders[0].addr_spec}>{self.linesep}"
         if name.lower() != "subject" or self.utf8 or value.isascii():
             return str(super().fold(name, value))
         subject = Header(value, "utf-8", header_name=name).encode(linesep=self.linesep)
@@ -97,10 +118,23 @@ class SubjectFoldingPolicy(EmailPolicy):
         return self.fold(name, value).encode("utf-8" if self.utf8 else "ascii", "surrogateescape")
 
 
-def build_message(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessage:
+def _set_author(message: EmailMessage, author: Author) -> None:
+    """Name the author and lead replies there. The sender's address stays, since the server vouches for no other."""
+    senders = message["From"].addresses
+    if len(senders) == 1 and senders[0].domain:  # else build_envelope refuses it
+        name = " ".join(author.name.split()).replace("=?", "= ?")  # an encoded word can hide a line break
+        message.replace_header("From", Address(name, senders[0].username, senders[0].domain))
+    address = encode_domain(author.address)
+    if _PLAIN_ADDRESS.fullmatch(address) and "=?" not in address:  # any other would hold up all e-mail
+        message["Reply-To"] = address
+
+
+def build_message(row: OutboxMessage, *, sender: str, storage: Storage, author: Author | None = None) -> EmailMessage:
     """Build the message for an outbox row: text body, calendar part and attachments."""
-    message = EmailMessage(policy=SubjectFoldingPolicy())
+    message = EmailMessage(policy=WholeTextPolicy())
     message["From"] = encode_domain(sender)
+    if author:
+        _set_author(message, author)
     message["To"] = format_addresses(row.recipient)
     message["Subject"] = row.heading
     message["Date"] = format_datetime(row.created_at)

@@ -19,6 +19,13 @@ from app.kernel.mail import statuses
 LEASE_DURATION = timedelta(minutes=45)  # longer than the slowest server may take for one e-mail
 UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attention
 RETRY_DELAYS = (1, 5, 15, 60, 240, 720, 1440)  # minutes
+# The subjects of e-mail that are not named as their tables.
+SUBJECT_TABLES = {
+    "meeting_reminder": "meeting",
+    "meeting_announcement": "meeting",
+    "notice_request": "minutes_version",
+    "notice_board": "posting",
+}
 _LAST_QUEUED = "last_queued_mail"  # a key in Session.info
 
 

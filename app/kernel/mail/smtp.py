@@ -22,7 +22,7 @@ from urllib.request import HTTPSHandler, Request, build_opener
 from app.config import OAuthSettings, Settings
 from app.kernel.core import clock, tls
 from app.kernel.mail import smtp_errors, statuses
-from app.kernel.mail.message import Envelope, Mailer, SubjectFoldingPolicy, build_envelope
+from app.kernel.mail.message import Envelope, Mailer, WholeTextPolicy, build_envelope
 from app.kernel.mail.smtp_errors import HaltedError, MailError, RefusedError, Reply, TemporaryError
 
 _IMPLICIT_TLS_PORT = 465  # RFC 8314
@@ -431,7 +431,7 @@ class SmtpMailer(Mailer):
         """
         server = self._server or self._ensure_connected()
         smtp_envelope = build_envelope(message, utf8=server.has_extn("smtputf8"), host=self._settings.smtp_host)
-        content = message.as_bytes(policy=SubjectFoldingPolicy(linesep="\r\n", utf8=smtp_envelope.utf8))
+        content = message.as_bytes(policy=WholeTextPolicy(linesep="\r\n", utf8=smtp_envelope.utf8))
         try:
             self._send_envelope(server, smtp_envelope, len(content))
             self._send_data(server, smtp_envelope, content)

@@ -16,7 +16,7 @@ from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.mail import outbox
-from app.kernel.mail.message import Mailer, SubjectFoldingPolicy, encode_domain
+from app.kernel.mail.message import Mailer, WholeTextPolicy, encode_domain
 from app.kernel.mail.smtp import SmtpMailer, Timeouts
 from app.kernel.mail.smtp_errors import HaltedError, MailError
 
@@ -35,7 +35,7 @@ class FolderMailer(Mailer):
         self._folder.mkdir(parents=True, exist_ok=True)
         file_stem = str(message["Message-ID"]).strip("<>").partition("@")[0]
         needs_utf8 = any(not address.addr_spec.isascii() for address in message["To"].addresses)
-        content = message.as_bytes(policy=SubjectFoldingPolicy(utf8=needs_utf8))
+        content = message.as_bytes(policy=WholeTextPolicy(utf8=needs_utf8))
         (self._folder / f"{file_stem}.eml").write_bytes(content)
 
 

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files.models import Document, FileVersion
 from app.kernel.database import db
+from app.kernel.mail.outbox import SUBJECT_TABLES
 from app.records.erasure.queries.protection import list_referring_columns
 
 FILE, DOCUMENT = FileVersion.__tablename__, Document.__tablename__
@@ -17,13 +18,6 @@ FILE, DOCUMENT = FileVersion.__tablename__, Document.__tablename__
 # Much points at these, and has nothing else in common. A file belongs to the rows that point at it.
 _SHARED_TABLES = {"person", "user_account", "body", "member_organisation", "notice_board", "application_call", FILE}
 _SUBJECT_COLUMNS = (("subject_type", "subject_id"), ("owner_table", "owner_id"))
-# The subjects of e-mail that are not named as their tables.
-_SUBJECT_TABLES = {
-    "meeting_reminder": "meeting",
-    "meeting_announcement": "meeting",
-    "notice_request": "minutes_version",
-    "notice_board": "posting",
-}
 _AT_ONCE = 500
 
 
@@ -96,7 +90,7 @@ def _list_parents(session: Session, name: str, refs: Collection[Ref]) -> Iterato
     for pair in _SUBJECT_COLUMNS:
         if all(column in table.c for column in pair):
             for ref, (subject_type, subject_id) in select_rows(session, refs, name, *pair):
-                if (subject_table := _SUBJECT_TABLES.get(subject_type, subject_type)) in db.Base.metadata.tables:
+                if (subject_table := SUBJECT_TABLES.get(subject_type, subject_type)) in db.Base.metadata.tables:
                     yield ref, Ref(subject_table, subject_id)
     if name == FILE:
         yield from list_file_holders(session, [ref.key for ref in refs if ref.table == FILE])
