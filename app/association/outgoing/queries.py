@@ -6,7 +6,9 @@ from sqlalchemy import Column, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.documents.files.models import FileSource, FileVersion
 from app.kernel.database import db
+from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.message import Author
 from app.kernel.mail.outbox import SUBJECT_TABLES, OutboxMessage
 
@@ -14,6 +16,12 @@ from app.kernel.mail.outbox import SUBJECT_TABLES, OutboxMessage
 def find_author(session: Session) -> Author | None:
     association = organisation.find_association(session)
     return Author(association.name, association.email) if association else None
+
+
+def find_text_file(session: Session, row: HasIdentity) -> FileVersion | None:
+    """Return the typed text that was sent with a row."""
+    sources = select(FileSource.file_version_id).filter_by(table_name=row.__tablename__, row_id=row.id)
+    return session.scalar(select(FileVersion).where(FileVersion.id.in_(sources)).order_by(FileVersion.id).limit(1))
 
 
 def find_case_id_of_sent(session: Session, message_ids: Sequence[str]) -> int | None:

@@ -2,9 +2,11 @@
 
 from flask import Flask
 
-from app.association.outgoing import queries
+from app.association.outgoing import domain, queries
+from app.kernel.core import errors
 from app.kernel.mail.message import author_of_mail
 
 
 def init_app(_app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
     author_of_mail.subscribe(queries.find_author)

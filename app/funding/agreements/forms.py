@@ -134,6 +134,13 @@ def _build_form_data(terms: Terms) -> dict[str, Any]:
     return asdict(terms) | {"costs": costs}
 
 
+class LetterForm(forms.ConfirmForm):
+    """Sends the decision letter that the page showed."""
+
+    keeps_no_wordings = "its text is written anew for this action, and replaces none"
+    own_lines = forms.OwnLinesField()
+
+
 class ApproveFindingsForm(forms.Form):
     """The reason for allowing a document with sensitive findings to be e-mailed."""
 

@@ -20,6 +20,7 @@ from app.funding.agreements.forms import (
     AgreementForm,
     ApproveFindingsForm,
     HandInForm,
+    LetterForm,
     ReturnForm,
     SigningForm,
     build_agreement_form,
@@ -62,11 +63,15 @@ def letter(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.letter", application.id)
     decision, context = _get_letter_or_404(application)
     sent_letter, version = (ruling_queries.find_letter(session, decision.id), editing.content_version(context))
-    if request.method == "POST":
-        if not sent_letter and VersionForm(version=version).is_stale():
-            return routes.redirect_to_page("applications.letter", application.id)
-        with db.transaction() as transaction:
-            sent_to = letters.send_letter(transaction, actor=require_actor(), application_id=application.id).sent_to
+    if sent_letter and request.method == "POST":
+        raise DomainError("agreement.letter_sent")
+    form = LetterForm(version=version)
+    if form.validate_on_submit() and (
+        sent_letter := form.run_for_result(
+            letters.send_letter, actor=require_actor(), application_id=application.id, **form.service_kwargs
+        )
+    ):
+        sent_to = sent_letter.sent_to
         outcome = f" och skickat till {sent_to}." if sent_to and settings.settings().smtp_host else "."
         message = routes.message_if_emailed(application, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.redirect_to_page("applications.letter", application.id, message)
@@ -79,9 +84,8 @@ def letter(application: Application, _: Access) -> ViewResponse:
         created_at = sent_letter.file_version.created_at
         states = _list_mail_states(application, created_at, sent_letter.sent_at or created_at)
         by_post = [row for row in by_post if row.email not in sent_letter.sent_to.split(", ")]
-    return render_template(
+    return form.render(
         "funding/agreements/letter.html",
-        version=version,
         application=application,
         d=context,
         row=decision,

@@ -128,6 +128,14 @@ class ApprovalReasonField(LongTextField):
         super().__init__("Skäl för att ändå skicka", plain="reason", limit=500, description=help_text, **kwargs)
 
 
+class OwnLinesField(LongTextField):
+    """A few lines of the sender's own, at the top of an e-mail that Klubba words."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        help_text = "Står först i e-posten och diarieförs. Skriv inget som omfattas av sekretess."
+        super().__init__("Egna rader", plain="message", limit=2000, description=help_text, **kwargs)
+
+
 class MultiCheckboxField(SelectMultipleField):
     """Multiple choice, rendered as checkboxes."""
 

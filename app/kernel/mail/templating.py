@@ -25,6 +25,13 @@ from app.kernel.text import swedish
 from app.kernel.text.sensitive import mask_personal_numbers
 
 
+class OwnLines(NamedTuple):
+    """What the sender has typed, to stand before the program's own text."""
+
+    writer: str
+    text: str
+
+
 @dataclass(frozen=True, slots=True)
 class Email:
     """The parts of an e-mail that are the same for all its recipients."""
@@ -36,6 +43,7 @@ class Email:
     open_subject: str = ""
     open_text: str = ""
     added: tuple[str, ...] = ()  # the last paragraphs of ``text``; they are sent in a confidential case too
+    own_lines: OwnLines | None = None
 
     def with_paragraphs(self, *paragraphs: str) -> Self:
         """Return a copy whose text ends with those of the paragraphs that are not empty. Nobody may have typed them."""

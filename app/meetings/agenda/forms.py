@@ -360,6 +360,7 @@ class SendForm(forms.ConfirmForm):
             "minuter. Blir det större, eller tar det mer än en kvart, går de utan."
         ),
     )
+    own_lines = forms.OwnLinesField()
     release_reason = forms.ApprovalReasonField()
     unseen_files = HiddenField()  # the SHA-256 of each annex that the page showed as unscreened
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from icalendar import Calendar, Event, vCalAddress, vText
@@ -13,7 +13,7 @@ from app.association.organisation.domain import format_genitive, format_mid_sent
 from app.kernel.core import clock, days
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
-from app.kernel.mail.templating import Email, format_body, render_email, render_text
+from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
@@ -35,6 +35,7 @@ class Mailing:
     file: FileVersion | None = None  # the attachment
     closed: bool = False  # something in it may be secret: it is read after logging in
     own_link: bool = False  # the link is this reader's own, and needs no login
+    own_lines: OwnLines | None = None
 
 
 def _build_calendar(meeting: Meeting, mailing: Mailing, person: Convenee, reply_link: str = "") -> tuple[str, str]:
@@ -113,7 +114,7 @@ def queue_summons(
     if mailing.kind is SummonsKind.CANCELLATION:
         email = _render_cancellation(meeting, mailing)
     else:
-        email = _render_summons(meeting, mailing, person, reply_link)
+        email = replace(_render_summons(meeting, mailing, person, reply_link), own_lines=mailing.own_lines)
     method, event = _build_calendar(meeting, mailing, person, reply_link)
     return queue_mail(
         session,

@@ -39,6 +39,7 @@ from app.documents.files.services.versions import (
     Source,
     describe_file_damage,
     files_detached,
+    link_sources,
     open_content,
     read_content,
     store,

@@ -79,11 +79,15 @@ def store_message(
     """Store a typed message as a text file, linked to the cells that hold the same words."""
     names = {"kind": domain.MESSAGE_KIND, "title": title, "filename": filename, "media_type": domain.TXT}
     version = store(session, actor=actor, content=content, data=None, after=None, **names)
+    link_sources(session, version, sources)
+    return version
+
+
+def link_sources(session: Session, version: FileVersion, sources: Sequence[Source]) -> None:
     session.add_all(
         FileSource(file_version_id=version.id, table_name=row.__tablename__, row_id=row.id, column_name=column)
         for row, column in sources
     )
-    return version
 
 
 def log_stored(session: Session, actor: Actor | None, version: FileVersion, kind: str) -> None:

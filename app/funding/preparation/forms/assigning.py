@@ -11,7 +11,7 @@ from wtforms.validators import Optional
 
 from app.kernel.core.money import format_kronor
 from app.kernel.http import ui
-from app.kernel.http.forms import DateField, Form, InlineConflictForm, MultiCheckboxField
+from app.kernel.http.forms import DateField, Form, InlineConflictForm, MultiCheckboxField, OwnLinesField
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -54,6 +54,7 @@ class AssignForm(MeetingChoiceForm):
         "Gruppen tar ställning på sitt möte, utan skriftliga yttranden",
         description="Ingen e-post skickas. Mötet får redan ha varit.",
     )
+    own_lines = OwnLinesField()
 
     @classmethod
     def for_choices(
@@ -84,6 +85,7 @@ class AssignForm(MeetingChoiceForm):
             "meets_on": self.meeting_day,
             "due_on": self.due_on.data,
             "meeting_only": bool(self.meeting_only.data),
+            "own_lines": self.own_lines.data or "",
         }
 
 

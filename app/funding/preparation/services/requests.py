@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.outgoing import services as outgoing
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.notifications import Recipient, build_application_url, get_screening_place
-from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
+from app.funding.applications.services import IN_OPINION, get_case_id, record_audit, require_no_personal_numbers
 from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services import links, opinions
 from app.funding.rulings.domain import describe_application
@@ -22,7 +23,7 @@ from app.funding.rulings.queries import build_matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.templating import render_email, render_text
+from app.kernel.mail.templating import OwnLines, render_email, render_text
 
 if TYPE_CHECKING:
     from app.association.organisation.queries import SeatRow
@@ -127,7 +128,7 @@ def _describe(round_: Preparation, sentence: str) -> str:
     )
 
 
-def request_opinions(session: Session, rounds: Iterable[Preparation]) -> int:
+def request_opinions(session: Session, rounds: Iterable[Preparation], own_lines: OwnLines | None = None) -> int:
     """E-mail those who have not answered in these rounds, and return the number of e-mails.
 
     Each person gets one e-mail for a meeting. It lists all that she owes for that meeting.
@@ -144,10 +145,31 @@ def request_opinions(session: Session, rounds: Iterable[Preparation]) -> int:
                 group=batch.first.group,
                 due_on=addressee.due_on,
             )
-            email = email.with_paragraphs(build_personal_part(session, batch, addressee))
+            email = replace(email, own_lines=own_lines).with_paragraphs(build_personal_part(session, batch, addressee))
             notifications.queue_to_member(session, addressee.waiting[0], email, addressee.recipient)
             count += 1
     return count
+
+
+def request_with_own_lines(session: Session, actor: Actor, rounds: Sequence[Preparation], text: str) -> None:
+    """Ask for opinions. Lines of the sender's own are registered in each application's case."""
+    session.flush()
+    batches = [batch for batch in list_batches(session) if set(rounds) & set(batch.rounds)] if text else []
+    is_emailed = any(list_addressees(session, batch) for batch in batches)
+    lines = outgoing.accept_own_lines(session, actor, text, about=rounds, is_emailed=is_emailed)
+    request_opinions(session, rounds, lines)
+    if lines is None:
+        return
+    for round_ in rounds:
+        outgoing.register_typed_text(
+            session,
+            actor,
+            lines.text,
+            case_id=get_case_id(round_.application),
+            content="Följebrev till begäran om yttrande",
+            counterpart=round_.group,
+            about=[other for batch in batches for other in batch.rounds],  # an e-mail is filed under any of them
+        )
 
 
 def reopen_opinion(session: Session, *, actor: Actor, opinion_id: int, reason: str) -> Opinion:

@@ -120,6 +120,7 @@ def assign_together(
     meets_on: date | None,
     due_on: date | None,
     meeting_only: bool,
+    own_lines: str = "",
 ) -> list[Preparation]:
     """Give several applications to a group, and ask for opinions; raises as :func:`assign_to_group`.
 
@@ -141,7 +142,7 @@ def assign_together(
         )
         for application_id in application_ids
     ]
-    requests.request_opinions(session, assigned)
+    requests.request_with_own_lines(session, actor, assigned, own_lines)
     return assigned
 
 

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from sqlalchemy.orm import Session
 
+from app.association.outgoing import services as outgoing
 from app.association.register.domain import RecordDirection
 from app.association.register.domain.wording import format_as_subclause
 from app.decisions.notice_board import services as notice_board
@@ -15,7 +18,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance_application, record_audit, register_in_case
+from app.funding.applications.services import advance_application, get_case_id, record_audit, register_in_case
 from app.funding.rulings import documents, queries
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 from app.kernel.core import clock
@@ -53,13 +56,13 @@ def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
     return "" if format_as_subclause(reasons).casefold() in decided.casefold() else reasons
 
 
-def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
+def send_letter(session: Session, *, actor: Actor, application_id: int, own_lines: str = "") -> DecisionLetter:
     """Store, register and e-mail the decision letter; close a rejected application.
 
     Those who could not read it through the e-mail get none: the office sends it to them by post.
 
     Raises:
-        DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time.
+        DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time; on ``own_lines``.
     """
     application = application_queries.get_application(session, application_id)
     decision, context = get_decision_and_letter(session, application)
@@ -77,6 +80,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     attachments = notifications.screen_attachment(session, application, file)
     is_withheld = not attachments or notifications.is_secret(session, application)
     recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_withheld)
+    lines = outgoing.accept_own_lines(session, actor, own_lines, about=[application], is_emailed=bool(recipients))
     email = render_email(
         "funding/rulings/email/decision.txt",
         application=application,
@@ -86,6 +90,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         attachments=attachments,
         link=notifications.build_application_url(application),
     )
+    email = replace(email, own_lines=lines)
     count = notifications.queue_emails(session, application, email, to=recipients, attachments=attachments)
     decision_letter = DecisionLetter(
         decision_id=decision.id,
@@ -96,6 +101,16 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     session.add(decision_letter)
     content = f"Beslutsmeddelande, {context['beslutet']}"
     register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    if lines:
+        outgoing.register_typed_text(
+            session,
+            actor,
+            lines.text,
+            case_id=get_case_id(application),
+            content=f"Följebrev till beslutsmeddelande, {context['beslutet']}",
+            counterpart=application.organisation,
+            about=[application],
+        )
     verb = "skickade" if settings().smtp_host else "registrerade"
     log_text = (
         f"{verb} beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"

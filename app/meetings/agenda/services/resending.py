@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
+from app.association.outgoing import services as outgoing
 from app.documents.screening import queries as screening
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -67,14 +68,15 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
         screening.list_unapproved_findings(session, scan_summons(summons.data))
         or compute_withheld(session, meeting, summons.data).items
     )
+    rows = {row.person_id: row for row in summons.recipients}
     summons_email = replace(
         summoning.build_summons_email(session, meeting, SummonsKind.FIRST, link, None),
         context=summons.data,
         closed=needs_login,
         file=None if needs_login else summons.file_version,
+        own_lines=outgoing.repeat_own_lines(session, sent_with=summons, about=[rows[p.person_id] for p in people]),
     )
     own_links = by_link.map_personal_links(session, meeting)
-    row_ids = {row.person_id: row.id for row in summons.recipients}
     for person in people:
         person_id = person.person_id
         is_asked = find_reply(session, meeting_id=meeting.id, person_id=person_id) is not None
@@ -87,7 +89,7 @@ def resend_summons(session: Session, *, actor: Actor | None, meeting: Meeting, l
             summons=summons,
             reply_link=replying.build_reply_url(token) if is_asked else "",
         )
-        message.subject_type, message.subject_id = SENT_AGAIN, row_ids[person_id]
+        message.subject_type, message.subject_id = SENT_AGAIN, rows[person_id].id
         sentence = f"skickade kallelsen till den nya adressen för {person.name}"
         _record_audit(session, actor, meeting, "summons_resent", sentence, email=person.email)
     return people

@@ -14,6 +14,7 @@ from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
+from app.association.outgoing import services as outgoing
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
@@ -135,6 +136,7 @@ def send_summons(
     release_reason: str = "",
     unseen_files: Collection[str] = (),
     with_packet: bool = False,
+    own_lines: str = "",
 ) -> Summons:
     """Freeze, register and e-mail the summons, ask for replies, mark the meeting summoned.
 
@@ -165,6 +167,8 @@ def send_summons(
         context = documents.build_summons_context(session, meeting, previous_summons)
     convened = sending.load_convened(session, meeting)
     audience = compute_audience(convened.everybody, newest, context)
+    is_emailed = any(person.email for person in audience.to_email)
+    lines = outgoing.accept_own_lines(session, actor, own_lines, about=[meeting], is_emailed=is_emailed)
     version = (newest.version if newest else 0) + 1
     _transition_to_summoned(session, actor, meeting, context, audience, late=late)
     file = files.render_and_store(
@@ -182,6 +186,9 @@ def send_summons(
     needs_login = _screen_summons(session, actor, meeting, context, release_reason, unseen_files)
     summons_email = build_summons_email(session, meeting, kind, link, previous_summons)
     summons_email = replace(summons_email, context=context, closed=needs_login, file=None if needs_login else file)
+    if lines:
+        summons_email = replace(summons_email, own_lines=lines)
+        _register_own_lines(session, actor, meeting, summons, lines.text, len(audience.to_email))
     reply_links = request_replies(session, meeting=meeting, convened=convened, build_link=reply_link)
     _send_to_recipients(session, meeting, summons, summons_email, audience.to_email, reply_links, audience.new)
     if with_packet:
@@ -193,6 +200,22 @@ def send_summons(
             notifications.queue_summons(session, meeting=meeting, mailing=cancellation, person=person, summons=summons)
     summons_sent(session, actor, meeting)
     return summons
+
+
+def _register_own_lines(
+    session: Session, actor: Actor | None, meeting: Meeting, summons: Summons, text: str, recipient_count: int
+) -> None:
+    """Register the lines beside the summons, since every file in its own record counts as an annex."""
+    outgoing.register_typed_text(
+        session,
+        actor,
+        text,
+        case_id=meeting.case_id,
+        content=f"Följebrev till {domain.SUMMONS_WORDS[summons.kind].lower()}, sammanträde {meeting.day.text}",
+        counterpart=f"{recipient_count} sammankallade",
+        about=[summons],
+        is_public=True,
+    )
 
 
 def _renew_annexes(session: Session, actor: Actor | None, meeting: Meeting, unseen_files: Collection[str]) -> set[str]:

@@ -67,6 +67,7 @@ def test_every_writer_of_a_text_file_has_a_test_here():
         if any(call in path.read_text() for call in ("store_text_file(", "store_message("))
     }
     assert writers == {
+        "association/outgoing/services.py",  # in association/outgoing/test_own_lines.py
         "documents/files/services/versions.py",
         "finance/budget/services/consulting.py",
         "funding/agreements/services.py",

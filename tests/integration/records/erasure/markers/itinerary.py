@@ -206,6 +206,8 @@ RARE: list[Step] = [  # last, so that the other pages are seen as the demonstrat
     Visit(OFFICE, "/diarium/text", via={"Sök överallt": {"text": "Korta"}, "Gallra": {}}, press="Gallra texten"),
     states.add_letter_with_number,
     Visit(OFFICE, application("decided", "/beslutsmeddelande"), press="Godkänn för utskick"),
+    states.add_letter_by_email,
+    Visit(OFFICE, application("decided", "/beslutsmeddelande"), values={"own_lines": "{}"}),
     states.add_idea,
     Visit(OFFICE, application("registered", "/hela-ansokan"), values={"message": "{}"}),
     states.add_late_paper,

@@ -48,6 +48,10 @@ def add_letter_with_number(session: Session) -> None:
     create_application(session, actor=_get_office(session), state=ApplicationState.DECIDED).name += f" {NUMBER}"
 
 
+def add_letter_by_email(session: Session) -> None:
+    create_application(session, actor=_get_office(session), state=ApplicationState.DECIDED, on_paper=True)
+
+
 def hand_in_agreement(session: Session) -> None:
     draft = session.scalars(select(Agreement).filter_by(state="draft").order_by(Agreement.id.desc())).first()
     about = {"actor": _get_office(session), "application_id": draft.application_id}

@@ -1,0 +1,84 @@
+"""Text that the office types into an e-mail: the gate that it passes, and its record (rules O2, O3, GDPR)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.outgoing import queries
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection
+from app.documents.files import services as files
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
+from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
+from app.kernel.mail.templating import OwnLines, find_secret_case
+from app.kernel.text.sensitive import personal_number_spans
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+
+def check_typed_text(session: Session, text: str, *, field: str, about: Iterable[HasIdentity]) -> None:
+    """Refuse a text that plain e-mail must not carry. ``about`` are the rows that the e-mail is filed under."""
+    for row in about:
+        if case := find_secret_case(session, row.__tablename__, row.id):
+            raise DomainError("outgoing.secret_case", field=field, number=case.number)
+    for start, end in personal_number_spans(text):
+        raise DomainError("outgoing.personal_number", field=field, number=text[start:end])
+
+
+def accept_own_lines(
+    session: Session, actor: Actor | None, text: str, *, about: Iterable[HasIdentity], is_emailed: bool
+) -> OwnLines | None:
+    """Return the lines for the e-mail, or None if none were typed. Refuses on the field ``own_lines``."""
+    if not (text := text.strip()):
+        return None
+    check_typed_text(session, text, field="own_lines", about=about)
+    if not is_emailed:
+        raise DomainError("outgoing.no_email", field="own_lines")
+    return OwnLines(actor.name if actor else SYSTEM_NAME, text)
+
+
+def register_typed_text(
+    session: Session,
+    actor: Actor | None,
+    text: str,
+    *,
+    case_id: int,
+    content: str,
+    counterpart: str,
+    about: Sequence[HasIdentity],
+    is_public: bool = False,
+) -> Record:
+    """File the text as a record of its own. Erasing that reaches the e-mail that is filed under ``about``."""
+    file = files.store_message(
+        session,
+        actor=actor,
+        title=content,
+        filename=f"Meddelande {clock.today().isoformat()}.txt",
+        content=f"{text}\n".encode(),
+        sources=[(row, "") for row in about],
+    )
+    return register.register_record(
+        session,
+        actor=actor,
+        case_id=case_id,
+        content=content,
+        direction=RecordDirection.OUT,
+        counterpart=counterpart,
+        file_version_ids=[file.id],
+        is_public=is_public,
+    )
+
+
+def repeat_own_lines(session: Session, *, sent_with: HasIdentity, about: Sequence[HasIdentity]) -> OwnLines | None:
+    """Return the lines that an earlier e-mail had, for a copy of it that is filed under ``about``."""
+    file = queries.find_text_file(session, sent_with)
+    if file is None or file.is_erased:
+        return None
+    files.link_sources(session, file, [(row, "") for row in about])
+    return OwnLines(file.created_by, files.read_content(file).decode().removesuffix("\n"))
