@@ -12,6 +12,7 @@ from sqlalchemy import select, text
 from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationEvent, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
@@ -66,7 +67,7 @@ def create_agreed_application(session):
     service_args = {"actor": cycle.office(world), "application_id": first.id}
     with time.frozen_at(time.now() + timedelta(days=9)):
         agreement = agreement_services.begin_agreement(session, **service_args)
-        terms = replace(agreement_services.read_terms(agreement), our_signatory="Maj Ek")
+        terms = replace(read_terms(agreement), our_signatory="Maj Ek")
         agreement_services.save_agreement(session, version=agreement.version_id, terms=terms, **service_args)
         agreement_services.offer_agreement(session, **service_args)
         paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
@@ -142,7 +143,7 @@ class Story:
         service_args = {"actor": self.actor, "application_id": application.id}
         agreement = agreement_services.begin_agreement(self.session, **service_args)
         assert self.office.get(f"/ansokningar/{application.id}/overenskommelse").status_code == 200
-        terms = replace(agreement_services.read_terms(agreement), **self.signatories)
+        terms = replace(read_terms(agreement), **self.signatories)
         agreement_services.save_agreement(self.session, version=agreement.version_id, terms=terms, **service_args)
         return agreement_services.offer_agreement(self.session, **service_args)
 

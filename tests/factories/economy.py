@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import User
 from app.funding.agreements import services
 from app.funding.agreements.domain import PlannedPayment, PlannedReport, SignedBy
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain.budget import read_budget
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain.account import Key
@@ -50,7 +51,7 @@ def create_financed_initiative(session: Session, world: World) -> tuple[Initiati
     with clock.frozen_at(clock.now().replace(month=3, day=10)):
         agreement = services.begin_agreement(session, **service_args)
         terms = replace(
-            services.read_terms(agreement),
+            read_terms(agreement),
             budget=read_budget({"periods": ["2017"], "costs": costs}),
             reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
             payments=tuple(PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))),

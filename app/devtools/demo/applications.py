@@ -13,6 +13,7 @@ from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.services import Colleague
@@ -256,7 +257,7 @@ class ApplicationPlayer:
     def _draft_agreement(self, application: Application) -> None:
         row = agreement_services.begin_agreement(**self.cast.about(application))
         terms = replace(
-            agreement_services.read_terms(row),
+            read_terms(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )

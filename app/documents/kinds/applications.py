@@ -389,7 +389,7 @@ OVERENSKOMMELSE = DocumentKind(
             {
                 "namn": expected("Organisationens namn."),
                 "orgnr": handwritten("Organisationsnummer, om ansökan har det."),
-                "adress": handwritten("Postadress, om ansökan har den."),
+                "adress": optional("Postadress, om ansökan har den."),
             },
         ),
         "insats": expected("Insatsens namn."),
@@ -429,7 +429,7 @@ OVERENSKOMMELSE = DocumentKind(
             {
                 "part": expected("Parten."),
                 "ort_datum": handwritten("Ort och datum."),
-                "namn": expected("Namnförtydligande."),
+                "namn": handwritten("Namnförtydligande."),
             },
             Empty.GAP,
         ),

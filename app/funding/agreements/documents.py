@@ -5,8 +5,10 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.documents.word import parse_prose
 from app.funding.agreements import domain
+from app.funding.agreements.domain.conditions import join_with_terms
+from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries import drafts
 from app.funding.applications import queries
 from app.funding.applications.documents import Context, build_header
 from app.funding.applications.domain.budget import ApplicationBudget
@@ -15,20 +17,22 @@ from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import format_amounts_by_year, format_comparison, format_period
 from app.kernel.core import money
-from app.kernel.text.swedish import format_day, join_words
+from app.kernel.text.swedish import join_words
 
 
-def build_agreement_context(
-    session: Session,
-    application: Application,
-    terms: domain.Terms,
-    granted: Mapping[int, int],
-    moved: Mapping[tuple[str, int], int],
-) -> Context:
-    """Build the data for the OVERENSKOMMELSE template; input amounts are öre.
+def get_agreement_context(session: Session, application: Application, agreement: Agreement | None) -> Context:
+    """Return the agreement's template data: as offered, or as the draft reads now."""
+    if agreement and agreement.state is not domain.AgreementState.DRAFT:
+        if agreement.file_version and agreement.file_version.data:
+            return agreement.file_version.data
+        return build_agreement_context(session, application, drafts.read_terms(agreement))
+    return build_agreement_context(session, application, drafts.get_draft_terms(session, application, agreement))
 
-    ``moved`` holds the amounts that the office has moved between costs since the change was begun.
-    """
+
+def build_agreement_context(session: Session, application: Application, terms: domain.Terms) -> Context:
+    """Build the data for the OVERENSKOMMELSE template from the terms and the ruling in effect."""
+    granted = drafts.sum_granted_by_year(session, application)
+    moved = drafts.get_moves_since_change(session, application)
     answers = queries.get_answers(session, application.id)
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
@@ -50,7 +54,7 @@ def build_agreement_context(
         "insats": application.name,
         "inriktning": application.direction_words,
         "period": "Genomförs inte" if is_cancellation else format_period(application),
-        "beslutet": _cite_decision(application) + (f" ({remark})" if remark else ""),
+        "beslutet": drafts.cite_decision(application) + (f" ({remark})" if remark else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
         "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
         "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),
@@ -71,7 +75,7 @@ def build_agreement_context(
         ]
         or [no_funds_row],
         "utbetalningar_summa": money.format_kronor(sum(payment.ore for payment in terms.payments)),
-        "villkor": parse_prose(terms.terms, pasted=True),
+        "villkor": join_with_terms(drafts.get_conditions(session, application), terms.terms),
         "underskrifter": [
             {"part": header["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
@@ -84,15 +88,9 @@ def _describe_earlier_agreement(session: Session, application: Application) -> s
     earlier_applications = queries.list_application_chain(session, application)[:0:-1]
     if not earlier_applications:
         return ""
-    cited_decisions = join_words(map(_cite_decision, earlier_applications))
+    cited_decisions = join_words(map(drafts.cite_decision, earlier_applications))
     verb = "ersätter" if application.topic else "ändrar"
     return f"Överenskommelsen om insatsen {earlier_applications[-1].name} enligt {cited_decisions}, som den {verb}."
-
-
-def _cite_decision(application: Application) -> str:
-    """Format the decision's § label, with its date when that is known."""
-    label, decided_on = application.paragraph_label, application.decided_on
-    return f"{label} den {format_day(decided_on)}" if decided_on else label
 
 
 def _describe_budget_moves(moved: Mapping[tuple[str, int], int]) -> str:

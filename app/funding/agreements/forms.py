@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict, astuple
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict, astuple, replace
 from typing import Any
 
 from flask_wtf.file import FileField
@@ -15,6 +15,8 @@ from app.funding.agreements.domain import SIGNED_WORDS, PlannedPayment, PlannedR
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost, get_category_label
 from app.funding.applications.forms import NumbersForm
 from app.kernel.http import forms
+from app.kernel.text.notation import Notation
+from app.kernel.text.rich_text import RichText
 
 
 class ReportRow(Plain):
@@ -31,42 +33,55 @@ class PaymentRow(Plain):
     ore = forms.MoneyField("Belopp")
 
 
+# The parts of the document that can be changed, by their name in the address, with their fields.
+PARTS = {
+    "budget": ("costs",),
+    "redovisning": ("reports",),
+    "utbetalning": ("payments",),
+    "villkor": ("terms",),
+    "underskrifter": ("our_signatory", "owner_signatory"),
+}
+_LISTS = ("costs", "reports", "payments")
+
+
+def find_part(input_name: str | None) -> str | None:
+    """Return the part of the document that a field, or a cell in one of its rows, belongs to."""
+    field_name = (input_name or "").partition("-")[0]
+    return next((part for part, names in PARTS.items() if field_name in names), None)
+
+
 class AgreementForm(NumbersForm, forms.EditForm):
-    """A draft agreement; the budget rows are made by :func:`build_agreement_form`."""
+    """The parts of a draft that are being changed. :func:`build_agreement_form` gives it their fields."""
 
     text_owner = "agreement"
     where = "överenskommelsen"
 
-    costs: FieldList[Any]
-    reports = FieldList(FormField(ReportRow), "Rapporter")
-    payments = FieldList(FormField(PaymentRow), "Utbetalningar")
-    terms = forms.ProseField("Villkor")
-    owner_signatory = forms.TextField("Undertecknar för insatsägaren", description="Namn och titel.")
-    our_signatory = forms.TextField("Undertecknar för förbundet", description="Namn och titel.")
-
+    draft: Terms
+    parts: Collection[str] = ()
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
 
     def add_row(self, action: str) -> bool:
         """Add an empty row for an action such as "add:costs"; False for other actions."""
         verb, _, name = action.partition(":")
-        if verb != "add" or name not in {"costs", "reports", "payments"}:
+        if verb != "add" or name not in _LISTS or name not in self:
             return False
         self[name].append_entry()
         return True
 
     def to_terms(self) -> Terms:
-        """Convert the form's input to Terms, leaving out empty rows."""
-        reports = (PlannedReport(**row) for row in self.reports.data if row["due_on"])
-        payments = (PlannedPayment(**row) for row in self.payments.data if all(row.values()))
-        return Terms(
-            budget=self._build_budget(),
-            reports=tuple(sorted(reports, key=lambda report: report.due_on)),
-            payments=tuple(sorted(payments, key=astuple)),
-            terms=self.terms.data or "",
-            owner_signatory=self.owner_signatory.data or "",
-            our_signatory=self.our_signatory.data or "",
-        )
+        """Return the draft with the form's input, leaving out empty rows."""
+        names = ("terms", *PARTS["underskrifter"])
+        changes: dict[str, Any] = {name: self[name].data or "" for name in names if name in self}
+        if "costs" in self:
+            changes["budget"] = self._build_budget()
+        if "reports" in self:
+            reports = (PlannedReport(**row) for row in self["reports"].data if row["due_on"])
+            changes["reports"] = tuple(sorted(reports, key=lambda report: report.due_on))
+        if "payments" in self:
+            payments = (PlannedPayment(**row) for row in self["payments"].data if all(row.values()))
+            changes["payments"] = tuple(sorted(payments, key=astuple))
+        return replace(self.draft, **changes)
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
@@ -74,9 +89,10 @@ class AgreementForm(NumbersForm, forms.EditForm):
         return {"terms": self.to_terms(), "version": self.version.data or 0}
 
     def _build_budget(self) -> ApplicationBudget:
-        costs = [_parse_cost_row(row, self.years) for row in self.costs.data]
+        costs = [_parse_cost_row(row, self.years) for row in self["costs"].data]
+        periods = {str(year) for year in self.granted}.union(*(cost.amounts for cost in costs))
         return ApplicationBudget(
-            periods=tuple(str(year) for year in self.years),
+            periods=tuple(sorted(periods)),
             costs=tuple(row for row in costs if row.text or row.amounts),
             applied=dict(self.granted),
         )
@@ -84,7 +100,7 @@ class AgreementForm(NumbersForm, forms.EditForm):
     def validate(self, extra_validators: Any = None) -> bool:
         """Require both date and amount in a payment row; a half-filled one would be lost."""
         is_valid = bool(super().validate(extra_validators))
-        for row in self.payments:
+        for row in self._fields.get("payments", ()):
             day_and_amount = (row.form.due_on.data, row.form.ore.data)
             missing_field = row.form.due_on if day_and_amount[0] is None else row.form.ore
             if any(day_and_amount) and not all(day_and_amount) and not missing_field.errors:
@@ -99,39 +115,53 @@ def _parse_cost_row(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
 
 
 def build_agreement_form(
-    terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str], *, agreement_id: int
+    draft: Terms,
+    parts: Collection[str],
+    granted: Mapping[int, int],
+    categories: Mapping[str, str],
+    *,
+    version: int,
+    agreement_id: int | None,
 ) -> AgreementForm:
-    """Build the agreement form, with an amount field per granted year in each cost row."""
-    years = sorted(granted)
-    used_categories = {cost.category: get_category_label(cost.category) for cost in terms.budget.costs}
+    """Build the form for these parts. A cost row has an amount for each year that is granted or budgeted."""
+    years = sorted({*granted, *(int(year) for cost in draft.budget.costs for year in cost.amounts)})
+    used_categories = {cost.category: get_category_label(cost.category) for cost in draft.budget.costs}
     row_fields: dict[str, Any] = {
         "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **used_categories}),
         "text": forms.TextField("Kostnad"),
         **{f"ore_{year}": forms.MoneyField(str(year)) for year in years},
     }
-    row_form_class = type("CostRow", (Plain,), row_fields)
-    costs: FieldList[Any] = FieldList(FormField(row_form_class), "Budget")
-    extra_fields = {"costs": costs, "years": tuple(years), "granted": granted}
+    fields = {
+        "costs": FieldList(FormField(type("CostRow", (Plain,), row_fields)), "Budget"),
+        "reports": FieldList(FormField(ReportRow), "Rapporter"),
+        "payments": FieldList(FormField(PaymentRow), "Utbetalningar"),
+        "terms": forms.ProseField("Övriga villkor"),
+        "our_signatory": forms.TextField("Undertecknar för förbundet", description="Namn och titel."),
+        "owner_signatory": forms.TextField("Undertecknar för insatsägaren", description="Namn och titel."),
+    }
     form = AgreementForm.with_fields(
-        extra_fields, data={**_build_form_data(terms), "version": version}, owner_id=agreement_id
+        {name: field for name, field in fields.items() if find_part(name) in parts}
+        | {"draft": draft, "parts": frozenset(parts), "years": tuple(years), "granted": granted},
+        data={**_build_form_data(draft), "version": version},
+        owner_id=agreement_id,
     )
     if not form.is_submitted():
-        for name in ("costs", "reports", "payments"):
-            form[name].append_entry()  # An empty row after the filled ones.
+        for name in _LISTS:
+            form.add_row(f"add:{name}")  # An empty row after the filled ones.
     _hide_optional_marks(form)
     return form
 
 
 def _hide_optional_marks(form: AgreementForm) -> None:
     """Hide "(valfritt)" on the fields that are required before the agreement is offered."""
-    rows = [*form.reports, *form.payments]
-    for field in (form.owner_signatory, form.our_signatory, *(row.form.due_on for row in rows)):
+    days = [row.form.due_on for name in ("reports", "payments") if name in form for row in form[name]]
+    for field in (*days, *(form[name] for name in PARTS["underskrifter"] if name in form)):
         field.flags.optional = False
 
 
 def _build_form_data(terms: Terms) -> dict[str, Any]:
     costs = [asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()} for cost in terms.budget.costs]
-    return asdict(terms) | {"costs": costs}
+    return asdict(terms) | {"costs": costs, "terms": RichText.from_text(terms.terms, Notation.PASTED)}
 
 
 class LetterForm(forms.ConfirmForm):

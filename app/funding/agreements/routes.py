@@ -15,18 +15,20 @@ from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.agreements import queries, services
+from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.forms import (
-    AgreementForm,
+    PARTS,
     ApproveFindingsForm,
     HandInForm,
     LetterForm,
     ReturnForm,
     SigningForm,
     build_agreement_form,
+    find_part,
 )
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries import in_force
+from app.funding.agreements.queries import drafts, in_force
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, domain, notifications, routes
 from app.funding.applications.domain import Access, tailoring
@@ -182,66 +184,78 @@ def _get_agreement_or_404(application: Application) -> Agreement:
 
 @routes.application_view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
 def agreement(application: Application, _: Access) -> ViewResponse:
-    """Show the page to begin, edit or read the agreement, depending on its state."""
+    """Show the agreement as a document. In a draft, the open points and the part asked for have fields."""
     session = db.session()
     row = queries.find_agreement(session, application.id)
-    if row is None:
-        return _begin_agreement(application)
-    if row.state is not AgreementState.DRAFT:
+    if row and row.state is not AgreementState.DRAFT:
         if "version" in request.form:
             raise DomainError("agreement.not_draft")
         return _render_read_page(application, row)
+    if row is None and (obstacle := _find_obstacle(application)):
+        if request.method == "POST":
+            raise obstacle
+        reason = format_error(obstacle)
+        return render_template("funding/agreements/agreement_none.html", application=application, reason=reason)
+    draft = drafts.get_draft_terms(session, application, row)
+    open_points = drafts.list_open_points(session, application, draft)
+    context = build_agreement_context(session, application, draft)
     form = build_agreement_form(
-        services.read_terms(row),
-        services.sum_granted_by_year(session, application),
-        row.version_id,
+        draft,
+        _list_parts_to_change(open_points),
+        drafts.sum_granted_by_year(session, application),
         tailoring.get_form_cost_categories(application.form),
-        agreement_id=row.id,
+        version=row.version_id if row else 0,
+        agreement_id=row.id if row else None,
     )
-    # The begin button was submitted twice.
-    if form.is_submitted() and "version" not in request.form:
-        return routes.redirect_to_page("applications.agreement", application.id)
     action = request.form.get("do", "")
-    if form.is_submitted() and form.add_row(action):
-        return _render_edit_page(application, row, form)
-    if form.save_on_submit(services.save_agreement, application):
+    if not form.add_row(action) and form.save_on_submit(services.save_agreement, application):
+        if action == "offer":
+            return _offer_what_was_saved(application, editing.content_version(context))
         return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")
-    return _render_edit_page(application, row, form)
-
-
-def _begin_agreement(application: Application) -> ViewResponse:
-    """Show the page for beginning an agreement; on POST, create the draft."""
-    if request.method == "POST":
-        with db.transaction() as session:
-            services.begin_agreement(session, actor=require_actor(), application_id=application.id)
-        return routes.redirect_to_page("applications.agreement", application.id)
-    can_begin = application.outcome in domain.GRANTED and not application.declined_on
-    return render_template("funding/agreements/agreement_begin.html", application=application, may=can_begin)
-
-
-def _render_edit_page(application: Application, agreement: Agreement, form: AgreementForm) -> ViewResponse:
-    session = db.session()
-    errors = [] if form.is_submitted() else services.check_agreement(session, application, agreement)
-    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     recipients = _list_recipients(application)
-    unapproved_findings = _list_unapproved_findings(
-        application, services.get_agreement_context(session, application, agreement)
-    )
+    unapproved_findings = _list_unapproved_findings(application, context)
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     return form.render(
         "funding/agreements/agreement.html",
-        clauses=ruling_queries.get_clauses(*effect) if effect else (),
         application=application,
-        granted=services.sum_granted_by_year(session, application),
-        comparison=ruling_queries.build_comparison(session, application),
-        sums=form.to_terms().budget.by_period(),
-        planned=sum(payment.ore for payment in form.to_terms().payments),
-        faults=[format_error(error) for error in errors],
+        d=context,
+        shown_version=editing.content_version(context),
+        is_saved=row is not None,
+        open_points=[(find_part(point.field), format_error(point)) for point in open_points],
+        conditions=drafts.get_conditions(session, application).blocks,
+        decision=effect[0] if effect else None,
+        clauses=ruling_queries.get_clauses(*effect) if effect else (),
         inside=unapproved_findings,
         recipients=recipients,
         send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
         approval_form=ApproveFindingsForm(formdata=None),
         **_describe_secrecy(application),
     )
+
+
+def _find_obstacle(application: Application) -> DomainError | None:
+    if drafts.lacks_initiative(db.session(), application):
+        return DomainError("agreement.no_initiative")
+    return drafts.check_agreement_is_due(application)
+
+
+def _list_parts_to_change(open_points: Sequence[DomainError]) -> set[str]:
+    """Return the parts that get fields: those posted, else those asked for, else those with open points."""
+    names = request.form if request.method == "POST" else [point.field for point in open_points]
+    asked_for = PARTS.keys() & request.args.getlist("andra") if request.method != "POST" else set()
+    return asked_for or {part for name in names if (part := find_part(name))}
+
+
+def _offer_what_was_saved(application: Application, version_before_saving: int) -> ViewResponse:
+    """Offer the draft, unless a point is still open or the rest of it is not what the page showed."""
+    readiness = drafts.find_readiness(db.session(), application)
+    if request.form.get("shown") != str(version_before_saving):
+        flash("Överenskommelsen är sparad men inte skickad. Den har ändrats sedan du öppnade sidan.", "warning")
+    elif not (readiness and readiness.can_be_offered):
+        flash("Överenskommelsen är sparad men inte skickad. Något återstår att ange.", "warning")
+    else:
+        return _take_step(application, "offer")
+    return routes.redirect_to_page("applications.agreement", application.id)
 
 
 def _render_read_page(application: Application, agreement: Agreement, form: ReturnForm | None = None) -> ViewResponse:
@@ -262,7 +276,7 @@ def _render_read_page(application: Application, agreement: Agreement, form: Retu
         undelivered=not mail_states.isdisjoint(UNDELIVERED_STATES),
         application=application,
         agreement=agreement,
-        d=services.get_agreement_context(db.session(), application, agreement),
+        d=get_agreement_context(db.session(), application, agreement),
         replaced_by=in_force.find_replacing_change(db.session(), application),
         revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
@@ -274,7 +288,7 @@ def _render_read_page(application: Application, agreement: Agreement, form: Retu
 # Per action: the service, and the flash messages with and without a mail server.
 _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
     "offer": (
-        services.offer_agreement,
+        services.prepare_and_offer,
         "Överenskommelsen är skickad för underskrift.",
         "Överenskommelsen är låst och registrerad.",
     ),
@@ -293,13 +307,23 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
     if action == "return":
         return _return_copy(application)
     if action == _RELEASE:
-        context = services.get_agreement_context(db.session(), application, _get_agreement_or_404(application))
-        _approve_findings(application, context)
+        _approve_findings(application, _get_context_or_404(application))
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
-    if action == "offer" and VersionForm(version=_get_agreement_or_404(application).version_id).is_stale():
+    if action == "offer" and VersionForm(version=editing.content_version(_get_context_or_404(application))).is_stale():
         return routes.redirect_to_page("applications.agreement", application.id)
+    return _take_step(application, action)
+
+
+def _get_context_or_404(application: Application) -> documents.Context:
+    agreement = queries.find_agreement(db.session(), application.id)
+    if agreement is None and _find_obstacle(application):
+        raise NotFound
+    return get_agreement_context(db.session(), application, agreement)
+
+
+def _take_step(application: Application, action: str) -> ViewResponse:
     service, with_server, without_server = _STEPS[action]
     message = with_server if settings.settings().smtp_host else without_server
     with db.transaction() as session:
@@ -376,11 +400,10 @@ def _sign_and_notify_owner(
 @routes.application_view(f"{_AGREEMENT}/word", READ_APPLICATION)
 def agreement_document(application: Application, access: Access) -> ViewResponse:
     """Download the agreement in Word: as offered, or for the office the draft."""
-    agreement = _get_agreement_or_404(application)
-    if agreement.state is not AgreementState.DRAFT and agreement.file_version is not None:
+    agreement = queries.find_agreement(db.session(), application.id)
+    if agreement and agreement.state is not AgreementState.DRAFT and agreement.file_version is not None:
         return routes.download_file_or_404(agreement.file_version)
-    context = services.get_agreement_context(db.session(), application, agreement)
-    return _download_preview(access, kinds.OVERENSKOMMELSE, context)
+    return _download_preview(access, kinds.OVERENSKOMMELSE, _get_context_or_404(application))
 
 
 @routes.application_view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)

@@ -2,162 +2,44 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Mapping
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import format_genitive
 from app.association.register.domain import RecordDirection
-from app.association.register.domain.wording import format_as_subclause
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.files.domain import JPEG, PDF, PNG
 from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
-from app.funding.agreements.domain import (
-    AGREEMENT_MACHINE,
-    AgreementEvent,
-    AgreementState,
-    SignedBy,
-    Terms,
-    sum_granted_lines,
-)
+from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.agreements.queries import in_force
+from app.funding.agreements.queries import drafts
 from app.funding.applications import documents as application_documents
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
-from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid, sum_by_year
+from app.funding.applications.domain.changes import Line, Topic
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague
-from app.funding.rulings import queries as ruling_queries
-from app.kernel.core import clock, money
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db, editing
 from app.kernel.mail.templating import render_email
-from app.kernel.text.notation import Notation
-from app.kernel.text.stored_text import join_texts
-from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
-
-
-def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
-    """Return the öre granted per calendar year; for a change, the new totals."""
-    ore_by_year = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
-    if change := application.form.change:
-        ore_by_year.update(sum_by_year(change.before.amounts))
-    return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
-
-
-def build_default_terms(session: Session, application: Application) -> Terms:
-    """Build a new agreement's initial terms from the decision and the application."""
-    by_year, form = sum_granted_by_year(session, application), application.form
-    starts_on = application.starts_on or clock.today()
-    ends_on = application.ends_on or starts_on
-    last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
-    contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
-    signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
-    signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
-    if form.change:
-        changed = _build_changed_terms(session, application, form.change)
-        return replace(changed, owner_signatory=signatory_text or changed.owner_signatory)
-    return Terms(
-        budget=_build_granted_budget(session, application, by_year),
-        reports=tuple(
-            report
-            for report in domain.build_default_reports(starts_on, ends_on, form.reports)
-            if report.due_on > last_earlier_report
-        ),
-        payments=domain.build_default_payments(by_year, starts_on),
-        terms=join_texts((_format_conditions(session, application), form.terms or domain.USUAL_TERMS), Notation.PASTED),
-        owner_signatory=signatory_text,
-        our_signatory=queries.get_last_signatory(session),
-    )
-
-
-def _build_changed_terms(session: Session, application: Application, change: Change) -> Terms:
-    """Build the full terms after a change, keeping earlier conditions and moving dates."""
-    current = in_force.find_in_force_in_chain(session, application)
-    if current is None:  # It was imported from a file, without its initiative.
-        raise DomainError("agreement.no_initiative")
-    before, after = (change.before, ruling_queries.get_grant_after_change(session, application, change))
-    old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
-    rhythm = application.form.reports
-    reports = domain.build_changed_reports(old_terms.reports, before, after, today=today, rhythm=rhythm)
-    texts = (_format_conditions(session, application), domain.CANCELLING_TERMS if is_cancellation else old_terms.terms)
-    return Terms(
-        budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
-        reports=() if is_cancellation else reports,
-        payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
-        terms=join_texts(texts, Notation.PASTED),
-        owner_signatory=old_terms.owner_signatory,
-        our_signatory=old_terms.our_signatory,
-    )
-
-
-def _list_conditions(session: Session, application: Application) -> list[str]:
-    decision = ruling_queries.find_decision_in_effect(session, application.id)
-    conditions = ruling_queries.read_ruling(decision).conditions if decision else ()
-    return [capfirst(format_as_subclause(condition)) for condition in conditions]
-
-
-def _format_conditions(session: Session, application: Application) -> str:
-    """Format the conditions of the ruling as a bulleted list, under the name of who decided."""
-    lines = [f"- {condition}" for condition in _list_conditions(session, application)]
-    if not lines:
-        return ""
-    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
-    decider = format_genitive(effect[1].body_name) if effect else "Beslutets"
-    return "\n".join([f"{decider} villkor:", *lines])
-
-
-def _build_granted_budget(
-    session: Session, application: Application, by_year: dict[int, int]
-) -> budget.ApplicationBudget:
-    """Build a budget from the granted lines, as costs that the association pays."""
-    decision = ruling_queries.find_decision_in_effect(session, application.id)
-    lines: dict[int, tuple[str, dict[str, int]]] = {}
-    for line in decision.lines if decision else ():
-        _, amounts = lines.setdefault(line.position, (line.text, {}))
-        amounts[str(line.year)] = line.ore
-    applied_budget = budget.read_budget(application_queries.get_answers(session, application.id).get("budget"))
-    categories = {cost.words: cost.category for cost in applied_budget.costs}
-    return budget.ApplicationBudget(
-        periods=tuple(str(year) for year in sorted(by_year)),
-        costs=tuple(
-            budget.Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
-            for _, (text, amounts) in sorted(lines.items())
-        ),
-        applied=by_year,
-    )
-
-
-def read_terms(agreement: Agreement) -> Terms:
-    """Convert an agreement row to a Terms value."""
-    return Terms(
-        budget=budget.read_budget(agreement.budget),
-        reports=tuple(domain.PlannedReport(report.due_on, report.final) for report in agreement.reports),
-        payments=tuple(domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments),
-        terms=agreement.terms,
-        owner_signatory=agreement.owner_signatory,
-        our_signatory=agreement.our_signatory,
-    )
 
 
 agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
@@ -173,16 +55,15 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         DomainError: ``agreement.not_granted``, ``agreement.exists``.
     """
     application = application_queries.get_application(session, application_id)
-    if application.outcome not in application_domain.GRANTED:
-        raise DomainError("agreement.not_granted")
-    if application.declined_on:
-        raise DomainError("change.declined")
+    if error := drafts.check_agreement_is_due(application):
+        raise error
     if queries.find_agreement(session, application.id) is not None:
         raise DomainError("agreement.exists")
     number = queries.get_last_agreement_number(session, application.id) + 1
     agreement = Agreement(application=application, number=number, restates=application.topic is not None)
-    write_terms(agreement, build_default_terms(session, application))
+    write_terms(agreement, drafts.build_default_terms(session, application))
     session.add(agreement)
+    session.flush()
     services.record_audit(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
     return agreement
 
@@ -197,14 +78,16 @@ def write_terms(agreement: Agreement, terms: Terms) -> None:
 
 
 def save_agreement(session: Session, *, actor: Actor, application_id: int, version: int, terms: Terms) -> Agreement:
-    """Save a draft agreement; its sums are not checked until it is offered.
+    """Save a draft agreement, and begin it if there is none; its sums are not checked until it is offered.
 
     Raises:
-        NotFound: when there is none.
         DomainError: ``agreement.not_draft``, ``agreement.report_twice``, and on ``terms`` (F4).
         EditConflict: when somebody else saved another text since ``version``.
     """
-    agreement = db.or_404(queries.find_agreement(session, application_id))
+    agreement = queries.find_agreement(session, application_id)
+    if agreement is None:
+        agreement = begin_agreement(session, actor=actor, application_id=application_id)
+        version = agreement.version_id
     if agreement.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
     services.require_no_personal_numbers(
@@ -213,100 +96,32 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
     days = [report.due_on for report in terms.reports]
     if len(set(days)) < len(days):
         raise DomainError("agreement.report_twice", field="reports")
-    if read_terms(agreement) == terms:
+    stored = drafts.get_draft_terms(session, agreement.application, agreement)
+    if stored == terms:
         return agreement
-    fields = [("terms", "Villkor", terms.terms, agreement.terms)]
+    fields = [("terms", "Övriga villkor", terms.terms, stored.terms)]
     editing.ensure_current(session, agreement, version=version, fields=fields)
-    agreement.reports, agreement.payments = [], []
-    session.flush()  # the old rows leave before the new ones take their places
-    write_terms(agreement, terms)
-    flag_modified(agreement, "terms_words")  # other reports or payments alone are a new version too
+    _replace_terms(session, agreement, terms)
     services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement
 
 
-def check_agreement(session: Session, application: Application, agreement: Agreement) -> list[DomainError]:
-    """Return the errors that keep the agreement from being offered, each with its field."""
-    decision_errors = [
-        *check_not_below_paid(session, agreement),
-        *_check_lines_match_decision(session, agreement),
-        *_list_missing_conditions(session, agreement),
-    ]
-    return decision_errors + domain.check_terms(
-        read_terms(agreement),
-        granted=sum_granted_by_year(session, application),
-        starts_on=application.starts_on or clock.today(),
-        continues_earlier=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
-    )
+def _replace_terms(session: Session, agreement: Agreement, terms: Terms) -> None:
+    agreement.reports, agreement.payments = [], []
+    session.flush()  # the old rows leave before the new ones take their places
+    write_terms(agreement, terms)
+    flag_modified(agreement, "terms_words")  # other reports or payments alone are a new version too
 
 
-def check_not_below_paid(session: Session, agreement: Agreement) -> list[DomainError]:
-    """Return an error per line that a change would leave below what is paid (rule CHANGE)."""
-    change = agreement.application.form.change
-    current = in_force.find_in_force_in_chain(session, agreement.application) if change else None
-    if not (change and current):
-        return []
-    after = ruling_queries.get_grant_after_change(session, agreement.application, change)
-    shortfalls = list_lines_below_paid(
-        change.before.amounts, after.amounts, current.compute_minimum_amounts(change, after)
-    )
-    return [DomainError("change.paid", **details) for details in shortfalls]
+def prepare_and_offer(session: Session, *, actor: Actor, application_id: int) -> Agreement:
+    """Offer the agreement as it reads, also one that nobody has saved. See ``drafts.find_readiness``.
 
-
-def _map_ore_by_line(agreement: Agreement) -> dict[Line, int]:
-    return {(line.text, line.year): line.ore for line in sum_granted_lines([budget.read_budget(agreement.budget)])}
-
-
-def _check_lines_match_decision(session: Session, agreement: Agreement) -> list[DomainError]:
-    """Return an error per budget line that differs from the § and the office's moves."""
-    budgeted_lines = _map_ore_by_line(agreement)
-    return [
-        DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
-        for (text, year), ore in _get_decided_lines(session, agreement.application).items()
-        if budgeted_lines.get((text, year)) != ore
-    ]
-
-
-def _get_decided_lines(session: Session, application: Application) -> Mapping[Line, int]:
-    """Return the öre per line that the § decided; empty if it does not divide the amount."""
-    if change := application.form.change:
-        after = ruling_queries.get_grant_after_change(session, application, change)
-        return after.plus(_get_moves_since_change(session, application)).amounts
-    decision = ruling_queries.find_decision_in_effect(session, application.id)
-    if decision is None or not ruling_queries.read_ruling(decision).divides_amount:
-        return {}
-    lines = sum_granted_lines([_build_granted_budget(session, application, {})])
-    return {(line.text, line.year): line.ore for line in lines}
-
-
-def _list_missing_conditions(session: Session, agreement: Agreement) -> list[DomainError]:
-    """Return an error per condition of the ruling that the agreement's terms omit."""
-    terms = " ".join(agreement.terms.split()).casefold()
-    return [
-        DomainError("agreement.condition_missing", field="terms", condition=condition)
-        for condition in _list_conditions(session, agreement.application)
-        if condition.casefold() not in terms
-    ]
-
-
-def _get_moves_since_change(session: Session, application: Application) -> dict[Line, int]:
-    """Return the office's budget moves since a change was begun; the § does not list them."""
-    change = application.form.change
-    current = in_force.find_in_force_in_chain(session, application) if change else None
-    return current.moved_since(change) if change and current else {}
-
-
-def get_agreement_context(session: Session, application: Application, agreement: Agreement) -> Context:
-    """Return the agreement's template data: as offered, or built from the current draft."""
-    if agreement.state is not AgreementState.DRAFT and agreement.file_version and agreement.file_version.data:
-        return agreement.file_version.data
-    return agreement_documents.build_agreement_context(
-        session,
-        application,
-        read_terms(agreement),
-        sum_granted_by_year(session, application),
-        _get_moves_since_change(session, application),
-    )
+    Raises:
+        DomainError: the first open point; when no agreement is due, or it is already offered.
+    """
+    if queries.find_agreement(session, application_id) is None:
+        begin_agreement(session, actor=actor, application_id=application_id)
+    return offer_agreement(session, actor=actor, application_id=application_id)
 
 
 def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -319,9 +134,11 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application
     AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.OFFER, None)
-    for error in check_agreement(session, application, agreement):
+    terms = drafts.get_draft_terms(session, application, agreement)
+    for error in drafts.list_open_points(session, application, terms):
         raise error
-    context = get_agreement_context(session, application, agreement)
+    agreement.terms, agreement.our_signatory = terms.terms, terms.our_signatory
+    context = agreement_documents.build_agreement_context(session, application, terms)
     file = agreement.file_version = files.render_and_store(
         session,
         kinds.OVERENSKOMMELSE,
@@ -383,21 +200,30 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
     return agreement
 
 
-def withdraw_unsigned_agreement(
-    session: Session, actor: Actor | None, application: Application, *, keep_draft: bool
-) -> None:
-    """Void or recall an unsigned agreement that was written for a superseded decision.
+@contextmanager
+def following_revision(
+    session: Session, actor: Actor | None, application: Application, *, only_citation_changes: bool
+) -> Iterator[None]:
+    """Let an unsigned agreement follow the ruling that the block puts into effect.
 
-    ``keep_draft``: its amounts and conditions still apply, and only the § that it cites has
-    changed.
+    A draft follows it. What has been offered is never rewritten: it is recalled if only the § that it
+    cites changes, and otherwise voided.
     """
     agreement = queries.find_agreement(session, application.id)
     if agreement is None or agreement.state is AgreementState.SIGNED:
+        yield
         return
-    if not keep_draft:
+    terms = drafts.get_draft_terms(session, application, agreement)
+    before = None if drafts.lacks_initiative(session, application) else drafts.build_default_terms(session, application)
+    yield
+    if only_citation_changes:
+        if agreement.state is AgreementState.OFFERED:
+            recall_agreement(session, actor=actor, application_id=application.id)
+    elif before and agreement.state is AgreementState.DRAFT and not drafts.check_agreement_is_due(application):
+        after = drafts.build_default_terms(session, application)
+        _replace_terms(session, agreement, domain.follow_ruling(terms, before, after))
+    else:
         give_up_agreement(session, actor=actor, application_id=application.id)
-    elif agreement.state is AgreementState.OFFERED:
-        recall_agreement(session, actor=actor, application_id=application.id)
 
 
 def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -> None:

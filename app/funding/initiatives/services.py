@@ -8,9 +8,9 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements import exchange as agreement_exchange
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedAgreement
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.queries.drafts import check_not_below_paid
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
 from app.funding.applications.domain.changes import Topic
@@ -97,7 +97,7 @@ def _extend_initiative(session: Session, actor: Actor, application: Application,
         raise DomainError("initiative.other_direction")
     session.refresh(initiative, with_for_update=True)  # no payment is approved meanwhile
     agreement = agreement_queries.find_agreement(session, application.id)
-    for error in agreement_services.check_not_below_paid(session, agreement) if agreement else ():
+    for error in check_not_below_paid(session, agreement.application) if agreement else ():
         raise error
     ends_on = max(filter(None, (initiative.ends_on, application.ends_on)))
     if application.topic:  # A short change restates everything; the full form only adds.

@@ -369,15 +369,11 @@ def send_decision_letter(helena):
 
 def sign_agreement(helena):
     helena.link("Skriv överenskommelsen", "Överenskommelse om")
-    if helena.page.get_by_role("button", name="Skriv överenskommelsen").count():
-        helena.press("Skriv överenskommelsen", "Överenskommelse om")
+    if not helena.page.get_by_label("Undertecknar för insatsägaren").count():
+        helena.link("Ändra vem som undertecknar", "Överenskommelse om")
     helena.fill("Undertecknar för insatsägaren", "Birger Norlander, rektor")
     helena.fill("Undertecknar för förbundet", "Ingrid Sandahl, ordförande")
     helena.press("Spara överenskommelsen", "Överenskommelse om")
-    if helena.scripted:  # the button of another form warns once of what it would leave behind
-        helena.fill("Undertecknar för förbundet", "Någon annan")
-        helena.page.get_by_role("button", name="Skicka för underskrift").click()
-        helena.expect_text("Du har skrivit något på sidan som inte är sparat.")
     helena.press("Skicka för underskrift", "Överenskommelse om")
     helena.link("Registrera underskriften", "Registrera underskriften")
     helena.fill("Undertecknad den", "2017-03-02")

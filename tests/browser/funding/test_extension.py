@@ -11,6 +11,7 @@ from app.association.accounts.queries import find_user_by_email
 from app.devtools.seed_applications import build_answers
 from app.funding.agreements import services
 from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState
 from app.kernel.core.actor import Role
 from tests.browser import acts
@@ -32,7 +33,7 @@ def load_granted_initiative(session):
     )
     service_args = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
     agreement = services.begin_agreement(session, **service_args)
-    terms = replace(services.read_terms(agreement), our_signatory="Ingrid Sandahl")
+    terms = replace(read_terms(agreement), our_signatory="Ingrid Sandahl")
     services.save_agreement(session, version=agreement.version_id, terms=terms, **service_args)
     services.offer_agreement(session, **service_args)
     signed = {"signed_on": granted.decided_on, "signed_by": SignedBy.ON_PAPER}

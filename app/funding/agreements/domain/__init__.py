@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
@@ -61,9 +61,8 @@ SIGNED_WORDS = {
 }
 
 
-USUAL_TERMS = """Medlen används till det som ansökan och beslutet säger. Medel som inte har \
+USUAL_TERMS = """- Medlen används till det som ansökan och beslutet säger. Medel som inte har \
 använts betalas tillbaka.
-
 - Deltagare redovisas som antal, kvinnor och män var för sig. Inga personuppgifter lämnas till \
 förbundet.
 - Ändringar av syfte, budget eller tid beslutas av styrelsen innan de görs.
@@ -74,7 +73,7 @@ CANCELLING_TERMS = (
 )
 
 SENTENCES = {
-    "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel.",
+    "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat medel och paragrafen är justerad.",
     "agreement.exists": "Det finns redan en överenskommelse om den här ansökan.",
     "agreement.not_draft": ("Överenskommelsen är redan skickad för underskrift. Återkalla den om den ska ändras."),
     "agreement.budget_year": (
@@ -83,9 +82,9 @@ SENTENCES = {
     "agreement.budget_year_unknown": "Inget är beviljat för {year}. Ta bort beloppet.",
     "agreement.budget_negative": "Ett belopp i budgeten är mindre än noll.",
     "agreement.line": "{text} {year} ska vara {decided}, så som styrelsen har beslutat.",
-    "agreement.condition_missing": ("Beslutets villkor ska stå ordagrant bland villkoren: ”{condition}”."),
     "agreement.no_reports": "Ange minst ett rapportdatum.",
     "agreement.no_final_report": "Markera vilken rapport som är slutrapporten.",
+    "agreement.final_report_early": "Insatsen slutar nu den {day}. Flytta slutrapporten till en senare dag.",
     "agreement.report_twice": "Två rapporter har samma datum.",
     "agreement.report_early": "En rapport kan inte lämnas innan insatsen börjar den {day}.",
     "agreement.payments": ("Utbetalningarna är {sum} men {granted} är beviljat. Ändra planen så att den stämmer."),
@@ -385,6 +384,24 @@ def build_changed_payments(
     latest_day = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
     clamped_plan = sum_by_key((min(max(day, earliest_day), latest_day), ore) for day, ore in plan.items())
     return tuple(PlannedPayment(day, ore) for day, ore in sorted(clamped_plan.items()) if ore)
+
+
+def follow_ruling(draft: Terms, before: Terms, after: Terms) -> Terms:
+    """Move a draft from the defaults of one ruling to those of the next.
+
+    A part that the office has changed stays as it is, and is an open point if it no longer adds up.
+    """
+    budget = draft.budget
+    if set(sum_granted_lines([budget])) == set(sum_granted_lines([before.budget])):
+        categories = {cost.text: cost.category for cost in budget.costs if cost.text}
+        costs = (replace(cost, category=categories.get(cost.text, cost.category)) for cost in after.budget.costs)
+        budget = replace(after.budget, costs=tuple(costs))
+    return replace(
+        draft,
+        budget=budget,
+        reports=after.reports if draft.reports == before.reports else draft.reports,
+        payments=after.payments if draft.payments == before.payments else draft.payments,
+    )
 
 
 def merge_terms(texts: Sequence[RichText]) -> str:

@@ -40,6 +40,8 @@ class InForce:
     used: Mapping[Line, int]
     released: Mapping[Line, int]
     applications: Sequence[Application]
+    # Those whose agreements no later one has replaced.
+    agreed_applications: Sequence[Application]
     people: Sequence[Collaborator]
     # The initiative has left the agreed state, or has reported costs.
     begun: bool
@@ -96,6 +98,8 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
     moves = _without_zeros(payments.map_moved_by_line(session, initiative))
     used = _without_zeros(reports.map_used_so_far(session, initiative))
     released = _without_zeros(payments.map_released_by_line(session, initiative))
+    applications = [initiative.application, *(extension.application for extension in initiative.extensions)]
+    agreed_ids = {agreement.application_id for agreement in agreements}
     return InForce(
         grant=Grant(initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines).plus(moves),
         terms=domain.Terms(
@@ -117,7 +121,8 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
         moved=moves,
         used=used,
         released=released,
-        applications=[initiative.application, *(extension.application for extension in initiative.extensions)],
+        applications=applications,
+        agreed_applications=[application for application in applications if application.id in agreed_ids],
         people=initiatives.list_owner_side(session, initiative),
         begun=initiative.state is not InitiativeState.AGREED or bool(used),
         over=initiative.state in FINISHED_STATES,

@@ -92,7 +92,6 @@ def revise_decision(
     owed_before = payment_queries.get_account(session, initiative).owed if initiative else 0
     signed_agreement = _find_signed_agreement(session, application)
     previous, _ = _get_effect(session, application)
-    _supersede(session, previous, is_signed=signed_agreement is not None)
     decision = _build_row(session, application, ruling, previous.round, Stage.DECISION)
     decision.written_by = actor.name if actor else audit_log.SYSTEM_NAME
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
@@ -100,14 +99,16 @@ def revise_decision(
     if ruling.kind in GRANTING:
         # The application has taken over the previous end, so a ruling without one keeps that end.
         decision.ends_on = ruling.ends_on or previous.ends_on
-    session.add(decision)
-    session.flush()
-    log_text = f"registrerade ett ändrat beslut ({cause}): {summarize_ruling(ruling).lower()}"
-    application_services.record_audit(session, actor, application, "decision_revised", log_text, clauses=list(clauses))
-
-    keep_draft = _get_terms(previous) == _get_terms(decision)
-    agreement_services.withdraw_unsigned_agreement(session, actor, application, keep_draft=keep_draft)
-    _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
+    has_same_terms = _get_terms(previous) == _get_terms(decision)
+    with agreement_services.following_revision(session, actor, application, only_citation_changes=has_same_terms):
+        _supersede(session, previous, is_signed=signed_agreement is not None)
+        session.add(decision)
+        session.flush()
+        log_text = f"registrerade ett ändrat beslut ({cause}): {summarize_ruling(ruling).lower()}"
+        application_services.record_audit(
+            session, actor, application, "decision_revised", log_text, clauses=list(clauses)
+        )
+        _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
     _update_next_round(session, decision)
     if initiative and signed_agreement:
         cuts = _get_agreed_amounts(session, application)

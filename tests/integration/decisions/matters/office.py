@@ -24,6 +24,7 @@ from app.finance.budget.services import adopting
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
@@ -763,7 +764,7 @@ class Office:
         session, about = self.session, self._application_arguments(case)
         row = agreement_queries.find_agreement(session, case.application_id)
         row = row or agreements.begin_agreement(session, **about)
-        terms = replace(agreements.read_terms(row), our_signatory="Maj Ek")
+        terms = replace(read_terms(row), our_signatory="Maj Ek")
         agreements.save_agreement(session, version=row.version_id, terms=terms, **about)
         agreements.offer_agreement(session, **about)
         case.offered_for = find_in_effect(self.paragraphs, case)

@@ -14,7 +14,7 @@ from app.decisions.matters.services.audit import list_findings
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.finance.budget.queries import find_budget_year
-from app.funding.agreements.services import build_default_terms
+from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
@@ -335,10 +335,10 @@ def test_the_conditions_of_a_delegate_are_headed_with_the_name(db_session, world
     form = choose_case(office, DELEGATION, application.case_id, world.director.person_id)
     office.post(DELEGATION, data=form | grant(22_500) | {"ruling_conditions": "Rapport lämnas i maj"})
 
-    heading, condition, *_ = build_default_terms(db_session, application).terms.splitlines()
+    heading, condition, *_ = get_agreement_context(db_session, application, None)["villkor"]
 
-    assert heading.startswith(f"Förbundschef {world.director.person.name}")
-    assert condition == "- Rapport lämnas i maj"
+    assert heading["mellanrubrik"].startswith(f"Förbundschef {world.director.person.name}")
+    assert condition == {"punkt": "Rapport lämnas i maj."}
 
 
 @pytest.mark.parametrize("is_budget", [True, False])

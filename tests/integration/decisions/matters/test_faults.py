@@ -10,6 +10,8 @@ import pytest
 from app.decisions.assignments import queries as assignments
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
@@ -40,7 +42,7 @@ def sign_agreement(session, world, application):
     """Return the initiative of a grant whose agreement is signed."""
     where = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(session, **where)
-    terms = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
+    terms = replace(read_terms(draft), our_signatory="Maj Lindell")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **where)
     agreements.offer_agreement(session, **where)
     signature = {"signed_on": date(2017, 3, 10), "signed_by": SignedBy.ON_PAPER}
@@ -266,15 +268,16 @@ def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, 
     sitting.attest()
     where = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(db_session, **where)
-    signed = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
+    signed = replace(read_terms(draft), our_signatory="Maj Lindell")
     first, *others = signed.budget.costs
     renamed = replace(signed.budget, costs=(replace(first, text="Resor"), *others))
 
     def list_faults(terms):
         agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
         db_session.flush()
-        return {fault.code for fault in agreements.check_agreement(db_session, application, draft)}
+        return {fault.code for fault in drafts.find_readiness(db_session, application).open_points}
 
     assert list_faults(replace(signed, budget=renamed)) == {"agreement.line"}
-    assert list_faults(replace(signed, terms="Inga villkor.")) == {"agreement.condition_missing"}
-    assert list_faults(signed) == set()
+    assert list_faults(replace(signed, terms="")) == set()
+    offered = agreements.offer_agreement(db_session, **where).file_version.data
+    assert offered["villkor"] == [{"mellanrubrik": "Styrelsens villkor"}, {"punkt": "Kommunen står för lokalen."}]

@@ -11,6 +11,7 @@ from app.association.organisation.domain import BodyKind
 from app.decisions.matters import queries as matters
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
@@ -180,7 +181,7 @@ def test_a_corrected_amount_reaches_grant_letter_agreement_and_public_page(
     assert normalize_spaces(send_letter(db_session, world, granted)["summa"]) == "500 000 kr"
     where = {"actor": cycle.office(world), "application_id": granted.id}
     draft = agreements.begin_agreement(db_session, **where)
-    terms = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
+    terms = replace(read_terms(draft), our_signatory="Maj Lindell")
     agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
     agreement = agreements.offer_agreement(db_session, **where)
     assert normalize_spaces(agreement.file_version.data["beviljat"]) == "500 000 kr"

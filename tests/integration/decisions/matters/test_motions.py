@@ -9,6 +9,7 @@ from sqlalchemy import update
 
 from app.documents.files import services as files
 from app.funding.agreements import services as agreements
+from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain import ApplicationOutcome
 from app.meetings.minutes.domain.acts import build_deliberation_context, reservation_sentences
 from app.meetings.minutes.domain.drafts import RULING_KEY
@@ -143,7 +144,7 @@ def assert_condition_is_in_effect(session, world, application, sitting):
     assert application.granted_ore == 600_000 * KR
     assert [text for text in sitting.paragraph.clauses if CONDITION in text] == [sitting.paragraph.ruling.clauses[-1]]
     agreement = agreements.begin_agreement(session, actor=cycle.office(world), application_id=application.id)
-    assert agreements.read_terms(agreement).terms.lower().count(CONDITION) == 1
+    assert str(get_agreement_context(session, application, agreement)["villkor"]).lower().count(CONDITION) == 1
 
 
 def test_an_addition_that_is_a_condition_is_printed_once_and_reaches_the_agreement(

@@ -6,6 +6,7 @@ import io
 from dataclasses import replace
 from datetime import date
 
+import docx
 import pytest
 from sqlalchemy import select
 
@@ -15,11 +16,13 @@ from app.association.organisation.services import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services import mark_case
 from app.funding.agreements import queries
-from app.funding.agreements import services as agreement_services
-from app.funding.agreements.documents import build_agreement_context
+from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.services import build_default_terms, read_terms
+from app.funding.agreements.forms import PARTS
+from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries.drafts import build_default_terms, read_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.queries import find_section_row
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.rulings.models import DecisionLetter
@@ -86,9 +89,6 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     sign_in(office, world.director)
     url = _create_agreement(office, application)
     agreement = queries.find_agreement(db_session, application.id)
-    page = office.get(url).text
-    assert "Skriv vem som undertecknar för förbundet." in page
-    assert "Skicka för underskrift" not in page
     office.post(url, data=_form_values(agreement))
     assert "Skicka för underskrift" in office.get(url).text
     before = len(outbox())
@@ -122,6 +122,72 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     assert office.get(signing_url).status_code == 303
     assert f'href="/insatser/{initiative.id}"' in office.get(url).text
     assert build_default_terms(db_session, application).our_signatory == "Maj"  # the next begins so
+
+
+def _list_inputs(page) -> list[str]:
+    return page.tree.xpath("//main//*[self::input[@type!='hidden'] or self::select or self::textarea]/@name")
+
+
+def _read_word(response) -> list[tuple[str, str]]:
+    document = docx.Document(io.BytesIO(response.data))
+    rows = [(row.cells[0].text, row.cells[-1].text) for table in document.tables for row in table.rows]
+    return rows + [(paragraph.style.name, paragraph.text) for paragraph in document.paragraphs]
+
+
+def test_an_agreement_without_open_points_is_offered_unsaved(office, db_session, world, application):
+    assert drafts.find_readiness(db_session, application) is None
+    board.create_decided_application(db_session, world, application=application)
+    url = f"/ansokningar/{application.id}/overenskommelse"
+
+    page = office.get(url)
+
+    assert (_list_inputs(page), queries.find_agreement(db_session, application.id)) == ([], None)
+    assert drafts.find_readiness(db_session, application).can_be_offered
+    draft = _read_word(office.get(f"{url}/word"))
+    office.post(f"{url}/steg", data=page.form(f"{url}/steg"))
+    assert drafts.find_readiness(db_session, application) == drafts.Readiness(AgreementState.OFFERED)
+    assert _read_word(office.get(f"{url}/word")) == draft
+    assert [style for style, text in draft if text.startswith(("Medlen används", "Deltagare"))] == ["List Bullet"] * 2
+    assert [text for _, text in draft if text.startswith(world.director.person.name)] != []
+
+
+def test_an_open_point_is_answered_in_place_and_sent_with_one_press(office, db_session, world, application):
+    board.create_decided_application(db_session, world, application=application)
+    for key in ("contacts", "organisation"):  # as when the application is a file
+        find_section_row(db_session, application.id, key).content = {}
+    url = f"/ansokningar/{application.id}/overenskommelse"
+
+    def send(form, name):
+        office.post(url, data=form | {"owner_signatory": name, "do": "offer"})
+        db_session.expire_all()
+        return queries.find_agreement(db_session, application.id).state
+
+    page, word = office.get(url), _read_word(office.get(f"{url}/word"))
+
+    assert _list_inputs(page) == ["our_signatory", "owner_signatory"]
+    assert [point.field for point in drafts.find_readiness(db_session, application).open_points] == ["owner_signatory"]
+    assert [row for row in word if row in {("Adress", ""), (application.organisation, "—")}] == []
+    assert send(page.form(), "") is AgreementState.DRAFT
+    form = office.get(url).form()
+    office.post(url, data=office.get(f"{url}?andra=villkor").form() | {"terms": "En kollegas villkor."})
+    assert send(form, "Bo Ek") is AgreementState.DRAFT  # she has not seen the colleague's terms
+    office.post(url, data=office.get(f"{url}?andra=underskrifter").form() | {"owner_signatory": ""})
+    assert send(office.get(url).form(), "Bo Ek") is AgreementState.OFFERED
+    offered = queries.find_agreement(db_session, application.id).file_version.data
+    assert (offered["underskrifter"][1]["namn"], offered["villkor"]) == ("Bo Ek", [{"stycke": "En kollegas villkor."}])
+
+
+@pytest.mark.parametrize("part", PARTS)
+def test_saving_a_part_unchanged_leaves_the_document_as_it_was(office, db_session, world, application, part):
+    board.create_decided_application(db_session, world, application=application)
+    url = f"/ansokningar/{application.id}/overenskommelse"
+    before = get_agreement_context(db_session, application, None)
+    page = office.get(f"{url}?andra={part}")
+
+    assert office.post(url, data=page.form()).status_code == 303
+
+    assert {name.partition("-")[0] for name in _list_inputs(page)} == set(PARTS[part])
+    assert get_agreement_context(db_session, application, queries.find_agreement(db_session, application.id)) == before
 
 
 def test_the_owner_hands_in_the_agreement_and_the_office_confirms_it(
@@ -216,11 +282,10 @@ def _signing_form(day: str) -> dict[str, object]:
 def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(office, db_session, world, application):
     board.create_decided_application(db_session, world, application=application)
     _create_agreement(office, application)
-    terms = agreement_services.read_terms(queries.find_agreement(db_session, application.id))
-    granted = agreement_services.sum_granted_by_year(db_session, application)
+    terms = read_terms(queries.find_agreement(db_session, application.id))
+    lower = replace(terms, budget=replace(terms.budget, costs=()))
 
-    same = build_agreement_context(db_session, application, terms, granted, {})
-    other = build_agreement_context(db_session, application, terms, granted | {2017: 100}, {})
+    same, other = (build_agreement_context(db_session, application, shown) for shown in (terms, lower))
 
     assert (same["budgeten_visar_aren"], other["budgeten_visar_aren"]) == (True, False)
 
@@ -296,7 +361,7 @@ def test_concurrent_agreement_edits_are_merged_and_conflicts_shown(office, db_se
     board.create_decided_application(db_session, world, application=application)
     url = _create_agreement(office, application)
     assert office.post(url).status_code == 303  # the same button once more
-    form = office.get(url).form()
+    form = office.get(f"{url}?andra=utbetalning&andra=villkor").form()
     office.post(url, data=form | {"payments-0-ore": "4 000"})
     assert office.post(url, data=form | {"terms": "Andra villkor"}).status_code == 303
     terms = read_terms(queries.find_agreement(db_session, application.id))
@@ -304,7 +369,7 @@ def test_concurrent_agreement_edits_are_merged_and_conflicts_shown(office, db_se
     page = office.post(url, data=form | {"terms": "Tredje", "payments-0-ore": "5 000"})
     assert page.status_code == 409
     headings = [heading.text for heading in page.tree.findall(".//section/h2")]
-    assert headings == ["Uppgifter som sparas tillsammans", "Villkor"]
+    assert headings == ["Uppgifter som sparas tillsammans", "Övriga villkor"]
     mine, theirs = (side.text for side in page.tree.findall(".//div[@class='side-text']")[:2])
     assert mine.replace("5\xa0000", "4\xa0000") == theirs != mine
 
@@ -353,8 +418,8 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(o
 
     page = office.get(_create_agreement(office, application)).words
 
-    row = queries.find_agreement(db_session, application.id)
-    assert row.terms.startswith("Styrelsens villkor:\n- En utvärdering görs\n\n")
+    assert "Styrelsens villkor En utvärdering görs. Övriga villkor" in page
+    assert "utvärdering" not in queries.find_agreement(db_session, application.id).terms
     assert all(clause in page for clause in clauses)
 
 

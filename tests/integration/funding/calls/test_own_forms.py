@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.funding.agreements.services import build_default_terms
+from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.differences import format_answers

@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
+from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import services as application_services
 from app.funding.applications.domain import ApplicationEvent, ApplicationKind, DecisionKind, WriterPart
 from app.funding.applications.domain.changes import Topic
@@ -135,7 +136,7 @@ def test_rule_change_each_kind_is_shown_everywhere_and_counted_once(story, topic
     cancelled = topic == "cancel"
     assert (initiative.state == "cancelled") is cancelled
     assert any("är inställd" in email.heading for email in outbox()) is cancelled
-    assert agreement.terms.count("Styrelsens villkor:") == (not cancelled)  # the first § only
+    assert agreement.terms.count("Styrgruppen möts varje kvartal (enligt § ") == (not cancelled)  # from the first §
     for page_url in (url, f"/insatser/{initiative.id}", f"/beviljade-insatser/{initiative.id}"):
         words = story.owner.get(page_url).words
         assert ("Genomförs inte" in words) is cancelled
@@ -436,4 +437,4 @@ def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(s
 
     change.extends_id = board.create_ready_application(story.session, story.world).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        agreement_services.build_default_terms(story.session, change)
+        build_default_terms(story.session, change)

@@ -15,7 +15,7 @@ from app.decisions.public_minutes.domain import Kind, Verdict
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedAgreement, SignedBy
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.services import read_terms
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application

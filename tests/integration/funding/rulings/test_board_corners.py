@@ -12,7 +12,8 @@ from app.association.register.domain import MatterPaper
 from app.documents.files import services as files
 from app.funding.agreements import services
 from app.funding.agreements.domain import AgreementState, PlannedReport, SignedBy
-from app.funding.agreements.services import read_terms
+from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.preparation.services import agenda as agenda_services
@@ -158,9 +159,9 @@ def agreement(db_session, world, actor):
     return services.begin_agreement(db_session, actor=actor, application_id=application.id)
 
 
-def test_an_agreement_begins_with_what_adds_up(db_session, agreement):
-    codes = [f.code for f in services.check_agreement(db_session, agreement.application, agreement)]
-    assert codes == ["agreement.no_our_signatory"]
+def test_an_agreement_begins_with_what_adds_up(db_session, world, agreement):
+    assert drafts.find_readiness(db_session, agreement.application).can_be_offered
+    assert agreement.our_signatory == f"{world.director.person.name}, förbundschef"
     assert agreement.owner_signatory == "Gunvor Hellsing, rektor"
 
 
@@ -183,7 +184,8 @@ def test_invalid_agreement_operations_are_refused(db_session, world, actor, agre
         assert refusal.value.code == code
     with pytest.raises(EditConflict):
         services.save_agreement(db_session, version=0, terms=replace(terms, terms="Nytt"), **kwargs)
-    with pytest.raises(DomainError, match=r"agreement\.no_our_signatory"):
+    services.save_agreement(db_session, version=version, terms=replace(terms, owner_signatory=""), **kwargs)
+    with pytest.raises(DomainError, match=r"agreement\.no_owner_signatory"):
         services.offer_agreement(db_session, **kwargs)
 
 

@@ -12,8 +12,11 @@ from sqlalchemy import select
 from app.association.register import services as register
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.documents import get_agreement_context
+from app.funding.agreements.domain import AgreementState, PlannedPayment
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.queries import drafts
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applying.services import declines
 from app.funding.casework import exchange
@@ -108,6 +111,9 @@ def list_letters_due(session):
     return [row.application_id for row in after_decision.list_awaiting_letter(session)]
 
 
+BOARDS = {"mellanrubrik": "Styrelsens villkor"}
+
+
 def send_letter(session, world, application):
     return letters.send_letter(session, actor=cycle.office(world), application_id=application.id)
 
@@ -115,7 +121,7 @@ def send_letter(session, world, application):
 def offer_agreement(session, world, application):
     arguments = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(session, **arguments)
-    terms = replace(agreements.read_terms(draft), our_signatory="Maj Ek")
+    terms = replace(read_terms(draft), our_signatory="Maj Ek")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **arguments)
     return agreements.offer_agreement(session, **arguments)
 
@@ -144,7 +150,7 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
     agreement = offer_agreement(db_session, world, application)
     assert collapse_whitespace(agreement.file_version.data["beviljat"]) == "90 000 kr"
     assert agreement.file_version.data["beslutet"].endswith(f" ({CAUSE})")
-    assert agreement.terms.startswith("Styrelsens villkor:\n- Rapport i maj\n")
+    assert agreement.file_version.data["villkor"][:2] == [BOARDS, {"punkt": "Rapport i maj."}]
     for address in (f"/ansokningar/{application.id}", "/beviljade-insatser"):
         words = collapse_whitespace(office.get(address).words)
         assert CAUSE in words
@@ -153,6 +159,40 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
     exported = json.loads(exchange.export_application(db_session, application.case_number))
     assert exported["version"] == 3
     assert [row.get("cause") for row in exported["decisions"]] == [CAUSE, None, None]
+
+
+@pytest.mark.parametrize("copy", ["", "Styrelsens villkor:\n- Rapport i maj\n\n"], ids=["new", "of an earlier release"])
+def test_a_draft_follows_the_ruling_and_keeps_what_was_typed(db_session, world, office, copy):
+    application = board.create_decided_application(db_session, world, conditions=["Rapport i maj"])
+    draft = agreements.begin_agreement(db_session, actor=cycle.office(world), application_id=application.id)
+    draft.terms, draft.owner_signatory = f"{copy}Lokalen ingår.", "Bo Ek"
+    url = f"/ansokningar/{application.id}/overenskommelse"
+    own = [{"mellanrubrik": "Övriga villkor"}, {"stycke": "Lokalen ingår."}]
+    context = get_agreement_context(db_session, application, draft)
+    assert context["villkor"] == [BOARDS, {"punkt": "Rapport i maj."}, *own]
+    shown = office.get(url).form(f"{url}/steg")
+
+    revise(db_session, application, grant_in_part({(2017, 0): 90_000}, conditions=("Rapport i juni",)))
+    office.post(f"{url}/steg", data=shown)
+
+    db_session.expire_all()
+    context = get_agreement_context(db_session, application, draft)
+    assert (draft.state, draft.owner_signatory) == (AgreementState.DRAFT, "Bo Ek")
+    assert context["villkor"] == [BOARDS, {"punkt": "Rapport i juni."}, *own]
+    assert read_terms(draft).budget.by_period() == {"2017": 90_000 * KR}
+    assert drafts.find_readiness(db_session, application).can_be_offered
+
+    draft.payments[0].due_on = date(2017, 6, 1)
+    revise(db_session, application, grant_in_part({(2017, 0): 80_000}))
+
+    assert read_terms(draft).payments == (PlannedPayment(date(2017, 6, 1), 90_000 * KR),)
+    assert [point.code for point in drafts.find_readiness(db_session, application).open_points] == [
+        "agreement.payments"
+    ]
+
+    revise(db_session, application, REJECTION)
+
+    assert (draft.state, drafts.find_readiness(db_session, application)) == (AgreementState.GIVEN_UP, None)
 
 
 def test_another_paragraph_changes_only_the_citation(db_session, world):
@@ -167,7 +207,7 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert application.decision_record_id == paragraph.record_id
     assert application.granted_ore == 600_000 * KR
     assert agreement.state is AgreementState.DRAFT
-    context = agreements.get_agreement_context(db_session, application, agreement)
+    context = get_agreement_context(db_session, application, agreement)
     assert collapse_whitespace(context["beslutet"]) == "§ 12 den 24 mars 2017"
     opening = letters.get_decision_and_letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
@@ -274,7 +314,7 @@ def ledger(db_session, clock):
 
 def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_session, ledger):
     agreement = agreement_queries.find_agreement(db_session, ledger.application.id)
-    signed_terms, signed_file = agreements.read_terms(agreement), agreement.file_version_id
+    signed_terms, signed_file = read_terms(agreement), agreement.file_version_id
     fitting, excessive = ledger.approve(ledger.check(30_000)), ledger.approve(ledger.check(25_000))
     pending = ledger.check(21_000)
 
@@ -287,7 +327,7 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
     assert {line.key: line.left // KR for line in ledger.account.lines} == {STAFF: 20_000, RENT: 20_000}
     plan = initiatives.list_planned_payments(db_session, ledger.initiative)
     assert [payment.ore // KR for payment in plan] == [50_000, 20_000]
-    assert (agreements.read_terms(agreement), agreement.file_version_id) == (signed_terms, signed_file)
+    assert (read_terms(agreement), agreement.file_version_id) == (signed_terms, signed_file)
     assert ledger.claims == []
 
 

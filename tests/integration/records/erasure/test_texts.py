@@ -18,6 +18,7 @@ from app.association.register.models import Record
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.services import consulting
 from app.funding.agreements import services as agreements
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
@@ -83,7 +84,7 @@ def test_the_reason_for_returning_an_agreement_is_erased_everywhere(db_session, 
     application = board.create_decided_application(db_session, world)
     about = {"actor": director, "application_id": application.id}
     agreement = agreements.begin_agreement(db_session, **about)
-    terms = replace(agreements.read_terms(agreement), our_signatory="Maj Ek")
+    terms = replace(read_terms(agreement), our_signatory="Maj Ek")
     agreements.save_agreement(db_session, version=agreement.version_id, terms=terms, **about)
     agreements.offer_agreement(db_session, **about)
     agreements.hand_in_agreement(db_session, filename="avtal.pdf", content=PDF, **about)

@@ -16,6 +16,7 @@ from app.finance.budget import services as budgets
 from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest
@@ -55,7 +56,7 @@ def add_letter_by_email(session: Session) -> None:
 def hand_in_agreement(session: Session) -> None:
     draft = session.scalars(select(Agreement).filter_by(state="draft").order_by(Agreement.id.desc())).first()
     about = {"actor": _get_office(session), "application_id": draft.application_id}
-    terms = replace(agreements.read_terms(draft), our_signatory="Ingrid Sandahl", owner_signatory="Birger Norlander")
+    terms = replace(read_terms(draft), our_signatory="Ingrid Sandahl", owner_signatory="Birger Norlander")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **about)
     agreements.offer_agreement(session, **about)
     agreements.hand_in_agreement(session, filename="avtal.pdf", content=one_page_pdf("Avtal"), **about)

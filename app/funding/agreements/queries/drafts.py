@@ -1,0 +1,261 @@
+"""What an agreement says before it is offered, and which of its points are open. Nothing here writes."""
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.association.organisation.domain import format_genitive
+from app.association.organisation.queries import list_office_seats
+from app.funding.agreements import domain, queries
+from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
+from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
+from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries import in_force
+from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import GRANTED, budget
+from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid, sum_by_year
+from app.funding.applications.models import Application
+from app.funding.rulings import queries as ruling_queries
+from app.kernel.core import clock, money
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
+from app.kernel.text.swedish import format_day
+
+
+@dataclass(frozen=True, slots=True)
+class Readiness:
+    """How far a granted application's agreement has come. One that nobody has saved counts as a draft."""
+
+    state: AgreementState
+    open_points: tuple[DomainError, ...] = ()
+
+    @property
+    def can_be_offered(self) -> bool:
+        return self.state is AgreementState.DRAFT and not self.open_points
+
+
+def find_readiness(session: Session, application: Application) -> Readiness | None:
+    """Return whether the agreement can be offered as it reads, or None if the ruling calls for none."""
+    agreement = queries.find_agreement(session, application.id)
+    if agreement and agreement.state is not AgreementState.DRAFT:
+        return Readiness(agreement.state)
+    if check_agreement_is_due(application):
+        return None
+    if lacks_initiative(session, application):
+        return Readiness(AgreementState.DRAFT, (DomainError("agreement.no_initiative"),))
+    terms = get_draft_terms(session, application, agreement)
+    return Readiness(AgreementState.DRAFT, tuple(list_open_points(session, application, terms)))
+
+
+def check_agreement_is_due(application: Application) -> DomainError | None:
+    """Return why the application gets no agreement, or None."""
+    if application.outcome not in GRANTED:
+        return DomainError("agreement.not_granted")
+    return DomainError("change.declined") if application.declined_on else None
+
+
+def lacks_initiative(session: Session, application: Application) -> bool:
+    """Return whether this is a change that was imported from a file without its initiative."""
+    return bool(application.form.change) and in_force.find_in_force_in_chain(session, application) is None
+
+
+def get_draft_terms(session: Session, application: Application, agreement: Agreement | None) -> Terms:
+    """Return the terms that a draft has now, saved or not. The ruling's conditions are not among them."""
+    if agreement is None:
+        return build_default_terms(session, application)
+    terms = read_terms(agreement)
+    return replace(
+        terms,
+        terms=remove_copy(terms.terms, get_conditions(session, application)),
+        our_signatory=terms.our_signatory or _get_usual_signatory(session),
+    )
+
+
+def get_conditions(session: Session, application: Application) -> Conditions:
+    """Return the conditions of the ruling in effect."""
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
+    if effect is None:
+        return Conditions()
+    decision, paragraph = effect
+    return Conditions(ruling_queries.read_ruling(decision).conditions, format_genitive(paragraph.body_name))
+
+
+def _get_usual_signatory(session: Session) -> str:
+    """Return who signed the association's last agreement, or else its director."""
+    if last_signatory := queries.get_last_signatory(session):
+        return last_signatory
+    seats = list_office_seats(session, clock.today())
+    director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
+    return f"{director.name}, {director.title or director.role_word}" if director else ""
+
+
+def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
+    """Return the öre granted per calendar year; for a change, the new totals."""
+    ore_by_year = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
+    if change := application.form.change:
+        ore_by_year.update(sum_by_year(change.before.amounts))
+    return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
+
+
+def build_default_terms(session: Session, application: Application) -> Terms:
+    """Build a new agreement's initial terms from the decision and the application."""
+    by_year, form = sum_granted_by_year(session, application), application.form
+    starts_on = application.starts_on or clock.today()
+    ends_on = application.ends_on or starts_on
+    last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
+    contacts = application_queries.get_answers(session, application.id).get("contacts", {}).get("people") or ()
+    signatory: dict[str, Any] = next((contact for contact in contacts if contact.get("role") == "signatory"), {})
+    signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
+    if form.change:
+        changed = _build_changed_terms(session, application, form.change)
+        return replace(changed, owner_signatory=signatory_text or changed.owner_signatory)
+    return Terms(
+        budget=_build_granted_budget(session, application, by_year),
+        reports=tuple(
+            report
+            for report in domain.build_default_reports(starts_on, ends_on, form.reports)
+            if report.due_on > last_earlier_report
+        ),
+        payments=domain.build_default_payments(by_year, starts_on),
+        terms=form.terms or domain.USUAL_TERMS,
+        owner_signatory=signatory_text,
+        our_signatory=_get_usual_signatory(session),
+    )
+
+
+def _build_changed_terms(session: Session, application: Application, change: Change) -> Terms:
+    """Build the full terms after a change, keeping earlier conditions and moving dates."""
+    current = in_force.find_in_force_in_chain(session, application)
+    if current is None:
+        raise DomainError("agreement.no_initiative")
+    before, after = (change.before, ruling_queries.get_grant_after_change(session, application, change))
+    old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
+    rhythm = application.form.reports
+    reports = domain.build_changed_reports(old_terms.reports, before, after, today=today, rhythm=rhythm)
+    return Terms(
+        budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
+        reports=() if is_cancellation else reports,
+        payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
+        terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
+        owner_signatory=old_terms.owner_signatory,
+        our_signatory=old_terms.our_signatory or _get_usual_signatory(session),
+    )
+
+
+def _get_terms_in_force(session: Session, current: in_force.InForce) -> str:
+    """Return the text that a change inherits: the agreed terms, and the conditions that they were signed with."""
+    text = current.terms.terms
+    for application in current.agreed_applications:
+        if decision := ruling_queries.find_agreed_decision(session, application.id):
+            conditions = Conditions(ruling_queries.read_ruling(decision).conditions)
+            text = add_earlier_conditions(text, conditions, cite_decision(application))
+    return text
+
+
+def cite_decision(application: Application) -> str:
+    """Format the decision's § label, with its date when that is known."""
+    label, decided_on = application.paragraph_label, application.decided_on
+    return f"{label} den {format_day(decided_on)}" if decided_on else label
+
+
+def _build_granted_budget(
+    session: Session, application: Application, by_year: dict[int, int]
+) -> budget.ApplicationBudget:
+    """Build a budget from the granted lines, as costs that the association pays."""
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    lines: dict[int, tuple[str, dict[str, int]]] = {}
+    for line in decision.lines if decision else ():
+        _, amounts = lines.setdefault(line.position, (line.text, {}))
+        amounts[str(line.year)] = line.ore
+    applied_budget = budget.read_budget(application_queries.get_answers(session, application.id).get("budget"))
+    categories = {cost.words: cost.category for cost in applied_budget.costs}
+    return budget.ApplicationBudget(
+        periods=tuple(str(year) for year in sorted(by_year)),
+        costs=tuple(
+            budget.Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
+            for _, (text, amounts) in sorted(lines.items())
+        ),
+        applied=by_year,
+    )
+
+
+def read_terms(agreement: Agreement) -> Terms:
+    """Convert an agreement row to a Terms value."""
+    return Terms(
+        budget=budget.read_budget(agreement.budget),
+        reports=tuple(domain.PlannedReport(report.due_on, report.final) for report in agreement.reports),
+        payments=tuple(domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments),
+        terms=agreement.terms,
+        owner_signatory=agreement.owner_signatory,
+        our_signatory=agreement.our_signatory,
+    )
+
+
+def list_open_points(session: Session, application: Application, terms: Terms) -> list[DomainError]:
+    """Return what keeps an agreement with these terms from being offered, each with its field."""
+    decision_errors = [
+        *check_not_below_paid(session, application),
+        *_check_lines_match_decision(session, application, terms),
+        *_check_reports_follow_revision(session, application, terms),
+    ]
+    return decision_errors + domain.check_terms(
+        terms,
+        granted=sum_granted_by_year(session, application),
+        starts_on=application.starts_on or clock.today(),
+        continues_earlier=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
+    )
+
+
+def check_not_below_paid(session: Session, application: Application) -> list[DomainError]:
+    """Return an error per line that a change would leave below what is paid (rule CHANGE)."""
+    change = application.form.change
+    current = in_force.find_in_force_in_chain(session, application) if change else None
+    if not (change and current):
+        return []
+    after = ruling_queries.get_grant_after_change(session, application, change)
+    shortfalls = list_lines_below_paid(
+        change.before.amounts, after.amounts, current.compute_minimum_amounts(change, after)
+    )
+    return [DomainError("change.paid", **details) for details in shortfalls]
+
+
+def _check_lines_match_decision(session: Session, application: Application, terms: Terms) -> list[DomainError]:
+    """Return an error per budget line that differs from the § and the office's moves."""
+    budgeted_lines = {(line.text, line.year): line.ore for line in sum_granted_lines([terms.budget])}
+    return [
+        DomainError("agreement.line", field="costs", text=text, year=year, decided=money.format_kronor(ore))
+        for (text, year), ore in _get_decided_lines(session, application).items()
+        if budgeted_lines.get((text, year)) != ore
+    ]
+
+
+def _get_decided_lines(session: Session, application: Application) -> Mapping[Line, int]:
+    """Return the öre per line that the § decided; empty if it does not divide the amount."""
+    if change := application.form.change:
+        after = ruling_queries.get_grant_after_change(session, application, change)
+        return after.plus(get_moves_since_change(session, application)).amounts
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    if decision is None or not ruling_queries.read_ruling(decision).divides_amount:
+        return {}
+    lines = sum_granted_lines([_build_granted_budget(session, application, {})])
+    return {(line.text, line.year): line.ore for line in lines}
+
+
+def _check_reports_follow_revision(session: Session, application: Application, terms: Terms) -> list[DomainError]:
+    """Return an error if a revised ruling has moved the end past the draft's final report."""
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    ends_on = decision.ends_on if decision and decision.cause else None
+    if ends_on and any(report.final and report.due_on < ends_on for report in terms.reports):
+        return [DomainError("agreement.final_report_early", field="reports", day=ends_on.isoformat())]
+    return []
+
+
+def get_moves_since_change(session: Session, application: Application) -> dict[Line, int]:
+    """Return the office's budget moves since a change was begun; the § does not list them."""
+    change = application.form.change
+    current = in_force.find_in_force_in_chain(session, application) if change else None
+    return current.moved_since(change) if change and current else {}
