@@ -1,0 +1,31 @@
+"""Read a saved e-mail, in Internet format (.eml) or Outlook's (.msg). Pure: nothing is fetched or verified."""
+
+from app.kernel.text.emails.message import (
+    MAX_ATTACHMENTS,
+    MAX_FORWARDS,
+    MAX_SIZE,
+    Address,
+    Attachment,
+    Cause,
+    Message,
+    UnreadableMessage,
+)
+from app.kernel.text.emails.reading import read_message
+
+__all__ = [
+    "EML",
+    "MAX_ATTACHMENTS",
+    "MAX_FORWARDS",
+    "MAX_SIZE",
+    "MEDIA_TYPES",
+    "MSG",
+    "Address",
+    "Attachment",
+    "Cause",
+    "Message",
+    "UnreadableMessage",
+    "read_message",
+]
+
+EML, MSG = "message/rfc822", "application/vnd.ms-outlook"
+MEDIA_TYPES = (EML, MSG)

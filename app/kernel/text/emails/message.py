@@ -1,0 +1,147 @@
+"""What is read from an e-mail, the limits on it, and the causes of a refusal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+
+from app.kernel.core import clock
+from app.kernel.text.parsing import ParseError
+
+MAX_SIZE = 25 * 1024 * 1024  # bytes, as for any upload
+MAX_ATTACHMENTS = 100  # with pictures in the text and those of forwarded messages
+MAX_FORWARDS = 5  # messages within messages
+MAX_DEPTH = 20  # MIME parts within parts
+MAX_PARTS = 500
+MAX_LINES = 1_500_000  # the parser's time goes by lines; 25 MB of base64 has 350 000
+MAX_TEXT_SIZE = 4 * 1024 * 1024  # bytes of text and HTML
+_MAX_DECORATION_SIZE = 20 * 1024  # bytes; a smaller picture in the text is taken for a logotype
+
+
+class Cause(StrEnum):
+    NOT_A_MESSAGE = "not_a_message"
+    BROKEN = "broken"
+    TOO_LARGE = "too_large"
+    TOO_MUCH_TEXT = "too_much_text"
+    TOO_MANY_ATTACHMENTS = "too_many_attachments"
+    TOO_DEEP = "too_deep"
+
+
+_SENTENCES = {
+    Cause.NOT_A_MESSAGE: "Filen är inte ett e-postmeddelande (.eml eller .msg).",
+    Cause.BROKEN: "Meddelandet är skadat och går inte att läsa.",
+    Cause.TOO_LARGE: f"Meddelandet är större än {MAX_SIZE // 1024**2} MB.",
+    Cause.TOO_MUCH_TEXT: "Meddelandets text är för lång för att läsas.",
+    Cause.TOO_MANY_ATTACHMENTS: f"Meddelandet har fler än {MAX_ATTACHMENTS} bilagor eller delar.",
+    Cause.TOO_DEEP: "Meddelandet har för många nivåer av bifogade meddelanden eller delar.",
+}
+
+
+class UnreadableMessage(ParseError):  # noqa: N818 -- reads as what it is
+    """A refusal. Its text is a Swedish sentence that holds none of the sender's words."""
+
+    def __init__(self, cause: Cause) -> None:
+        super().__init__(_SENTENCES[cause])
+        self.cause = cause
+
+
+@dataclass(frozen=True, slots=True)
+class Address:
+    """What a header claims; either part may be empty."""
+
+    name: str = ""
+    email: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.name} <{self.email}>" if self.name and self.email else self.name or self.email
+
+
+@dataclass(frozen=True, slots=True)
+class Attachment:
+    """``filename`` is the sender's, on one line; clean it before it names a file."""
+
+    filename: str
+    content: bytes
+    is_inline: bool = False  # a picture that the text shows
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """Identifiers have their angle brackets. An encrypted message has its headers, but no text."""
+
+    sender: Address = Address()
+    to: tuple[Address, ...] = ()
+    cc: tuple[Address, ...] = ()
+    sent_at: datetime | None = None
+    subject: str = ""
+    message_id: str = ""
+    in_reply_to: str = ""
+    references: tuple[str, ...] = ()
+    text: str = ""
+    attachments: tuple[Attachment, ...] = ()
+    forwarded: tuple[Message, ...] = ()  # messages that are attached
+    is_signed: bool = False  # the signature is not checked
+    is_encrypted: bool = False
+
+    def walk(self) -> Iterator[Message]:
+        """Yield this message and every message within it."""
+        yield self
+        for message in self.forwarded:
+            yield from message.walk()
+
+    @property
+    def files(self) -> list[Attachment]:
+        """The attachments, also of forwarded messages, without empty files and logotypes."""
+        return [
+            attachment
+            for message in self.walk()
+            for attachment in message.attachments
+            if len(attachment.content) > (_MAX_DECORATION_SIZE if attachment.is_inline else 0)
+        ]
+
+    @property
+    def headers(self) -> list[tuple[str, str]]:
+        """The Swedish labels and values of the headers that it has."""
+        rows = (
+            ("Från", str(self.sender)),
+            ("Till", ", ".join(map(str, self.to))),
+            ("Kopia", ", ".join(map(str, self.cc))),
+            ("Skickat", f"{self.sent_at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M}" if self.sent_at else ""),
+            ("Ämne", self.subject),
+        )
+        return [(label, value) for label, value in rows if value]
+
+
+class Budget:
+    """What is left of the limits, shared by a message and all messages within it."""
+
+    def __init__(self) -> None:
+        self._left = {
+            "attachments": MAX_ATTACHMENTS,
+            "parts": MAX_PARTS,
+            "lines": MAX_LINES,
+            "text": MAX_TEXT_SIZE,
+            "bytes": (MAX_FORWARDS + 1) * MAX_SIZE,
+        }
+
+    def spend_attachment(self) -> None:
+        self._spend("attachments", 1, Cause.TOO_MANY_ATTACHMENTS)
+
+    def spend_part(self) -> None:
+        self._spend("parts", 1, Cause.TOO_MANY_ATTACHMENTS)
+
+    def spend_lines(self, count: int) -> None:
+        self._spend("lines", count, Cause.TOO_MUCH_TEXT)
+
+    def spend_text(self, size: int) -> None:
+        self._spend("text", size, Cause.TOO_MUCH_TEXT)
+
+    def spend_bytes(self, size: int) -> None:
+        self._spend("bytes", size, Cause.TOO_LARGE)
+
+    def _spend(self, name: str, amount: int, cause: Cause) -> None:
+        self._left[name] -= amount
+        if self._left[name] < 0:
+            raise UnreadableMessage(cause)
