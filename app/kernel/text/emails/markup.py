@@ -75,7 +75,7 @@ def html_to_text(html: str) -> str:
     """Return the text with its line breaks. A link's address follows its label."""
     target = _HtmlText()
     if html.strip():
-        parser = etree.HTMLParser(target=target, encoding="utf-8", no_network=True, huge_tree=True)  # type: ignore[call-arg,arg-type]
+        parser = etree.HTMLParser(target=target, encoding="utf-8", no_network=True, huge_tree=True)  # type: ignore[arg-type]
         etree.fromstring(html.encode("utf-8", "replace"), parser)
     return target.close()
 

@@ -176,7 +176,7 @@ class Body:
 
     def add_pkcs7(self, content: bytes, depth: int = 0) -> None:
         """Unwrap what S/MIME has signed opaquely, or note that it is encrypted."""
-        from asn1crypto import cms  # noqa: PLC0415 -- large, and seldom needed
+        from asn1crypto import cms  # type: ignore[import-untyped]  # noqa: PLC0415 -- large, and seldom needed
 
         envelope = cms.ContentInfo.load(content)
         if envelope["content_type"].native != "signed_data":
