@@ -144,6 +144,9 @@ def a_colleague_writes_too(app, house, fatima):
     open_application(fatima)
     fatima.link("Visa eller bjud in medarbetare", "Medarbetare")
     fatima.fill("Förnamn", "Maj")
+    if fatima.scripted:  # the button of another form warns once of what it would leave behind
+        fatima.page.get_by_role("button", name="Spara", exact=True).click()
+        fatima.expect_text("Du har skrivit något på sidan som inte är sparat.")
     fatima.fill("Efternamn", "Wikner")
     fatima.fill("E-postadress", "maj@klubba.example")
     fatima.choose("Skriver")
