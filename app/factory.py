@@ -74,6 +74,7 @@ from app.reporting.surveys import wiring as surveys
 from app.reporting.year_end import wiring as year_end
 from app.site.dashboard import wiring as dashboard
 from app.site.handbook import wiring as handbook
+from app.site.messages import wiring as messages
 from app.site.public import wiring as public
 from app.site.search import wiring as search
 
@@ -129,6 +130,7 @@ PACKAGES = (
     annual_report,
     year_end,
     public,
+    messages,
     archive,
     dashboard,
     personal_data,

@@ -18,6 +18,7 @@ GATED = {
     "funding/payments": _FUNDING,
     "funding/preparation": "app.funding.preparation.queries",
     "funding/reports": _FUNDING,
+    "site/messages": "app.site.messages.queries",
 }
 _NO_CASE = "its e-mail is about no case"
 _FIXED = "it names a meeting, and quotes no matter"

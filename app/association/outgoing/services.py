@@ -51,17 +51,17 @@ def register_typed_text(
     case_id: int,
     content: str,
     counterpart: str,
-    about: Sequence[HasIdentity],
+    sources: Sequence[files.Source],
     is_public: bool = False,
 ) -> Record:
-    """File the text as a record of its own. Erasing that reaches the e-mail that is filed under ``about``."""
+    """File the text as a record of its own. Erasing that reaches the e-mail that is filed under the ``sources``."""
     file = files.store_message(
         session,
         actor=actor,
         title=content,
         filename=f"Meddelande {clock.today().isoformat()}.txt",
         content=f"{text}\n".encode(),
-        sources=[(row, "") for row in about],
+        sources=sources,
     )
     return register.register_record(
         session,

@@ -104,7 +104,9 @@ class WholeTextPolicy(EmailPolicy):
     """
 
     def fold(self, name: str, value: Any) -> str:
-        senders = getattr(value, "addresses", ()) if name.lower() == "from" and not self.utf8 else ()
+        senders: tuple[Address, ...] = (
+            getattr(value, "addresses", ()) if name.lower() == "from" and not self.utf8 else ()
+        )
         if len(senders) == 1 and not senders[0].display_name.isascii():
             words = Header(senders[0].display_name, "utf-8", header_name=name).encode(linesep=self.linesep)
             return f"{name}: {words}{self.linesep} <{senders[0].addr_spec}>{self.linesep}"

@@ -291,6 +291,8 @@ class Annex(Base):
     secrecy: Mapped[str] = mapped_column(default="", info=holds.typed("Sekretessbestämmelse för en bilaga"))
     # of the ruling that it shows, if it was added in the minutes
     ruling_digest: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)
+    # the § that it was added to at the meeting; that § may have no agenda item
+    paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))
 
     file_version: Mapped[FileVersion] = relationship()
 

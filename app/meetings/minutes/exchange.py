@@ -125,6 +125,19 @@ MEETING = Format(
             omitted={"annex_references": Omitted("they name rows here; the text has the numbers")},
             parts={"clauses": FilePart(model=ProposalClause, parent="agenda_item_id", place="position", only="text")},
         ),
+        "paragraphs": FilePart(
+            model=models.Paragraph,
+            parent="meeting_id",
+            place="position",
+            omitted={
+                "series": Omitted("made of the body and the year", _derive_series),
+                "record_id": Omitted("a case's records stay in its register"),
+            },
+            parts={
+                "clauses": FilePart(model=models.DecisionClause, parent="paragraph_id", place="position", only="text"),
+                "deliberation": _DELIBERATION,
+            },
+        ),
         "annexes": FilePart(
             model=Annex,
             parent="meeting_id",
@@ -151,19 +164,6 @@ MEETING = Format(
                 "adjournments": FilePart(
                     model=models.Adjournment, parent="meeting_id", through="meeting_id", order=("starts_at", "id")
                 )
-            },
-        ),
-        "paragraphs": FilePart(
-            model=models.Paragraph,
-            parent="meeting_id",
-            place="position",
-            omitted={
-                "series": Omitted("made of the body and the year", _derive_series),
-                "record_id": Omitted("a case's records stay in its register"),
-            },
-            parts={
-                "clauses": FilePart(model=models.DecisionClause, parent="paragraph_id", place="position", only="text"),
-                "deliberation": _DELIBERATION,
             },
         ),
         "attendance": FilePart(
@@ -215,6 +215,7 @@ MEETING = Format(
         "summons.outside_method": 3,
         "paragraph.names_sides": 4,
         "motion.is_fallback": 4,
+        "annex.paragraph_id": 4,
         **{f"paragraph.{name}": 3 for name in ("draft", "ruling", "summoned_proposal")},
         **{f"motion.{name}": 3 for name in ("part_keys", "target_id", "ruling", "ending")},
         **{

@@ -15,6 +15,7 @@ from app.meetings.minutes.domain import SENTENCES
 from app.meetings.minutes.policies import READ_DECISIONS
 from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.routes import (  # they bring the others along
+    added_files,
     attendance,
     held,
     panel,

@@ -168,7 +168,7 @@ def request_with_own_lines(session: Session, actor: Actor, rounds: Sequence[Prep
             case_id=get_case_id(round_.application),
             content="Följebrev till begäran om yttrande",
             counterpart=round_.group,
-            about=[other for batch in batches for other in batch.rounds],  # an e-mail is filed under any of them
+            sources=[(other, "") for batch in batches for other in batch.rounds],  # an e-mail may be under any
         )
 
 

@@ -109,7 +109,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int, own_line
             case_id=get_case_id(application),
             content=f"Följebrev till beslutsmeddelande, {context['beslutet']}",
             counterpart=application.organisation,
-            about=[application],
+            sources=[(application, "")],
         )
     verb = "skickade" if settings().smtp_host else "registrerade"
     log_text = (

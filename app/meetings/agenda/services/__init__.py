@@ -17,7 +17,12 @@ from app.meetings.agenda.services.agenda import (
     requeue_matters,
     transition_meeting,
 )
-from app.meetings.agenda.services.annexes import attach_stored_files, set_ruling_annex
+from app.meetings.agenda.services.annexes import (
+    add_paragraph_annex,
+    attach_stored_files,
+    remove_paragraph_annex,
+    set_ruling_annex,
+)
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting

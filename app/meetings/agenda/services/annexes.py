@@ -36,6 +36,15 @@ def add_annex(
     ensure_agenda_open(session, actor, meeting)
     if item_id is not None:
         agenda.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    return _insert_annex(
+        session, actor, meeting, item_id, _store_upload(session, actor, filename, content, title, secrecy)
+    )
+
+
+def _store_upload(
+    session: Session, actor: Actor | None, filename: str, content: bytes, title: str, secrecy: str
+) -> Annex:
+    """Store the file, and return an annex that has no place yet."""
     media_type = files.validate_upload(filename, content)
     annex_title = choose_annex_title(title, filename)
     version = files.store(
@@ -47,8 +56,7 @@ def add_annex(
         media_type=media_type,
         content=content,
     )
-    annex = Annex(title=annex_title, file_version_id=version.id, secrecy=secrecy.strip())
-    return _insert_annex(session, actor, meeting, item_id, annex)
+    return Annex(title=annex_title, file_version_id=version.id, secrecy=secrecy.strip())
 
 
 def _insert_annex(session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex) -> Annex:
@@ -103,6 +111,38 @@ def set_ruling_annex(
         session.delete(annex)
         _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")
     session.flush()
+
+
+def add_paragraph_annex(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    item_id: int | None,
+    filename: str,
+    content: bytes,
+    title: str,
+    secrecy: str,
+) -> Annex:
+    """Add an upload to a § with the meeting's next number. The minutes say when that may be done."""
+    number = next_annex_number(session, meeting)
+    annex = _store_upload(session, actor, filename, content, title, secrecy)
+    annex.meeting_id = meeting.id
+    annex.agenda_item_id = item_id
+    annex.paragraph_id = paragraph_id
+    annex.number = number
+    session.add(annex)
+    _audit_annex(session, actor, meeting, annex, "annex_added", "lade till")
+    return annex
+
+
+def remove_paragraph_annex(session: Session, *, actor: Actor | None, meeting: Meeting, annex: Annex) -> None:
+    """Remove an upload from its §, and its file unless something else has it. No annex gets a new number."""
+    session.delete(annex)
+    session.flush()
+    _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")
+    files.files_detached(session, actor, [annex.file_version_id])
 
 
 def edit_annex(

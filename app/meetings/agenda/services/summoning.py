@@ -213,7 +213,7 @@ def _register_own_lines(
         case_id=meeting.case_id,
         content=f"Följebrev till {domain.SUMMONS_WORDS[summons.kind].lower()}, sammanträde {meeting.day.text}",
         counterpart=f"{recipient_count} sammankallade",
-        about=[summons],
+        sources=[(summons, "")],
         is_public=True,
     )
 

@@ -202,6 +202,7 @@ SENTENCES = {
     "dissent.late": ("En reservation ska anmälas medan sammanträdet pågår, {when}. Ange klockslaget då den anmäldes."),
     "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
     "statement.text_missing": "Skriv yttrandet eller anteckningen.",
+    "minutes.has_files": "Filer har lagts till i paragrafen. Ta bort dem först.",
     "minutes.used_in_deliberations": (
         "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem först."
     ),

@@ -204,6 +204,7 @@ class AnnexFacts:
     file_version_id: int
     filename: str = ""
     ruling_digest: str | None = None  # of the ruling that it shows, if not the proposed one
+    paragraph_id: int | None = None  # if it was uploaded in the minutes
 
 
 @dataclass(frozen=True, slots=True)

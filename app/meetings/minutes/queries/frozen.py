@@ -347,7 +347,11 @@ def _select_decision_paragraphs(*, states: Sequence[MeetingState], first: date, 
 
 def is_signer_for_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
     """Return whether the user is a signer of frozen minutes or a § that has this annex."""
-    covers_annex = or_(MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id)
+    covers_annex = or_(
+        MinutesVersion.paragraph_id.is_(None),
+        Paragraph.agenda_item_id == Annex.agenda_item_id,
+        Paragraph.id == Annex.paragraph_id,
+    )
     signer_id = session.scalar(
         select(Signer.id)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)

@@ -358,7 +358,7 @@ def _load_paragraphs(session: Session, meeting: Meeting, charter: Charter) -> tu
             clauses=tuple(decisions.get(row.id, ())),
             proposal=tuple(proposals.get(row.agenda_item_id, ())),
             presenter=joined.presenter or "",
-            annexes=tuple(annexes.get(row.agenda_item_id, ())),
+            annexes=tuple(annexes.get(_build_annex_key(row.agenda_item_id, row.id), ())),
             immediate_version=immediate_by_id.get(row.id),
             proposed_ruling=MatterRuling.from_json(joined.proposed_ruling),
             deliberation=deliberations_by_id.get(row.id, facts.Deliberation()),
@@ -457,10 +457,16 @@ def _select_annexes(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _load_annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
+def _build_annex_key(item_id: int | None, paragraph_id: int | None) -> tuple[str, int | None]:
+    return ("item", item_id) if item_id else ("paragraph", paragraph_id)
+
+
+def _load_annexes(session: Session, meeting_id: int) -> dict[tuple[str, int | None], list[facts.AnnexFacts]]:
+    """Group the annexes by their agenda item, or by their § if that has none."""
     rows = db.execute(session, _select_annexes(meeting_id=meeting_id))
     return _group_pairs(
-        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=filename)) for row, filename in rows
+        (_build_annex_key(row.agenda_item_id, row.paragraph_id), db.from_row(facts.AnnexFacts, row, filename=filename))
+        for row, filename in rows
     )
 
 

@@ -14,7 +14,7 @@ from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
-from app.meetings.agenda.models import AgendaItem, Invitee, Meeting
+from app.meetings.agenda.models import AgendaItem, Annex, Invitee, Meeting
 from app.meetings.minutes import models
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import Unfinished, UnlistedNumber
@@ -300,3 +300,8 @@ def _select_unlisted_numbers(*, shown_states: Sequence[MeetingState], first: dat
         )
         .order_by(Meeting.body_id, models.Paragraph.number)
     )
+
+
+def list_added_files(session: Session, paragraph_id: int) -> Sequence[Annex]:
+    """List the annexes that were uploaded to a §."""
+    return session.scalars(select(Annex).filter_by(paragraph_id=paragraph_id).order_by(Annex.number)).all()

@@ -120,6 +120,7 @@ _ACTS = (
     ("Yttrande eller anteckning", "minutes.statement"),
     ("Utfall, bordläggning, återremiss", "minutes.outcome"),
     ("Ajournering", "minutes.adjourn"),
+    ("Bilaga", "minutes.add_file"),
 )
 
 

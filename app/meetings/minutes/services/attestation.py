@@ -40,7 +40,7 @@ from app.meetings.minutes.queries.frozen import (
     list_audit_entries,
     list_redacted_version_ids,
 )
-from app.meetings.minutes.services import returning, rulings
+from app.meetings.minutes.services import added_files, returning, rulings
 from app.meetings.minutes.services.access import lock_and_refresh_meeting, map_notes_by_paragraph, record_audit
 
 if TYPE_CHECKING:
@@ -230,6 +230,7 @@ def _register_minutes(session: Session, actor: Actor | None, facts: MinutesFacts
         is_public=True,
         file_version_ids=[version.file_version_id],
     )
+    added_files.register_files(session, actor, facts)
     clauses = _signed_clauses(version)
     for paragraph in facts.paragraphs:
         # A § that was attested at once is already recorded (rule IMM).

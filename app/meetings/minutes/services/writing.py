@@ -221,7 +221,7 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
 
     Raises:
         DomainError: ``minutes.numbered``, ``minutes.used_in_attendance``, ``minutes.has_break``,
-            ``minutes.used_in_deliberations``, or what somebody who needs the § refuses with.
+            ``minutes.used_in_deliberations``, ``minutes.has_files``, or what somebody who needs the § refuses with.
     """
     require_writable(session, meeting)
     paragraph = get_editable_paragraph(session, meeting, paragraph_id)
@@ -234,6 +234,8 @@ def remove_paragraph(session: Session, *, actor: Actor | None, meeting: Meeting,
         raise DomainError("minutes.has_break")
     if whole.has_any_act(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
+    if writing.list_added_files(session, paragraph.id):
+        raise DomainError("minutes.has_files")
     paragraph_leaving(session, paragraph.id)
     audit_log.record(
         session,

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 def blank_copies(session: Session, act: Erasure, copies: Copies) -> None:
     """Blank the cells, log entries and e-mail passages, and stop the unsent e-mails."""
+    typed = {erasure.read_cell(*cell) for cell in copies.cells}
     for row, column in copies.cells:
         wordings.delete_all_of(session, row)
         erasure.change_texts(session, act, row, **{column: ERASED_TEXT})
@@ -26,6 +27,8 @@ def blank_copies(session: Session, act: Erasure, copies: Copies) -> None:
         erasure.blank_log_entry(session, act, entry)
     for message in copies.emails:
         message.body = redact_passages(message.body, copies.texts, ERASED_TEXT)
+        if message.heading in typed:
+            message.heading = ERASED_TEXT
         stop_email(message)
 
 

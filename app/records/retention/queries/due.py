@@ -24,6 +24,7 @@ from app.records.record_requests.models import RecordRequest
 from app.records.retention.domain import DueItem, Term, compute_first_kept_day
 from app.records.retention.domain.kinds import Disposable
 from app.records.retention.queries.unsent import list_idle_drafts
+from app.site.messages.models import OfficeMessage
 
 MAX_ITEMS = 100  # in one confirmation, which is one transaction
 _IS_UNFINISHED = PaymentRequest.state.in_(
@@ -111,7 +112,7 @@ def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
     unreferenced = [
         Case.id.not_in(select(column).where(column.is_not(None)))
         for column in list_referring_columns(Case)
-        if column.table is not Record.__table__
+        if column.table not in (Record.__table__, OfficeMessage.__table__)  # a message is only a record
     ]
     return _find_erasable(session, _is_case_ended_before(before), *unreferenced)
 

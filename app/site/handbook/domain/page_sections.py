@@ -153,6 +153,8 @@ PAGE_SECTIONS = {
     "meetings.wish": "ledamot#föreslå-ett-ärende",
     "meetings.write_item": "sammantrade#låt-någon-annan-skriva-underlaget",
     "minutes": "protokoll#skriv-protokollet",
+    "messages": "post#skriv-ett-meddelande",
+    "minutes.add_file": "protokoll#lägg-till-en-fil-i-en-paragraf",
     "minutes.add_person": "protokoll#öppna-sammanträdet-och-för-närvaro",
     "minutes.attendance": "protokoll#öppna-sammanträdet-och-för-närvaro",
     "minutes.ballot": "protokoll#anteckna-yrkanden-omröstning-och-jäv",

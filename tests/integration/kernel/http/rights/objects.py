@@ -90,6 +90,8 @@ def add_missing_objects(session):
     hours = {"starts_at": time(9, 10), "ends_at": time(9, 15)}
     add("adjournment", meeting_id=paragraph.meeting_id, paragraph_id=paragraph.id, **hours)
     add("statement", paragraph_id=paragraph.id, position=1, kind="note", text="Till protokollet")
+    late_file = {"number": 99, "title": "Presentation", "file_version_id": store_pdf(session, director).id}
+    add("annex", meeting_id=paragraph.meeting_id, paragraph_id=paragraph.id, **late_file)
     remark = {"by_office": True, "written_by": director.name, "written_at": clock.now(), "text": "Stavning"}
     add("review_comment", meeting_id=paragraph.meeting_id, person_id=director.person_id, **remark)
     add("paragraph_pattern", body_id=1, from_year=2030, pattern="§ {number}")
@@ -281,6 +283,10 @@ BY_ENDPOINT = {
     "minutes.remove_act": _ACTS,
     "minutes.remove_adjournment": query(
         f"SELECT held_on AS day, x.id AS adjournment_id FROM adjournment x {_IN_MEETING}", place=2
+    ),
+    "minutes.remove_file": query(
+        "SELECT held_on AS day, position AS place, a.id AS annex_id FROM annex a "
+        f"JOIN paragraph x ON x.id = a.paragraph_id {_IN_MEETING}"
     ),
     "minutes.remove_change": query(
         "SELECT held_on AS day, attendance_id, c.id AS change_id FROM attendance_change c "

@@ -1,0 +1,47 @@
+"""Add a file to a §, or remove one that was added."""
+
+from datetime import date
+
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.meetings.minutes import routes
+from app.meetings.minutes.forms.added_files import AddedFileForm
+from app.meetings.minutes.policies import WRITE_MINUTES
+from app.meetings.minutes.routes.deliberating import load_paragraph_context
+from app.meetings.minutes.routes.sheet import render_in_paragraph
+from app.meetings.minutes.services import added_files
+
+_FILES = f"{routes.PARAGRAPH_PATH}/fil"
+
+
+@routes.pages.route(_FILES, methods=GET_POST)
+@requires(WRITE_MINUTES)
+def add_file(day: date, place: int) -> ViewResponse:
+    """Add a file to a § as an annex of the minutes."""
+    here = load_paragraph_context(day, place)
+    form = AddedFileForm(paragraph=here.paragraph.id)
+    if form.validate_on_submit() and form.run_service(
+        added_files.add_file,
+        actor=require_actor(),
+        meeting=here.meeting,
+        paragraph_id=here.paragraph.id,
+        **form.service_kwargs,
+    ):
+        return routes.redirect_to_paragraph("Filen är tillagd som bilaga.", day, here.paragraph.place)
+    return render_in_paragraph(
+        "meetings/minutes/add_file.html",
+        form,
+        here.meeting,
+        here.facts,
+        here.paragraph,
+        origin_args=routes.get_origin_args(),
+    )
+
+
+@routes.pages.post(f"{_FILES}/<int:annex_id>/ta-bort")
+@requires(WRITE_MINUTES)
+def remove_file(day: date, place: int, annex_id: int) -> ViewResponse:
+    """Remove a file that was added to a §."""
+    here = load_paragraph_context(day, place)
+    routes.run_in_transaction(added_files.remove_file, here.meeting, paragraph_id=here.paragraph.id, annex_id=annex_id)
+    return routes.redirect_to_paragraph("Bilagan är borttagen.", day, here.paragraph.place)

@@ -1,0 +1,98 @@
+"""Who may get a message from the office, and how it is registered (rules O2, K12). Pure."""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from app.kernel.core.actor import is_office, permission
+from app.kernel.core.errors import DomainError
+from app.kernel.core.limits import DAY, Limit
+from app.kernel.text.swedish import join_words, pluralize
+
+SEND_MESSAGES = permission("messages.send", is_office)
+MESSAGES = Limit("message", 100, DAY, "Du har skickat många meddelanden det senaste dygnet.")
+_MOST_NAMED = 3  # in the register's own line; the record's file names everybody
+
+SENTENCES = {
+    "message.nobody_chosen": "Välj minst en mottagare.",
+    "message.recipients_changed": (
+        "Inget har skickats, eftersom någon av mottagarna har ändrats sedan du öppnade sidan. "
+        "Kontrollera mottagarna och skicka igen."
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Addressee:
+    name: str
+    email: str
+    note: str = ""  # what the writer should know about the person
+    barred_by: str = ""  # why the message may not go to the person
+    is_unlisted: bool = False  # the register must not tell that the person has applied
+
+    @property
+    def key(self) -> str:
+        return self.email.lower()
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """People who are offered together. ``reason`` completes the e-mail's footer."""
+
+    label: str
+    reason: str
+    people: Sequence[Addressee]
+    is_ticked: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class Audience:
+    """What a message is written from, and the people whom Klubba knows there.
+
+    A call and a body have no case of their own, so their first message opens one, named ``title``.
+    """
+
+    title: str
+    groups: Sequence[Group]
+    case_id: int | None = None
+    call_id: int | None = None
+    body_id: int | None = None
+
+    @property
+    def everybody(self) -> list[Addressee]:
+        return [person for group in self.groups for person in group.people]
+
+    def list_offered(self) -> list[Group]:
+        """Return the groups with each address once, without those that are barred in any group."""
+        taken = {"", *(person.key for person in self.everybody if person.barred_by)}
+        groups = [replace(group, people=list(_take_new(group.people, taken))) for group in self.groups]
+        return [group for group in groups if group.people]
+
+    def choose(self, keys: Collection[str]) -> list[tuple[Group, Addressee]]:
+        """Return the chosen people; refuse an address that is not offered."""
+        chosen = [(group, person) for group in self.list_offered() for person in group.people if person.key in keys]
+        if len(chosen) < len(set(keys)):
+            raise DomainError("message.recipients_changed")
+        if not chosen:
+            raise DomainError("message.nobody_chosen")
+        return chosen
+
+
+def _take_new(people: Iterable[Addressee], taken: set[str]) -> Iterator[Addressee]:
+    for person in people:
+        if person.key not in taken:
+            taken.add(person.key)
+            yield person
+
+
+def describe_counterpart(people: Sequence[Addressee]) -> str:
+    if len(people) > _MOST_NAMED or any(person.is_unlisted for person in people):
+        return pluralize(len(people), "1 mottagare", "mottagare")
+    return join_words(person.name or person.email for person in people)
+
+
+def format_record(writer: str, people: Sequence[Addressee], subject: str, text: str) -> str:
+    """Return the message as the register keeps it."""
+    names = [f"{person.name} <{person.email}>".strip() for person in people if not person.is_unlisted]
+    if unlisted := len(people) - len(names):
+        names.append(f"{unlisted} mottagare som inte namnges")
+    return f"Från: {writer}\nTill: {', '.join(names)}\nÄmne: {subject}\n\n{text}"

@@ -1,0 +1,24 @@
+"""A message that the office has written and sent."""
+
+from datetime import date
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from app.kernel.database import holds
+from app.kernel.database.db import Base
+
+
+class OfficeMessage(Base):
+    """The row that a message's e-mails are filed under. Its record in the case has the same words."""
+
+    __tablename__ = "office_message"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
+    # What it was written from, if that has no case of its own: the next message finds this one's.
+    call_id: Mapped[int | None] = mapped_column(ForeignKey("application_call.id"))
+    body_id: Mapped[int | None] = mapped_column(ForeignKey("body.id"))
+    sent_on: Mapped[date]
+    subject: Mapped[str] = mapped_column(info=holds.typed("Ämne i ett meddelande från kansliet"))
+    text: Mapped[str] = mapped_column(info=holds.typed("Meddelande från kansliet"))

@@ -1,0 +1,94 @@
+"""The page where the office writes a message, reached from a case, a meeting, a call or a body."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import date
+from functools import partial
+from typing import cast
+
+from flask import Blueprint, Response, flash, redirect, url_for
+from sqlalchemy.orm import Session
+
+from app.association.accounts.services.send_check import check_before_send
+from app.kernel.core import clock
+from app.kernel.core.settings import settings
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.web import GET_POST, ViewResponse
+from app.kernel.text.swedish import pluralize
+from app.site.messages import queries, services
+from app.site.messages.domain import SEND_MESSAGES, Audience
+from app.site.messages.forms import MessageForm
+from app.site.messages.services import audiences
+
+pages = Blueprint("messages", __name__, url_prefix="/meddelande")
+
+
+@pages.route("/arende/<int:case_id>", methods=GET_POST)
+@requires(SEND_MESSAGES)
+def from_case(case_id: int) -> ViewResponse:
+    """Write to the applicant of a case, or to those who prepare or decide it."""
+    back = url_for("registry.case", case_id=case_id)
+    return _write(partial(audiences.load_for_case, case_id=case_id), "Ärendet", back)
+
+
+@pages.route("/sammantrade/<day:day>", methods=GET_POST)
+@requires(SEND_MESSAGES)
+def from_meeting(day: date) -> ViewResponse:
+    """Write to those who are called to a meeting."""
+    back = url_for("meetings.workspace", day=day)
+    return _write(partial(audiences.load_for_meeting, day=day), "Sammanträdet", back)
+
+
+@pages.route("/utlysning/<int:call_id>", methods=GET_POST)
+@requires(SEND_MESSAGES)
+def from_call(call_id: int) -> ViewResponse:
+    """Write to those who have begun or submitted an application in a call."""
+    back = url_for("applications.call", call_id=call_id)
+    return _write(partial(audiences.load_for_call, call_id=call_id), "Utlysningen", back)
+
+
+@pages.route("/grupp/<int:body_id>", methods=GET_POST)
+@requires(SEND_MESSAGES)
+def from_body(body_id: int) -> ViewResponse:
+    """Write to those who have a seat in a group or another body today."""
+    back = url_for("association.body", body_id=body_id)
+    return _write(partial(audiences.load_for_body, body_id=body_id), "Uppdragen", back)
+
+
+def _write(load_audience: Callable[[Session], Audience], origin: str, back: str) -> ViewResponse:
+    session = db.session()
+    audience = load_audience(session)
+    groups = audience.list_offered()
+    form = MessageForm.of(groups)
+    if form.validate_on_submit():
+        sent = form.run_for_result(
+            services.send_message, actor=require_actor(), load_audience=load_audience, **form.service_kwargs
+        )
+        if not form.summary_errors:
+            flash(*_describe_outcome(sent))
+            return cast("Response", redirect(back))
+    case = queries.find_case(session, audience, clock.today())
+    without_address = (person.name for person in audience.everybody if person.name and not person.email)
+    return form.render(
+        "site/messages/write.html",
+        audience=audience,
+        groups=groups,
+        case=case,
+        is_secret=case is not None and queries.find_secrecy(session, case) is not None,
+        # The message has no link, so neither a login nor a public address is needed.
+        send_check=replace(
+            check_before_send(session), has_public_address=True, without_address=tuple(dict.fromkeys(without_address))
+        ),
+        origin=origin,
+        back=back,
+    )
+
+
+def _describe_outcome(sent: services.Sent | None) -> tuple[str, str]:
+    if sent is None:
+        return "Meddelandet är skickat. Ingen får samma meddelande två gånger på en dag.", "info"
+    if not settings().smtp_host:
+        return f"Meddelandet är diariefört som {sent.record.number}, men ingen e-postserver är inställd.", "warning"
+    people = pluralize(sent.recipient_count, "en person", "personer")
+    return f"Meddelandet skickas till {people} och är diariefört som {sent.record.number}.", "success"

@@ -1,0 +1,81 @@
+"""Sending a message from the office: checked, registered and queued in one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association.accounts.queries import get_sender_name
+from app.association.accounts.services import quotas
+from app.association.outgoing import services as outgoing
+from app.association.register import services as register
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.mail.templating import queue_rendered, render_email
+from app.site.messages import domain, queries
+from app.site.messages.models import OfficeMessage
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+
+
+class Sent(NamedTuple):
+    record: Record
+    recipient_count: int
+
+
+def send_message(
+    session: Session,
+    *,
+    actor: Actor,
+    load_audience: Callable[[Session], domain.Audience],
+    addresses: Collection[str],
+    subject: str,
+    text: str,
+) -> Sent | None:
+    """Send each chosen person an e-mail of their own, and register the message.
+
+    Nobody gets the same words twice in a day, so a double press returns None and sends nothing.
+    """
+    queries.lock_writer(session, actor.person_id)
+    audience, today = load_audience(session), clock.today()
+    chosen = audience.choose(addresses)
+    case = queries.find_case(session, audience, today)
+    reached = queries.list_reached(session, case_id=case.id, day=today, subject=subject, text=text) if case else set()
+    chosen = [(group, person) for group, person in chosen if person.key not in reached]
+    if not chosen:
+        return None
+    quotas.spend(session, domain.MESSAGES, actor.person_id)
+    case = case or register.open_case(session, actor=actor, heading=audience.title, responsible_id=actor.person_id)
+    session.flush()
+    message = OfficeMessage(
+        case_id=case.id, call_id=audience.call_id, body_id=audience.body_id, sent_on=today, subject=subject, text=text
+    )
+    session.add(message)
+    session.flush()
+    outgoing.check_typed_text(session, text, field="text", about=[message])
+    outgoing.check_typed_text(session, subject, field="subject", about=())
+    sender = f"{actor.name}\n{get_sender_name(session)}"
+    for group, person in chosen:
+        queue_rendered(
+            session,
+            render_email("site/messages/email/message.txt", message=message, why=group.reason),
+            sender=sender,
+            address=person.email,
+            name=person.name,
+            subject_type=message.__tablename__,
+            subject_id=message.id,
+        )
+    people = [person for _, person in chosen]
+    record = outgoing.register_typed_text(
+        session,
+        actor,
+        domain.format_record(actor.name, people, subject, text),
+        case_id=case.id,
+        content=subject,
+        counterpart=domain.describe_counterpart(people),
+        sources=[(message, "text"), (message, "subject")],
+    )
+    return Sent(record, len(people))

@@ -1,0 +1,82 @@
+"""A file that is added to a § is an annex of the minutes, until they are locked."""
+
+from __future__ import annotations
+
+import json
+from io import BytesIO
+
+import docx
+import pytest
+from sqlalchemy import select
+
+from app.association.register.models import Record
+from app.documents.files import services as files
+from app.kernel.core.errors import DomainError
+from app.meetings.agenda.models import Annex
+from app.meetings.minutes.services import added_files, writing
+from tests.factories import cycle
+from tests.factories.meetings import PDF
+from tests.integration.meetings.minutes.test_exchange import round_trip
+
+WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
+
+
+def upload(client, place, name="Presentation.pdf", content=PDF, **values):
+    url = f"{WRITE}/{place}/fil"
+    return client.post(url, data=client.get(url).form(url) | {"file": (BytesIO(content), name)} | values)
+
+
+def list_annexes(session):
+    session.expire_all()
+    return [(annex.number, annex.title) for annex in session.scalars(select(Annex).order_by(Annex.number))]
+
+
+@pytest.mark.both_databases
+def test_the_file_takes_the_next_number_once_and_only_it_can_be_removed(office, opened, db_session):
+    before, version = list_annexes(db_session), opened.facts.at(5).version
+    number = before[-1][0] + 1
+
+    assert [upload(office, 5).status_code for _ in range(2)] == [303, 303]
+
+    assert list_annexes(db_session) == [*before, (number, "Presentation")]
+    assert opened.facts.at(5).version == version  # so a colleague's typing meets no conflict
+    assert office.get(f"/sammantraden/2016-11-18/bilaga/{number}").data == PDF
+    sent, *_, added = opened.facts.at(5).annexes
+    for annex in (sent, added, added):
+        assert office.post(f"{WRITE}/5/fil/{annex.id}/ta-bort").status_code == 303
+    assert list_annexes(db_session) == before
+
+
+def test_a_refused_file_keeps_the_title(office, db_session):
+    before = list_annexes(db_session)
+
+    refused = upload(office, 5, content=b"MZ", title="Reservation")
+
+    assert (refused.status_code, refused.value("title"), list_annexes(db_session)) == (422, "Reservation", before)
+
+
+def test_a_new_paragraphs_file_is_printed_locked_registered_and_exported(app, shared_database, db_session, world):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    about = {"actor": cycle.office(world), "meeting": meeting}
+    paragraph = writing.add_paragraph(db_session, heading="Besök", **about)
+    at = about | {"paragraph_id": paragraph.id}
+    writing.save_paragraph(db_session, version=1, heading="Besök", clauses=["tacka"], confirmed=True, **at)
+    annex = added_files.add_file(db_session, filename="a.pdf", content=PDF, title="Bildspel", **at)
+    with pytest.raises(DomainError, match="has_files"):
+        writing.remove_paragraph(db_session, **at)
+
+    version = cycle.freeze_and_sign(db_session, world, meeting)
+
+    body = docx.Document(BytesIO(files.read_content(version.file_version))).element.body
+    printed = "".join(body.xpath("//w:t/text()"))
+    assert printed.count(f"Bilaga {annex.number}, Bildspel") == 1
+    assert printed.rindex("Besök") < printed.index("Bildspel")
+    with pytest.raises(DomainError, match="not_open"):
+        added_files.add_file(db_session, filename="b.pdf", content=PDF + b" ", **at)
+    with pytest.raises(DomainError, match="not_open"):
+        added_files.remove_file(db_session, annex_id=annex.id, **at)
+    record = db_session.scalars(select(Record).where(Record.content.startswith("Bilaga"))).one()
+    assert (record.case_id, record.files[0].file_version_id) == (meeting.case_id, annex.file_version_id)
+    position = paragraph.position
+    exported, again = map(json.loads, round_trip(app, db_session, shared_database))
+    assert (exported["version"], exported["annexes"][-1]["paragraph"], again) == (4, position, exported)
