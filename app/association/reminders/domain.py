@@ -22,6 +22,8 @@ SENTENCES = {
     "reminder.sent_today": "En påminnelse har redan skickats i dag. Vänta till i morgon.",
     "reminder.no_address": "Ingen som kan påminnas har en e-postadress. Ring i stället.",
 }
+# What a page shows in place of the button, by error code.
+OBSTACLE_WORDS = {"reminder.sent_today": "Påmind i dag", "reminder.no_address": "Saknar e-postadress"}
 
 
 class Key(NamedTuple):

@@ -5,7 +5,7 @@ import re
 from flask import Blueprint, flash, render_template, request
 
 from app.association.reminders import queries, services
-from app.association.reminders.domain import SEND_REMINDERS, Key
+from app.association.reminders.domain import OBSTACLE_WORDS, SEND_REMINDERS, Key
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -24,10 +24,14 @@ def index() -> ViewResponse:
     """Show the awaited items and the latest reminders."""
     session, today = db.session(), clock.today()
     states = services.list_awaited_states(session)
+    obstacles = {state.awaited.key: OBSTACLE_WORDS[code] for state in states if (code := state.find_obstacle())}
+    late = [state for state in states if state.awaited.due_on < today and not state.stopped]
     return render_template(
         "association/reminders/index.html",
         states=states,
-        late=[_format_key(state) for state in states if state.awaited.due_on < today and state.last != today],
+        obstacles=obstacles,
+        no_address=OBSTACLE_WORDS["reminder.no_address"],
+        late=[_format_key(state) for state in late if state.awaited.key not in obstacles],
         key_of=_format_key,
         sent=queries.list_sent_reminders(session, limit=MAX_LISTED),
         today=today,
@@ -63,10 +67,11 @@ def stop() -> ViewResponse:
     """Stop or resume automatic reminders about the selected items."""
     should_stop = request.form.get("stoppad") == "ja"
     form = Form()
-    if form.run_service(
+    concerned = form.run_for_result(
         services.set_reminders_stopped, actor=require_actor(), keys=_parse_posted_keys(), should_stop=should_stop
-    ):
-        message = "Inga fler påminnelser skickas automatiskt." if should_stop else "Påminnelserna går igen."
-        flash(message, "success")
+    )
+    outcome = "stoppade" if should_stop else "påslagna"
+    for pending in concerned or ():
+        flash(f"{pending.title}: påminnelserna till {pending.who} om {pending.thing} är {outcome}.", "success")
     form.flash_errors()
     return redirect_to("reminders.index")

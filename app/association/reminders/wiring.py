@@ -15,4 +15,4 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(services.send_urgent_reminders)
     worker.periodic_tasks.subscribe(services.send_due_reminders)
     worker.periodic_tasks.subscribe(arrivals.send_arrival_digest)
-    menu.add_item(app, "Ansökningar", "Påminnelser", "reminders.index", order=33, permission=domain.SEND_REMINDERS)
+    menu.add_item(app, "Översikt", "Påminnelser", "reminders.index", order=12, permission=domain.SEND_REMINDERS)

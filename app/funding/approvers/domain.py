@@ -26,6 +26,7 @@ class Approver:
     confirmed_by: str = ""
     possible_users: frozenset[int] = frozenset()
     first_entry_ids: dict[int, int] = field(default_factory=dict)  # of each handler, in the log
+    handled_on: date | None = None  # the latest day
 
     @property
     def is_established(self) -> bool:

@@ -1,6 +1,7 @@
 """E-mails that notify the approvers of a new or changed login."""
 
 from collections.abc import Sequence
+from datetime import date
 
 from sqlalchemy.orm import Session
 
@@ -21,14 +22,19 @@ def _queue(
     *,
     confirmers: Sequence[Approver] = (),
 ) -> None:
-    """Queue an e-mail about an approver; only ``confirmers`` are asked to confirm."""
+    person = get_person_entity(session, about.person_id)
+    queue_reminder_email(session, _address(about, recipients, email, confirmers), person)
+
+
+def _address(
+    about: Approver, recipients: Sequence[Approver], email: Email, confirmers: Sequence[Approver]
+) -> ReminderEmail:
+    """Address an e-mail about an approver; only ``confirmers`` are asked to confirm."""
     request = render_text(
         "funding/approvers/email/_confirm.txt", approver=about, link=absolute_url(f"{PATH}/{about.person_id}")
     )
     people = [(recipient.name, recipient.email) for recipient in recipients]
-    personal = {confirmer.email.lower(): request for confirmer in confirmers}
-    person = get_person_entity(session, about.person_id)
-    queue_reminder_email(session, ReminderEmail(people, email, personal), person)
+    return ReminderEmail(people, email, {confirmer.email.lower(): request for confirmer in confirmers})
 
 
 def queue_waiting(
@@ -40,10 +46,9 @@ def queue_waiting(
     _queue(session, candidate, recipients, email, confirmers=confirmers)
 
 
-def queue_reminder(session: Session, candidate: Approver, confirmers: Sequence[Approver]) -> None:
-    """Remind the possible confirmers by e-mail of a login that awaits confirmation."""
+def build_reminder(candidate: Approver, confirmers: Sequence[Approver], _today: date) -> ReminderEmail:
     email = render_email("funding/approvers/email/reminder.txt", approver=candidate)
-    _queue(session, candidate, confirmers, email, confirmers=confirmers)
+    return _address(candidate, confirmers, email, confirmers)
 
 
 def queue_renamed(

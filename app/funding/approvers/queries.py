@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Row, and_, func, or_, select
+from sqlalchemy import Row, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.domain import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
@@ -15,6 +15,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association, Body, Seat
 from app.funding.approvers.domain import Approver, is_traceable, list_confirmers
 from app.funding.approvers.models import ApproverConfirmation
+from app.funding.payments.models import Payment, PaymentRequest
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
@@ -90,6 +91,11 @@ def find_confirmers(session: Session, approvers: Collection[Approver]) -> dict[i
     waiting = [row for row in approvers if not row.is_established]
     confirmed = set(session.scalars(select(ApproverConfirmation.person_id))) if waiting else set()
     return {row.person_id: list_confirmers(row, approvers, confirmed, clock.today()) for row in waiting}
+
+
+def has_payments(session: Session) -> bool:
+    """Say whether anything has ever been requested or paid."""
+    return bool(session.scalar(select(or_(exists().select_from(PaymentRequest), exists().select_from(Payment)))))
 
 
 def get_person_id(subject: object) -> int | None:
@@ -188,4 +194,5 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         confirmed_by=login.confirmed_by or "",
         possible_users=frozenset(row.handler_id for row in handling),
         first_entry_ids={row.handler_id: row.id for row in sorted(handling, key=lambda entry: -entry.id)},
+        handled_on=max((clock.local_date(row.at) for row in handling), default=None),
     )

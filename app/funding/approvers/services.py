@@ -1,11 +1,15 @@
 """Confirm an approver's login, and notify the others when one awaits confirmation."""
 
+from datetime import date, timedelta
+from functools import partial
+
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import INTERVENTION_ACTIONS
 from app.association.accounts.queries import get_person_entity
-from app.association.accounts.services import expire_invitations, quotas
+from app.association.accounts.services import expire_invitations
 from app.association.organisation import queries as organisation
+from app.association.reminders.services import Awaited
 from app.funding.approvers import notifications, queries
 from app.funding.approvers.domain import Approver
 from app.funding.approvers.models import ApproverConfirmation
@@ -13,13 +17,12 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
-from app.kernel.core.limits import DAY, Limit
 from app.kernel.database import audit_log, db
 
 _record_audit = audit_log.Recorder("approvers")
 _OPERATOR = "Den som sköter driften"
 _WATCHED_ACTIONS = {*INTERVENTION_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
-_REMINDERS = Limit("approver-reminder", 1, 7 * DAY, "")
+_WEEK = timedelta(days=7)
 
 
 def confirm_approver(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
@@ -87,18 +90,34 @@ def announce_waiting(session: Session, entry: audit_log.AuditEntry, subject: obj
         return
     approvers = queries.list_approvers(session)
     confirmers = queries.find_confirmers(session, approvers).get(person_id)
-    if confirmers is not None and _is_funding_enabled(session):
-        quotas.try_spend(session, _REMINDERS, person_id)  # the first reminder is a week away
-        candidate = _get_unconfirmed(approvers, person_id)
-        notifications.queue_waiting(session, candidate, approvers, confirmers)
+    if confirmers is not None and _is_paying(session):
+        notifications.queue_waiting(session, _get_unconfirmed(approvers, person_id), approvers, confirmers)
 
 
-def remind_confirmers(session: Session) -> None:
-    """Ask those who can confirm a waiting login to do so, once a week; the worker calls it."""
-    approvers = queries.list_approvers(session)
-    for person_id, confirmers in queries.find_confirmers(session, approvers).items():
-        if confirmers and _is_funding_enabled(session) and quotas.try_spend(session, _REMINDERS, person_id):
-            notifications.queue_reminder(session, _get_unconfirmed(approvers, person_id), confirmers)
+def list_awaited(session: Session, today: date) -> list[Awaited]:
+    """List the logins that somebody can confirm; each is reminded of once a week."""
+    approvers = queries.list_approvers(session) if queries.has_payments(session) else []
+    return [
+        _build_awaited(session, _get_unconfirmed(approvers, person_id), confirmers, today)
+        for person_id, confirmers in queries.find_confirmers(session, approvers).items()
+        if confirmers
+    ]
+
+
+def _build_awaited(session: Session, candidate: Approver, confirmers: list[Approver], today: date) -> Awaited:
+    since = candidate.handled_on or today
+    return Awaited(
+        subject=get_person_entity(session, candidate.person_id),
+        part=candidate.last_entry_id,  # a stop does not cover a later change of the login
+        title=candidate.name,
+        thing="att bekräfta attestanten",
+        who=" eller ".join(confirmer.name for confirmer in confirmers),
+        since=since,
+        due_on=since + _WEEK,
+        days=range(0, (today - since).days + 1, _WEEK.days),
+        place=notifications.PATH,
+        build_email=partial(notifications.build_reminder, candidate, confirmers),
+    )
 
 
 def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: object) -> None:
@@ -110,12 +129,13 @@ def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: o
         return
     approvers = queries.list_approvers(session)
     renamed = next((row for row in approvers if row.person_id == entry.subject_id), None)
-    if renamed and _is_funding_enabled(session):
+    if renamed and _is_paying(session):
         person = get_person_entity(session, renamed.person_id)
         given_name = before.get("given_name", person.given_name)
         old_name = f"{given_name} {before.get('family_name', person.family_name)}".strip()
         notifications.queue_renamed(session, renamed, approvers, old_name, entry.actor_name)
 
 
-def _is_funding_enabled(session: Session) -> bool:
-    return Feature.APPLICATIONS not in organisation.get_hidden_features(session)
+def _is_paying(session: Session) -> bool:
+    """Say whether approvers matter yet. Until then an unconfirmed login has nothing that it could approve."""
+    return Feature.APPLICATIONS not in organisation.get_hidden_features(session) and queries.has_payments(session)

@@ -2,10 +2,10 @@
 
 from flask import Flask
 
+from app.association.reminders.services import awaited
 from app.funding.approvers import cli, domain, routes, services
 from app.kernel.core import errors
 from app.kernel.database import audit_log
-from app.kernel.jobs import worker
 
 
 def init_app(app: Flask) -> None:
@@ -14,4 +14,4 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.approvers)
     audit_log.recorded.subscribe(services.announce_waiting)
     audit_log.recorded.subscribe(services.announce_renaming)
-    worker.periodic_tasks.subscribe(worker.throttle(services.remind_confirmers, seconds=3600))
+    awaited.subscribe(services.list_awaited)

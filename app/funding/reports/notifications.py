@@ -5,14 +5,16 @@ The e-mails hold no figures and nothing that was written in a report.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from datetime import date, timedelta
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
+from app.association.reminders.domain import Key
+from app.association.reminders.queries import get_stopped_keys
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
 from app.funding.reports import queries
 from app.funding.reports.domain import Period
@@ -24,6 +26,8 @@ from app.kernel.mail.templating import Email, render_email
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
+_MapRecipients = Callable[[], Mapping[int, Sequence[tuple[str, str]]]]
+
 
 def build_report_path(initiative: Initiative, number: int) -> str:
     return f"/insatser/{initiative.id}/rapporter/{number}"
@@ -34,9 +38,11 @@ def _build_owner_email(session: Session, initiative: Initiative, period: Period,
     return ReminderEmail(people, email, page=build_report_path(initiative, period.number))
 
 
-def _build_reminder(session: Session, initiative: Initiative, period: Period, today: date) -> ReminderEmail:
+def _build_reminder(
+    map_recipients: _MapRecipients, initiative: Initiative, period: Period, today: date
+) -> ReminderEmail:
     email = render_email("funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today)
-    return _build_owner_email(session, initiative, period, email)
+    return ReminderEmail(map_recipients()[initiative.id], email, page=build_report_path(initiative, period.number))
 
 
 def queue_accepted(session: Session, initiative: Initiative, report: ProgressReport) -> None:
@@ -71,33 +77,37 @@ _DAYS_AHEAD = 30  # a report becomes a task this many days before its deadline
 _TIME_TO_CORRECT = timedelta(days=7)  # from sending back to reminding
 
 
-def list_awaited(session: Session, today: date) -> list[Awaited]:
-    """Return the next report of each initiative, once it is near."""
-    return list(iter_awaited(session, queries.list_all_schedules(session), today))
+def list_awaited(session: Session, today: date, schedules: Sequence[Schedule] | None = None) -> list[Awaited]:
+    """Return the reports to remind about, of these schedules or of all."""
+    schedules = queries.list_all_schedules(session) if schedules is None else schedules
+    return list(iter_awaited(session, schedules, today, get_stopped_keys(session) if schedules else ()))
 
 
-def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:
+def iter_awaited(
+    session: Session, schedules: Sequence[Schedule], today: date, stopped: Container[Key] = ()
+) -> Iterator[Awaited]:
     """Yield each initiative's next owed report, once it is near, overdue or returned.
 
-    There is only one per initiative, so that an owner who is far behind gets one e-mail.
+    An owner who is far behind gets one e-mail, so later reports follow only after those that are ``stopped``.
     """
     charter = organisation.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
-    for schedule in schedules:
-        period = schedule.owed
-        if period is None:
-            continue
-        returned_on = None if period.unsent else schedule.rows[period.number].returned_on
-        due_on = period.deadline
-        # Later overdue reports add their reminder days, or one missing report would silence all.
-        deadlines = [report.deadline for report in schedule.periods if report.owed]
-        days = [(day - due_on).days + step for day in deadlines for step in (-before, 0, after)]
-        if returned_on:
-            days.append((returned_on + _TIME_TO_CORRECT - due_on).days)
-        thing = "slutrapporten" if period.final else period.title.lower()
-        is_near = period.starts_on <= today and (due_on - today).days <= max(before, _DAYS_AHEAD)
-        if returned_on or is_near or period.ends_on < today:
-            yield Awaited(
+    behind = [schedule for schedule in schedules if schedule.owed]
+    map_recipients = cache(partial(queries.list_recipients, session, [schedule.initiative for schedule in behind]))
+    for schedule in behind:
+        owed = [period for period in schedule.periods if period.owed]
+        for index, period in enumerate(owed):
+            returned_on = None if period.unsent else schedule.rows[period.number].returned_on
+            due_on = period.deadline
+            is_near = period.starts_on <= today and (due_on - today).days <= max(before, _DAYS_AHEAD)
+            if not (returned_on or is_near or period.ends_on < today):
+                break
+            # Later overdue reports add their reminder days, or one missing report would silence all.
+            days = [(later.deadline - due_on).days + step for later in owed[index:] for step in (-before, 0, after)]
+            if returned_on:
+                days.append((returned_on + _TIME_TO_CORRECT - due_on).days)
+            thing = "slutrapporten" if period.final else period.title.lower()
+            report = Awaited(
                 subject=schedule.initiative,
                 part=period.number,
                 title=schedule.initiative.name,
@@ -107,5 +117,8 @@ def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -
                 due_on=due_on,
                 days=days,
                 place=build_report_path(schedule.initiative, period.number),
-                build_email=partial(_build_reminder, session, schedule.initiative, period),
+                build_email=partial(_build_reminder, map_recipients, schedule.initiative, period),
             )
+            yield report
+            if report.key not in stopped:
+                break

@@ -30,7 +30,6 @@ REQUIRES: Mapping[Feature, tuple[Feature, ...]] = {
 # The features that a package, module or function needs. The longest matching name applies, and
 # code that matches none is always shown.
 FEATURES_BY_NAME: Mapping[str, AbstractSet[Feature]] = {
-    "app.association.reminders": {Feature.APPLICATIONS},
     "app.meetings": {Feature.MEETINGS},
     "app.meetings.calendar": {Feature.YEAR},
     "app.meetings.calendar.routes.list_plan_tasks": {Feature.MEETINGS},

@@ -21,7 +21,8 @@ UNDELIVERED_MAX_AGE = timedelta(days=60)  # older failures no longer need attent
 RETRY_DELAYS = (1, 5, 15, 60, 240, 720, 1440)  # minutes
 # The subjects of e-mail that are not named as their tables.
 SUBJECT_TABLES = {
-    "meeting_reminder": "meeting",
+    "summons_reminder": "summons",
+    "meeting_reminder": "meeting",  # from earlier releases, if its summons was not found
     "meeting_announcement": "meeting",
     "notice_request": "minutes_version",
     "notice_board": "posting",

@@ -29,7 +29,7 @@ def build_signature_request(session: Session, document: YearDocument, signers: I
     return ReminderEmail(
         [(person.name, person.email) for person in people],
         render_email("reporting/annual_report/email/signature_request.txt", document=document),
-        personal={
+        issue_personal=lambda: {
             person.email.lower(): issue_link(session, actor=None, person_id=person.id, target=target)
             for person in people
         },

@@ -12,6 +12,6 @@ def init_app(app: Flask) -> None:
     for order, label, endpoint, permission, covers in (
         (10, "Att göra", "overview.index", SEE_OVERVIEW, ("overview.", "letters.")),
         (11, "Väntar på andra", "overview.waiting", REMIND_OTHERS, ()),
-        (12, "Senaste händelser", "overview.news", FOLLOW_OTHERS, ()),
+        (13, "Senaste händelser", "overview.news", FOLLOW_OTHERS, ()),
     ):
         menu.add_item(app, "Översikt", label, endpoint, order=order, permission=permission, covers=covers)

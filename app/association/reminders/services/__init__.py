@@ -20,10 +20,10 @@ A package only lists what it is waiting for::
 
     awaited.subscribe(reports_awaited)               # in init_app
 
-It lists only what is still missing. ``build_email`` is called with today's date, and only when a
-reminder is sent. The worker sends reminders on working days, never at night and never twice, and
-the office follows them at ``/paminnelser``. Subscribe to ``urgently_awaited`` instead if the
-reminders must also go out on days off.
+It lists only what is still missing. ``build_email`` is called with today's date and must not write, since
+pages call it to learn who can be reached. The worker sends reminders on working days, never at
+night and never twice, and the office follows them at ``/paminnelser``. Subscribe to
+``urgently_awaited`` instead if the reminders must also go out on days off.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -61,6 +61,20 @@ class ReminderEmail:
     personal: Mapping[str, str] = field(default_factory=dict)
     # The path of a page that needs a login. Each recipient's link to it ends the e-mail.
     page: str = ""
+    # Returns more of ``personal``. Called only when the e-mail is queued, so it may store new links.
+    issue_personal: Callable[[], Mapping[str, str]] = dict
+
+    @property
+    def names_by_address(self) -> dict[str, str]:
+        return {address.lower(): name for name, address in self.people if address}
+
+
+@dataclass(frozen=True, slots=True)
+class Switch:
+    """A subject's own setting for its reminders. It replaces the stored stop, so that only one of them decides."""
+
+    is_on: bool
+    turn: Callable[[Actor, bool], None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +94,7 @@ class Awaited:
     # The reminder days, as offsets from ``due_on``.
     days: Sequence[int] = DEFAULT_DAY_OFFSETS
     filed_under: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
+    switch: Switch | None = None
 
     @property
     def key(self) -> Key:
@@ -114,6 +129,13 @@ class AwaitedState:
         """The day of the next automatic reminder."""
         return None if self.stopped else self.plan.find_next_day(clock.today())
 
+    def find_obstacle(self) -> str | None:
+        """Return the error code that refuses a reminder now, or None. Pages offer their button by the same answer."""
+        today = clock.today()
+        if self.last == today:
+            return "reminder.sent_today"
+        return None if self.awaited.build_email(today).names_by_address else "reminder.no_address"
+
 
 def list_awaited_states(session: Session) -> list[AwaitedState]:
     """List every awaited item with its reminder state, earliest due date first."""
@@ -128,6 +150,11 @@ def _load_states(session: Session, *, is_urgent: bool) -> list[AwaitedState]:
         for list_awaited in filter_shown(hook, get_hidden_features(session))
         for pending in list_awaited(session, clock.today())
     ]
+    return build_states(session, pending_items, is_urgent=is_urgent)
+
+
+def build_states(session: Session, pending_items: Sequence[Awaited], *, is_urgent: bool = False) -> list[AwaitedState]:
+    """Add to each item what has been sent and stopped, earliest due date first."""
     if not pending_items:
         return []
     last, stopped = queries.map_last_reminder_days(session), queries.get_stopped_keys(session)
@@ -135,7 +162,7 @@ def _load_states(session: Session, *, is_urgent: bool) -> list[AwaitedState]:
         AwaitedState(
             pending,
             ReminderPlan(pending.days, pending.since, pending.due_on, last.get(pending.key), is_urgent),
-            pending.key in stopped,
+            not pending.switch.is_on if pending.switch else pending.key in stopped,
         )
         for pending in sorted(pending_items, key=lambda pending: pending.sort_key)
     ]
@@ -174,13 +201,12 @@ def send_reminders(session: Session, *, actor: Actor, keys: Sequence[Key]) -> in
         DomainError: ``reminder.over`` when none is awaited any more, ``.sent_today``,
             ``.no_address``.
     """
-    unsent = [state.awaited for state in _get_awaited_states(session, keys) if state.last != clock.today()]
-    if not unsent:
-        raise DomainError("reminder.sent_today")
-    email_count = sum(send_reminder(session, actor, pending) for pending in unsent)
-    if not email_count:
-        raise DomainError("reminder.no_address")
-    return email_count
+    states = _get_awaited_states(session, keys)
+    obstacles = [state.find_obstacle() for state in states]
+    if all(obstacles):
+        raise DomainError(min(filter(None, obstacles)))
+    possible = [state for state, obstacle in zip(states, obstacles, strict=True) if not obstacle]
+    return sum(send_reminder(session, actor, state.awaited) for state in possible)
 
 
 def queue_reminder_email(
@@ -195,12 +221,12 @@ def queue_reminder_email(
 
     A link that creates a login is logged as ``actor``'s invitation.
     """
-    names_by_email = {email.lower(): name for name, email in reminder.people if email}
+    personal = {**reminder.personal, **reminder.issue_personal()}
     sender = get_sender_name(session)
     queued = []
-    for address, name in names_by_email.items():
+    for address, name in reminder.names_by_address.items():
         link = reminder.page and issue_link_by_address(session, actor=actor, email=address, target=reminder.page)
-        email = reminder.email.with_paragraphs(reminder.personal.get(address, ""), link)
+        email = reminder.email.with_paragraphs(personal.get(address, ""), link)
         message = queue_rendered(
             session,
             email,
@@ -249,17 +275,21 @@ def send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> in
 _record_audit = audit_log.Recorder("reminder")
 
 
-def set_reminders_stopped(session: Session, *, actor: Actor, keys: Sequence[Key], should_stop: bool) -> None:
-    """Stop or resume automatic reminders about these items. Idempotent.
+def set_reminders_stopped(session: Session, *, actor: Actor, keys: Sequence[Key], should_stop: bool) -> list[Awaited]:
+    """Stop or resume automatic reminders about these items, and return the items. Idempotent.
 
     Raises:
         DomainError: ``reminder.over`` when it is not awaited any more.
     """
-    for state in _get_awaited_states(session, keys):
-        pending, subject_key = state.awaited, state.awaited.key._asdict()
-        if should_stop and not state.stopped:
-            session.add(StoppedReminder(**subject_key, stopped_at=clock.now()))
-            _record_audit(session, actor, pending.subject, "stopped", f"stoppade påminnelser om {pending.thing}")
-        elif state.stopped and not should_stop:
-            session.execute(delete(StoppedReminder).filter_by(**subject_key))
-            _record_audit(session, actor, pending.subject, "resumed", f"lät påminnelser om {pending.thing} gå igen")
+    states = _get_awaited_states(session, keys)
+    for pending in (state.awaited for state in states if state.stopped != should_stop):
+        reminders = f"påminnelser till {pending.who} om {pending.thing}"
+        if pending.switch:
+            pending.switch.turn(actor, not should_stop)
+        elif should_stop:
+            session.add(StoppedReminder(**pending.key._asdict(), stopped_at=clock.now()))
+            _record_audit(session, actor, pending.subject, "stopped", f"stoppade {reminders}")
+        else:
+            session.execute(delete(StoppedReminder).filter_by(**pending.key._asdict()))
+            _record_audit(session, actor, pending.subject, "resumed", f"återupptog {reminders}")
+    return [state.awaited for state in states]

@@ -130,8 +130,12 @@ def _build_opinion_reminder(session: Session, batch: requests.Batch, due_on: dat
     )
     addressees = requests.list_addressees(session, batch)
     people = [(addressee.seat.name, addressee.seat.email) for addressee in addressees]
-    personal = {a.seat.email.lower(): requests.build_personal_part(session, batch, a) for a in addressees}
-    return replace(_build_reminder(session, batch.first.application, email, recipients=people), personal=personal)
+    return replace(
+        _build_reminder(session, batch.first.application, email, recipients=people),
+        issue_personal=lambda: {
+            a.seat.email.lower(): requests.build_personal_part(session, batch, a) for a in addressees
+        },
+    )
 
 
 def _iter_awaited_drafts(session: Session, today: date) -> Iterator[Awaited]:

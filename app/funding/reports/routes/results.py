@@ -5,8 +5,8 @@ from collections.abc import Iterable, Sequence
 from flask import Blueprint, flash, render_template, request
 
 from app.association.organisation import queries as organisation
-from app.association.reminders import queries as sent_reminders
 from app.association.reminders import services as reminders
+from app.association.reminders.domain import OBSTACLE_WORDS
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.reports import LAGET
@@ -14,7 +14,7 @@ from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents, queries
 from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL
-from app.funding.reports.notifications import iter_awaited, list_awaited
+from app.funding.reports.notifications import list_awaited
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -68,13 +68,11 @@ def index() -> ViewResponse:
         for schedule in schedules
     ]
     filled = {quarter for _, cells in rows for quarter, _ in cells}
-    awaited = sorted(iter_awaited(session, schedules if handles else (), today), key=lambda report: report.due_on)
-    reminded = sent_reminders.map_last_reminder_days(session)
-    awaited_ids = {report.subject.id for report in awaited}
-    recipients = queries.list_recipients(
-        session, [schedule.initiative for schedule in schedules if schedule.initiative.id in awaited_ids]
-    )
-    unreachable = {report.key for report in awaited if not recipients[report.subject.id]}
+    states = reminders.build_states(session, list_awaited(session, today, schedules)) if handles else []
+    obstacles = {
+        state.awaited.key: "Stoppad" if state.stopped else OBSTACLE_WORDS.get(state.find_obstacle() or "")
+        for state in states
+    }
     return render_template(
         "funding/reports/index.html",
         year=year,
@@ -82,14 +80,9 @@ def index() -> ViewResponse:
         columns=[quarter for quarter in _QUARTERS if quarter in filled],
         rows=[row for row in rows if row[1]],
         to_review=queries.list_reports_to_review(session) if handles else (),
-        awaited=awaited,
-        reminded=reminded,
-        unreachable=unreachable,
-        to_remind=[
-            report.subject.id
-            for report in awaited
-            if reminded.get(report.key) != today and report.key not in unreachable
-        ],
+        states=states,
+        obstacles=obstacles,
+        to_remind=[state.awaited.subject.id for state in states if not obstacles[state.awaited.key]],
         may_manage=handles,
         today=today,
     )
@@ -102,8 +95,8 @@ def remind() -> ViewResponse:
     initiative_ids = request.form.getlist("insats", type=int)
     try:
         with db.transaction() as session:
-            awaited = list_awaited(session, clock.today())
-            keys = [report.key for report in awaited if report.subject.id in initiative_ids]
+            states = reminders.build_states(session, list_awaited(session, clock.today()))
+            keys = [s.awaited.key for s in states if s.awaited.subject.id in initiative_ids and not s.stopped]
             email_count = reminders.send_reminders(session, actor=require_actor(), keys=keys)
     except DomainError as error:
         flash(format_error(error), "error")

@@ -354,8 +354,13 @@ def find_previously_opened_summons(
     return (row.Summons, row.first_at) if row else (None, None)
 
 
-def list_meetings_to_remind(session: Session, *, first: date, last: date) -> Sequence[Meeting]:
-    """Return the summoned meetings of these days whose office wants a reminder, oldest first."""
+def list_summons_entities(session: Session, meeting_id: int) -> Sequence[Summons]:
+    """Return a meeting's summonses and cancellations with their documents, newest first."""
+    newest_first = select(Summons).filter_by(meeting_id=meeting_id).order_by(Summons.version.desc())
+    return session.scalars(newest_first.options(joinedload(Summons.file_version))).all()
+
+
+def list_summoned_meetings(session: Session, *, first: date, last: date) -> Sequence[Meeting]:
+    """Return the summoned meetings of these days, oldest first."""
     summoned = Meeting.state == MeetingState.SUMMONED
-    wants_reminder = Meeting.remind_unopened.is_(True)
-    return list_meetings_where(session, wants_reminder, summoned, Meeting.held_on.between(first, last))
+    return list_meetings_where(session, summoned, Meeting.held_on.between(first, last))

@@ -1,6 +1,6 @@
 """Routes to preview, send and read the summons, and to follow its delivery."""
 
-from datetime import date, timedelta
+from datetime import date
 from typing import Any
 
 from flask import render_template, request, url_for
@@ -82,10 +82,14 @@ def _describe_opening(row: RecipientRow) -> StatusCell:
     return "coming", "Inte öppnad", ""
 
 
-def build_reminder_context(meeting: Meeting) -> dict[str, Any]:
-    """Return whether a reminder is wanted, and on which day it is sent."""
-    days = organisation_queries.get_charter(db.session()).summons_reminder_days
-    return {"wanted": meeting.remind_unopened, "day": meeting.day - timedelta(days=days), "days": days}
+def build_reminder_context(meeting: Meeting, *, is_to_be_sent: bool) -> dict[str, Any]:
+    """Return whether a reminder is wanted, and on which day it is sent, if any."""
+    session = db.session()
+    return {
+        "wanted": meeting.remind_unopened,
+        "day": reminders.find_reminder_day(session, meeting, is_to_be_sent=is_to_be_sent),
+        "days": organisation_queries.get_charter(session).summons_reminder_days,
+    }
 
 
 @pages.post(f"{_SUMMONS}/paminnelse")
@@ -220,7 +224,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         rows=rows,
         unreached=resending.list_unreached(session, meeting),
         read_by=f"{opened_count} av {len(rows)} har öppnat kallelsen i Klubba.",
-        reminder=build_reminder_context(meeting),
+        reminder=build_reminder_context(meeting, is_to_be_sent=changed),
         sendings=[*map(parts.build_summons_view, whole.summonses)],
     )
 

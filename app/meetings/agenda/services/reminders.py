@@ -1,34 +1,37 @@
-"""The one reminder to those who have not opened a summons (rule SUM)."""
+"""The reminder to those who have not opened a summons: one for each time that the meeting is summoned to (rule SUM)."""
 
 from dataclasses import dataclass
 from datetime import date, timedelta
 from functools import partial
+from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_charter
-from app.association.reminders.services import Awaited, ReminderEmail
+from app.association.reminders.domain import ReminderPlan
+from app.association.reminders.services import Awaited, ReminderEmail, Switch, build_states
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail.outbox import messages_about
-from app.kernel.text.swedish import pluralize
+from app.kernel.text.swedish import join_words
 from app.meetings.agenda import notifications, queries
+from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.sent import is_moved
+from app.meetings.agenda.queries.sent import format_time_and_place
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.summoning import MEETING_PATH
 
-REMINDER_SUBJECT_TYPE = "meeting_reminder"
+REMINDER_SUBJECT_TYPE = "summons_reminder"
 _record_audit = audit_log.Recorder("meeting")
 
 
 @dataclass
-class _MeetingReminders:
-    """What the e-mails are filed under, apart from the meeting's other e-mails."""
+class _SummonsReminders:
+    """What the e-mails are filed under: the summons that they concern, which is frozen with its time."""
 
     __tablename__ = REMINDER_SUBJECT_TYPE
     id: int
@@ -45,59 +48,96 @@ def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, ena
 
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
-    """List the imminent meetings that have somebody left to remind."""
+    """List the imminent meetings that have somebody left to remind, whether their reminder is on or off."""
     days_before = get_charter(session).summons_reminder_days
-    meetings = sending.list_meetings_to_remind(
+    meetings = sending.list_summoned_meetings(
         session, first=today + timedelta(days=1), last=today + timedelta(days=days_before)
     )
-    awaited = []
-    for meeting in meetings:
-        summons = _find_valid_summons(session, meeting)
-        if summons and (people := _list_people_to_remind(session, meeting, summons)):
-            awaited.append(
-                Awaited(
-                    subject=meeting,
-                    title=f"{meeting.body.name} {meeting.day.text}",
-                    thing="att öppna kallelsen",
-                    who=pluralize(len(people), "en person", "personer"),
-                    since=clock.local_date(summons.sent_at),
-                    due_on=meeting.held_on,
-                    days=range(-days_before, 0),
-                    place=MEETING_PATH.format(day=meeting.day.slug),
-                    build_email=partial(_build_reminder, session, meeting, summons, people),
-                    filed_under=_MeetingReminders(meeting.id),
-                )
-            )
-    return awaited
+    return [awaited for meeting in meetings if (awaited := _find_awaited(session, meeting))]
 
 
-def _find_valid_summons(session: Session, meeting: Meeting) -> Summons | None:
-    """Return the last summons, unless it went outside Klubba or names the wrong day."""
-    summons = queries.find_last_summons_with_document(session, meeting.id)
-    return None if summons is None or summons.outside or is_moved(meeting, summons) else summons
+def find_reminder_day(session: Session, meeting: Meeting, *, is_to_be_sent: bool) -> date | None:
+    """Return the day on which the worker will remind, or None. ``is_to_be_sent``: if a new summons goes today."""
+    today = clock.today()
+    if not meeting.remind_unopened or meeting.held_on <= today:
+        return None
+    if is_to_be_sent:
+        days = _list_reminder_offsets(session)
+        return ReminderPlan(days, today, meeting.held_on, is_urgent=True).find_next_day(today)
+    awaited = _find_awaited(session, meeting)
+    return build_states(session, [awaited], is_urgent=True)[0].next if awaited else None
 
 
-def _list_people_to_remind(session: Session, meeting: Meeting, summons: Summons) -> list[Convenee]:
-    """List the convened people who have neither opened the summons nor been reminded."""
-    sent = messages_about(session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=meeting.id)
-    reminded_addresses = {message.recipient.lower() for message in sent}
-    deliveries = sending.list_deliveries(session, summons.id)
-    unopened_ids = {row.person_id for row in deliveries if row.opened_at is None}
+def _list_reminder_offsets(session: Session) -> range:
+    return range(-get_charter(session).summons_reminder_days, 0)
+
+
+def _find_awaited(session: Session, meeting: Meeting) -> Awaited | None:
+    summonses = _list_summonses_to_present_time(session, meeting)
+    if not summonses or summonses[0].outside:
+        return None
+    people = _list_people_to_remind(session, meeting, summonses)
+    if not people:
+        return None
+    return Awaited(
+        subject=meeting,
+        title=f"{meeting.body.name} {meeting.day.text}",
+        thing="att öppna kallelsen",
+        who=join_words(person.name for person in people),
+        since=clock.local_date(summonses[0].sent_at),
+        due_on=meeting.held_on,
+        days=_list_reminder_offsets(session),
+        place=MEETING_PATH.format(day=meeting.day.slug),
+        build_email=partial(_build_reminder, session, meeting, summonses[0], people),
+        filed_under=_SummonsReminders(summonses[0].id),
+        switch=Switch(
+            meeting.remind_unopened, lambda actor, on: set_reminder(session, actor=actor, meeting=meeting, enabled=on)
+        ),
+    )
+
+
+def _list_summonses_to_present_time(session: Session, meeting: Meeting) -> list[Summons]:
+    """List the summonses since the meeting got its day and hours, newest first; none until a change is sent."""
+    present = format_time_and_place(meeting)
+
+    def states_present_time(summons: Summons) -> bool:
+        return all(summons.data.get("tid", {}).get(part) == present[part] for part in ("dag", "klockslag"))
+
+    return list(takewhile(states_present_time, sending.list_summons_entities(session, meeting.id)))
+
+
+def _list_people_to_remind(session: Session, meeting: Meeting, summonses: list[Summons]) -> list[Convenee]:
+    """List the convened people who have not opened the newest summons, declined, or been reminded of this time."""
+    reminded_addresses = {
+        message.recipient.lower()
+        for summons in summonses
+        for message in messages_about(session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=summons.id)
+    }
+    unopened_ids = {row.person_id for row in sending.list_deliveries(session, summonses[0].id) if row.opened_at is None}
+    declined_ids = {
+        row.person_id for row in queries.list_replies(session, meeting.id) if row.answer is ReplyAnswer.ABSENT
+    }
     convened = sending.load_convened(session, meeting)
     return [
         person
         for person in (*convened.regulars, *convened.substitutes, *convened.others)
-        if person.person_id in unopened_ids and person.email and person.email.lower() not in reminded_addresses
+        if person.person_id in unopened_ids - declined_ids
+        and person.email
+        and person.email.lower() not in reminded_addresses
     ]
 
 
 def _build_reminder(
     session: Session, meeting: Meeting, summons: Summons, people: list[Convenee], _today: date
 ) -> ReminderEmail:
-    common_link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
-    personal_links = by_link.map_personal_links(session, meeting)
     return ReminderEmail(
         [(person.name, person.email) for person in people],
         notifications.render_reminder(meeting, summons),
-        personal={person.email.lower(): personal_links.get(person.person_id, common_link) for person in people},
+        issue_personal=partial(_map_links, session, meeting, people),
     )
+
+
+def _map_links(session: Session, meeting: Meeting, people: list[Convenee]) -> dict[str, str]:
+    common_link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
+    personal_links = by_link.map_personal_links(session, meeting)
+    return {person.email.lower(): personal_links.get(person.person_id, common_link) for person in people}

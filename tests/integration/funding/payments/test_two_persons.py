@@ -14,7 +14,8 @@ from app.association.accounts.services import PersonFacts, factors
 from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_person_seats
-from app.funding.approvers import queries, services
+from app.association.reminders.services import send_due_reminders
+from app.funding.approvers import queries
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.queries import get_account_version
 from app.funding.payments.services import adjusting, requesting
@@ -192,6 +193,7 @@ def test_association_founder_is_first_approver(db_session):
 
 
 def test_possible_confirmers_are_reminded_weekly(desk, give_login, outbox, clock):
+    desk.approved()
     person_id, world = desk.users[give_login(desk.clerk)].person_id, desk.world
     confirmers = {user.email for user in (world.director, world.chair, world.vice_chair)}
 
@@ -202,11 +204,25 @@ def test_possible_confirmers_are_reminded_weekly(desk, give_login, outbox, clock
     for days, expected in ((6, set()), (2, confirmers), (1, set())):
         start = len(outbox())
         clock.move(days=days)
-        services.remind_confirmers(desk.session)
+        send_due_reminders(desk.session)
         assert sorted(list_asked(start)) == sorted(expected)
 
 
+def test_a_login_from_before_the_first_request_is_brought_up_when_that_comes(desk, give_login, outbox, clock):
+    person_id = desk.users[give_login(desk.clerk)].person_id
+
+    def count_asked():
+        send_due_reminders(desk.session)
+        return sum(f"/attestanter/{person_id}" in message.body for message in outbox())
+
+    desk.on("2017-04-19")
+    assert count_asked() == 0
+    desk.checked()
+    assert count_asked() == 3
+
+
 def test_an_approvers_new_name_is_announced_to_all_approvers(desk, outbox):
+    desk.approved()
     db_session, world, clerk = desk.session, desk.world, desk.actors[desk.clerk]
 
     def edit(person, **changes):

@@ -241,8 +241,9 @@ def test_a_reminder_and_a_stop_apply_to_one_report_only(db_session, office, init
     keys = [first.awaited.key]
     reminders.send_reminders(db_session, actor=office, keys=keys)
     reminders.set_reminders_stopped(db_session, actor=office, keys=keys, should_stop=True)
-    (first,) = reminders.list_awaited_states(db_session)
+    first, second = reminders.list_awaited_states(db_session)
     assert (first.last, first.stopped) == (today(), True)
+    assert (second.awaited.part, second.next) == (2, today())
 
     send_report(db_session, office, initiative)
 

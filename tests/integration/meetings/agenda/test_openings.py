@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, time
 
 import pytest
 from sqlalchemy import func, select
@@ -13,11 +13,11 @@ from app.association.reminders.services import send_urgent_reminders
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.jobs import worker
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain import MeetingState, ReplyAnswer
 from app.meetings.agenda.models import SummonsOpening
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services import agenda, replying, summoning
 from app.meetings.agenda.services.reminders import REMINDER_SUBJECT_TYPE, set_reminder
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -171,7 +171,7 @@ class TestReminder:
 
         assert office.post(f"{DAY}/kallelse/paminnelse", data=form).status_code == 303
         words = office.get(f"{DAY}/kallelse").words
-        assert "får en påminnelse med e-post tis 21 feb 2017, 3 dagar före" in words
+        assert "får en påminnelse med e-post tis 21 feb 2017." in words
         office.post(f"{DAY}/kallelse/paminnelse", data=form)
         acts = select(func.count()).where(AuditEntry.action == "meeting.reminder")
         assert db_session.scalar(acts) == 1
@@ -223,7 +223,9 @@ class TestReminder:
         assert "fredag den 24 februari 2017 kl. 09.00–15.00 finns att läsa" in first.body
         assert "/sammantraden/2017-02-24\n" in first.body
         sentences = db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).all()
-        assert sentences == [f"påminde {len(waiting)} personer om att öppna kallelsen"]
+        (sentence,) = sentences
+        named = {row.email for row in sending.list_deliveries(db_session, summons.id) if row.name in sentence}
+        assert named == waiting
 
     @pytest.mark.parametrize("case", ["off", "cancelled", "over", "not sent", "no document"])
     def test_no_reminder_without_reason(self, db_session, world, director, seed, clock, outbox, case):
@@ -259,7 +261,7 @@ class TestReminder:
         assert reminder.recipient == world.board_users[4].person.email
         assert (
             db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).one()
-            == "påminde en person om att öppna kallelsen"
+            == f"påminde {world.board_users[4].person.name} om att öppna kallelsen"
         )
 
     def test_former_member_is_not_reminded(self, db_session, world, director, seed, clock, outbox):
@@ -275,3 +277,70 @@ class TestReminder:
         reminded = {m.recipient for m in outbox() if m.subject_type == REMINDER_SUBJECT_TYPE}
         assert world.board_users[3].person.email in reminded
         assert person.email not in reminded
+
+
+class TestReminderFollowsChanges:
+    @pytest.fixture
+    def summons(self, db_session, world, director, seed):
+        sent = make.send_summons(db_session, world, seed)
+        set_reminder(db_session, actor=director, meeting=seed, enabled=True)
+        return sent
+
+    @pytest.fixture
+    def remind_on(self, db_session, clock, outbox):
+        """Run the worker's task on a morning, and return the e-mails that it queued."""
+
+        def remind(day):
+            clock.stop(f"{day}T08:00")
+            before = len(outbox())
+            send_urgent_reminders(db_session)
+            return outbox()[before:]
+
+        return remind
+
+    def test_somebody_who_has_declined_is_not_reminded(self, db_session, world, seed, summons, remind_on):
+        absent, silent = (user.person for user in world.board_users[3:5])
+        replying.give_answer(db_session, actor=None, meeting=seed, person_id=absent.id, answer=ReplyAnswer.ABSENT)
+
+        reminded = {message.recipient for message in remind_on("2017-02-21")}
+
+        assert (absent.email in reminded, silent.email in reminded) == (False, True)
+
+    def test_a_changed_time_is_reminded_of_once_it_is_sent(self, db_session, world, seed, summons, remind_on):
+        seed.starts_at = time(13)
+        assert remind_on("2017-02-21") == []
+        revised = make.send_summons(db_session, world, seed)
+
+        messages = remind_on("2017-02-22")
+
+        assert {message.subject_id for message in messages} == {revised.id}
+        assert all("kl. 13.00–15.00" in message.body for message in messages)
+
+    def test_a_moved_meeting_is_reminded_of_again_but_a_new_item_is_not(
+        self, db_session, world, director, seed, summons, remind_on
+    ):
+        first = remind_on("2017-02-21")
+        agenda.add_item(db_session, actor=director, meeting=seed, heading="Nytt ärende")
+        make.send_summons(db_session, world, seed)
+        assert remind_on("2017-02-22") == []
+
+        seed.held_on = date(2017, 3, 17)
+        make.send_summons(db_session, world, seed)
+        again = remind_on("2017-03-14")
+
+        assert len(again) == len(first) > 0
+        assert all("17 mars 2017" in message.body for message in again)
+        assert remind_on("2017-03-15") == []
+
+    def test_both_pages_turn_the_same_switch(self, db_session, world, seed, summons, as_user, clock, remind_on):
+        clock.stop("2017-02-21T06:00")
+        office, path = as_user(world.director), f"{DAY}/kallelse/paminnelse"
+
+        office.post("/paminnelser/stoppa", data=office.get("/paminnelser").form("/paminnelser/stoppa"))
+        form = office.get(f"{DAY}/kallelse").form(path)
+        assert (form["wanted"], remind_on("2017-02-21")) == ("1", [])
+
+        office.post(path, data=form)
+        assert office.get("/paminnelser").form("/paminnelser/stoppa")["stoppad"] == "ja"
+        assert remind_on("2017-02-21") != []
+        assert "Ingen påminnelse är planerad." in office.get(f"{DAY}/kallelse").words

@@ -99,6 +99,7 @@ def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, 
     assert "Till Fatima Hadad. Skickad av" in page
     assert [email.recipient for email in outbox()] == ["fatima@medlefors.example"] * 2
 
+    assert f'action="{PAGE}/skicka"' not in page
     assert "En påminnelse har redan skickats i dag" in post(browser, "skicka", om=subject_key)
     assert len(outbox()) == 2
 
@@ -111,7 +112,8 @@ def test_stopped_reminder_is_not_sent_until_resumed(browser, db_session, make, a
     db_session.commit()
 
     clock.stop("2017-02-15 12:00")
-    assert "Påminnelserna går igen." in post(browser, "stoppa", om=subject_key, stoppad="nej")
+    who = services.list_awaited_states(db_session)[0].awaited.who
+    assert f"till {who} om kompletteringen är påslagna." in post(browser, "stoppa", om=subject_key, stoppad="nej")
     assert count_emails_at("02-27 10:00") == [2]
 
 
