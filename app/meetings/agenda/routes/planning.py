@@ -13,6 +13,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import MEETS, BodyKind
 from app.association.register import services as register
 from app.kernel.core import clock, settings
+from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_reasons
 from app.kernel.database import audit_log, db
 from app.kernel.http import ui
@@ -69,7 +70,7 @@ def new() -> ViewResponse:
     session = db.session()
     all_bodies = organisation_queries.list_bodies(session, clock.today())
     bodies = [body for body in all_bodies if body.kind in MEETS]  # the board first
-    form = MeetingForm.for_meeting(None, accounts_queries.list_people(session), bodies)
+    form = MeetingForm.for_meeting(None, _list_conveners(None), bodies)
     board = organisation_queries.get_board(session)
     if not form.is_submitted():
         form.prefill(require_actor().person_id, find_latest_meeting(session, body_id=board.id))
@@ -102,7 +103,7 @@ def _render_meeting_form(form: Form, heading: str, back_url: str, meeting: Meeti
 def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
-    form = MeetingForm.for_meeting(meeting, accounts_queries.list_people(db.session()))
+    form = MeetingForm.for_meeting(meeting, _list_conveners(meeting.convener_id))
     if form.run_on_submit(planning.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
@@ -298,3 +299,12 @@ def put_back(day: date, entry_id: int) -> ViewResponse:
     else:
         flash(f"”{heading}” är tillbaka.", "success")
     return redirect_to("meetings.removed", day=day)
+
+
+def _list_conveners(chosen_id: int | None) -> list[accounts_queries.PersonRow]:
+    """List who can convene: not those who came in as applicants, unless they have since got another seat."""
+    people = accounts_queries.list_people(db.session())
+    outsiders = {person.id for person in people if person.self_registered} - {chosen_id}
+    seats = organisation_queries.list_all_seats_on(db.session(), clock.today()) if outsiders else []
+    outsiders -= {seat.person_id for seat in seats if seat.role is not Role.APPLICANT}
+    return [person for person in people if person.id not in outsiders]

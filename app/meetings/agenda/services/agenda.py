@@ -62,7 +62,12 @@ def map_previous_meeting_names(session: Session, body_id: int) -> dict[models.Me
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
     meetings = list_meetings_of_body(session, body_id)
     names = agenda.format_meeting_dates([(meeting.held_on, meeting.starts_at) for meeting in meetings])
-    return dict(zip(meetings, ("", *names), strict=False))
+    previous_names = {}
+    for index, meeting in enumerate(meetings):
+        # A meeting that is still going on has no minutes to file.
+        ended = (names[n] for n in reversed(range(index)) if not meetings[n].hours.overlaps(meeting.hours))
+        previous_names[meeting] = next(ended, "")
+    return previous_names
 
 
 def _update_previous_minutes_items(

@@ -38,7 +38,7 @@ SENTENCES = {
         "protokollet låses för justering."
     ),
     "minutes.closed_before_opened": (
-        "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Ange ett senare klockslag."
+        "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Rätta det klockslag som är fel."
     ),
     "minutes.closed_ahead": (
         "Klockslaget ligger i framtiden. Nu är det {now}. Skriv när sammanträdet verkligen "

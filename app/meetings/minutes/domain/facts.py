@@ -7,7 +7,7 @@ identified by the ids of their rows in the roster (``Attendee.id``).
 import re
 from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, field
-from datetime import date, time
+from datetime import date, datetime, time
 from enum import StrEnum
 from functools import cached_property, wraps
 from typing import Any, ClassVar, TypeVar, cast
@@ -343,6 +343,16 @@ class MinutesFacts:
     def hours(self) -> Hours:
         """The actual hours of the meeting; the planned end until it has been closed."""
         return self.planned.with_actual_times(self.opened_at, self.closed_at, self.closed_on)
+
+    def suggest_closing(self, now: datetime) -> dict[str, date | time | None]:
+        """Return the values of a form that closes the meeting.
+
+        It has ``opened_at`` only if the noted opening is later today, since no closing could then be accepted.
+        """
+        hours, minute = self.hours.until(now), now.replace(second=0, microsecond=0)
+        if hours.held_on == now.date() and minute <= hours.begins:
+            return {"opened_at": hours.starts_at, "closed_at": minute.time()}
+        return {"closed_at": hours.ends_at, "closed_on": hours.last_day if self.planned.several_days else None}
 
     @property
     def writable(self) -> bool:

@@ -160,6 +160,9 @@ class FreezeForm(forms.Form):
 class CloseAndFreezeForm(FreezeForm):
     """Close the meeting and freeze its minutes."""
 
+    opened_at = forms.TimeField(
+        "Sammanträdet öppnades kl.", description="Tiden som är antecknad har inte inträffat än."
+    )
     closed_at = forms.TimeField("Sammanträdet avslutades kl.", "Skriv när sammanträdet avslutades.")
     closed_on = forms.DateField("Datum")
 

@@ -50,8 +50,9 @@ class OpenForm(Form):
 
 
 class CloseForm(Form):
-    """When the meeting really ended."""
+    """When the meeting really ended, and began if that was earlier than noted."""
 
+    opened_at = TimeField("Sammanträdet öppnades kl.", description="Tiden som är antecknad har inte inträffat än.")
     closed_at = TimeField("Sammanträdet avslutas kl.", "Skriv när sammanträdet avslutas.")
     closed_on = DateField("Datum")
 

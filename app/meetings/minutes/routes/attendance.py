@@ -166,9 +166,7 @@ def close_meeting(day: date) -> ViewResponse:
     meeting, facts = routes.load_for_writer(day)
     if meeting.state is not MeetingState.IN_SESSION:
         return redirect_to("minutes.edit", day=day)
-    hours = facts.hours.until(clock.local_now())
-    closed_on = hours.last_day if facts.planned.several_days else None
-    form = forms.CloseForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
+    form = forms.CloseForm(data=facts.suggest_closing(clock.local_now()))
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
             session_services.close_meeting(session, actor=require_actor(), meeting=meeting, **form.service_kwargs)

@@ -242,9 +242,7 @@ def _build_freeze_form(meeting: Meeting) -> FreezeForm:
     if meeting.state is not MeetingState.IN_SESSION:
         return FreezeForm()
     facts = queries.load_minutes(db.session(), meeting.id)
-    hours = facts.hours.until(clock.local_now())
-    closed_on = hours.last_day if facts.planned.several_days else None
-    return CloseAndFreezeForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
+    return CloseAndFreezeForm(data=facts.suggest_closing(clock.local_now()))
 
 
 def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:

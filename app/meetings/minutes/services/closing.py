@@ -27,6 +27,7 @@ def close_and_freeze(
     version: str | None,
     without_unsaved: bool,
     without_left_out: bool,
+    opened_at: time | None = None,
 ) -> None:
     """Close the meeting and freeze its minutes; if either is refused, it stays open."""
     meeting = access.lock_and_refresh_meeting(session, meeting.id)
@@ -36,7 +37,7 @@ def close_and_freeze(
     facts = queries.load_minutes(session, meeting.id)
     if version is not None and version != freezing.compute_fingerprint(session, facts):
         raise DomainError("freeze.changed")
-    close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on)
+    close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on, opened_at=opened_at)
     refuse_future_closing(session, meeting=meeting)
     freezing.freeze_minutes(
         session, actor=actor, meeting=meeting, without_unsaved=without_unsaved, without_left_out=without_left_out

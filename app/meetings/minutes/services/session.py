@@ -228,16 +228,24 @@ def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str
 
 
 def close_meeting(
-    session: Session, *, actor: Actor | None, meeting: Meeting, closed_at: time, closed_on: date | None = None
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    closed_at: time,
+    closed_on: date | None = None,
+    opened_at: time | None = None,
 ) -> None:
     """Close the meeting and write the time in the last §; editing goes on until freezing.
 
-    ``closed_on`` is the day, of a meeting that is held for several.
+    ``closed_on`` is the day, of a meeting that is held for several. ``opened_at`` corrects the opening.
 
     Raises:
         DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
     """
     minutes = require_writable(session, meeting)
+    if opened_at:
+        set_times(session, actor=actor, meeting=meeting, opened_at=opened_at, closed_at=None, place=minutes.place)
     ended_on = resolve_closing_day(meeting, minutes.opened_at, closed_at, closed_on)
     agenda_services.transition_meeting(
         session,
