@@ -1,4 +1,4 @@
-"""Warn the office when an action has queued e-mail that no server can deliver."""
+"""Tell the office when an action has queued e-mail that no server can deliver."""
 
 from flask import Flask, Response, flash, g
 
@@ -23,5 +23,5 @@ def _warn_of_undeliverable_mail(response: Response) -> Response:
         and outbox.has_queued_mail(session)
         and is_office(current_actor(), None)
     ):
-        flash(MESSAGE, "warning")
+        flash(MESSAGE, "info")
     return response

@@ -23,7 +23,6 @@ from app.kernel.core.actor import BOARD_ROLES, Actor, ComingSeat, is_auditor, is
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.counters import Counter
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
@@ -112,7 +111,6 @@ class SetupProgress(NamedTuple):
     meeting: bool
     logins: bool
     mail: bool
-    numbers: bool
     look: bool
     group_id: int | None  # the first group that prepares applications
     group_name: str | None
@@ -131,18 +129,12 @@ def load_setup_progress(session: Session, today: date) -> SetupProgress:
     group = groups.order_by(Body.id).limit(1)
     seat_count = select(func.count()).select_from(board.subquery()).scalar_subquery()
     login_count = select(func.count()).select_from(logins.subquery()).scalar_subquery()
-    # An association that has begun to number from 1 has no other numbers to give.
-    has_numbers = or_(
-        exists().where(Counter.said + Counter.brought > 0),
-        exists().where(Meeting.state.not_in((*NOT_OVER, MeetingState.CANCELLED))),
-    )
     statement = select(
         (seat_count >= _MIN_BOARD_SIZE).label("people"),
         exists().where(Association.postal_address != "").label("letterhead"),
         exists().where(Meeting.id.is_not(None)).label("meeting"),
         (login_count >= _MIN_BOARD_SIZE).label("logins"),
         exists().where(OutboxMessage.sent_at.is_not(None)).label("mail"),
-        has_numbers.label("numbers"),
         exists().where(Stationery.file_version_id.is_not(None)).label("look"),
         group.label("group_id"),
         group.with_only_columns(Body.name).label("group_name"),

@@ -19,7 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, filter_shown
 from app.kernel.core.hooks import Task, sort_tasks, tasks
-from app.kernel.core.settings import settings
+from app.kernel.core.settings import has_public_address, settings
 from app.kernel.database import db
 from app.kernel.health import heartbeat
 from app.kernel.http import ui
@@ -73,6 +73,7 @@ def index() -> ViewResponse:
         "site/dashboard/index.html",
         stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
         faults=startup.find_problems(settings()) if _can_check_installation() else [],
+        mail_fault=_find_mail_fault() if _can_check_installation() else "",
         can_check_installation=_can_check_installation(),
         steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
@@ -99,6 +100,13 @@ def index() -> ViewResponse:
     )
 
 
+def _find_mail_fault() -> str:
+    """Say what keeps e-mail from working. This is the one warning of it; a page that sends only states the effect."""
+    if not settings().smtp_host:
+        return "Ingen e-postserver är inställd"
+    return "" if has_public_address() else "Klubba har ingen publik adress"
+
+
 def _list_first_steps(session: Session) -> list[dict[str, Any]]:
     """List a new association's setup steps, until all are done or dismissed."""
     head = organisation.find_page_head(session)
@@ -116,7 +124,6 @@ def _list_first_steps(session: Session) -> list[dict[str, Any]]:
         steps.append(_build_preparatory_group_step(progress))
     steps += [
         ("Fyll i adressen som ska stå i breven", url_for("association.edit"), progress.letterhead),
-        ("Ange nästa § och nästa diarienummer", url_for("association.next_numbers"), progress.numbers),
         ("Ladda upp logotyp och brevmall", url_for("association.papers"), progress.look),
     ]
     if head.uses(Feature.MEETINGS):

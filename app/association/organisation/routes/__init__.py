@@ -54,6 +54,7 @@ def index() -> ViewResponse:
     seats = queries.list_all_seats_on(session, day)
     association = queries.get_association(session)
     boards = queries.list_notice_boards(session, day)
+    member_boards = queries.list_member_boards(session, day)
     return render_template(
         "association/organisation/index.html",
         facts=association,
@@ -63,14 +64,17 @@ def index() -> ViewResponse:
         body_words=domain.BODY_WORDS,
         outside=[seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT],
         boards=boards,
-        missing=_list_missing_links(session, seats, has_boards=bool(boards)),
+        missing=_list_missing_links(session, seats, member_boards),
+        unfilled=_list_unfilled_links(session, member_boards, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
         may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
     )
 
 
-def _list_missing_links(session: Session, seats: list[queries.SeatRow], *, has_boards: bool) -> list[PanelLink]:
-    """List what the rules say is missing today, each with its place (F1, F7, F9, F11)."""
+def _list_missing_links(
+    session: Session, seats: list[queries.SeatRow], members: Sequence[queries.MemberBoard]
+) -> list[PanelLink]:
+    """List what the rules say is missing today, each with its place (F1, F9, F11). The task counts the same lines."""
     board = queries.get_board(session)
     places = {
         "members": f"{url_for('association.index')}#medlemmar",
@@ -78,12 +82,15 @@ def _list_missing_links(session: Session, seats: list[queries.SeatRow], *, has_b
         "term": f"{url_for('association.settings')}#term_starts",
     }
     seated = [seat for seat in seats if seat.body_id == board.id]
-    today = clock.today()
-    members = queries.list_member_boards(session, today)
-    lines = [
-        (shortcoming.text, places[shortcoming.place])
-        for shortcoming in _list_shortcomings(session, members, seated, today)
-    ]
+    shortcomings = _list_shortcomings(session, members, seated, clock.today())
+    return [PanelLink(shortcoming.text, places[shortcoming.place], kind="warning") for shortcoming in shortcomings]
+
+
+def _list_unfilled_links(
+    session: Session, members: Sequence[queries.MemberBoard], *, has_boards: bool
+) -> list[PanelLink]:
+    """List the details that the set-up leaves for later (F7). The page that needs one warns of it."""
+    lines = []
     if not queries.get_charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"
         lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
@@ -94,7 +101,7 @@ def _list_missing_links(session: Session, seats: list[queries.SeatRow], *, has_b
         if not has_boards:
             lines.append(("Ingen anslagstavla är registrerad.", "#anslagstavlor"))
         lines += _list_notice_board_gaps(members)
-    return [PanelLink(text, href, kind="warning") for text, href in lines]
+    return [PanelLink(text, href, kind="coming") for text, href in lines]
 
 
 def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
@@ -425,7 +432,9 @@ def list_association_tasks(session: Session, actor: Actor, today: date) -> list[
         and last_day <= today + ASK_AHEAD
     ]
     members = queries.list_member_boards(session, today)
-    if problems := _list_shortcomings(session, members, sitting, today):
+    # Until a board is registered, that is the first of the first steps.
+    is_new = not seats and queries.get_association(session).shows_first_steps
+    if not is_new and (problems := _list_shortcomings(session, members, sitting, today)):
         count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
         text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
         tasks.append(Task(text=text, href=url_for("association.index")))

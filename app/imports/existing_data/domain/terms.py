@@ -15,6 +15,7 @@ OPEN_ENDED = "open"
 _OPEN_ENDED_WORDS = {"tv", "tillsvidare", "pågående"}
 _YEAR = re.compile(r"(?:19|20)\d\d")
 _YEAR_AFTER_AN_ELECTION = 2023
+_SHORTEST_SUGGESTION = timedelta(days=183)
 
 
 def is_open_ended(text: str) -> bool:
@@ -47,10 +48,17 @@ def _compute_term(year: int, context: Context) -> tuple[date, date]:
 
 
 def _ask_for_term(context: Context, mapper: Mapper) -> tuple[str, str]:
-    """Ask for the board's term. The suggestion ends with the term that followed the last election."""
+    """Ask for the board's term. The suggestion ends with the term that followed the last election.
+
+    When little is left of that, the board may well be the new one, which must not lose its seats within weeks. The
+    suggestion is then the longest term that rule F11 allows from today.
+    """
     this_year = context.today.year - (context.today < _compute_term(context.today.year, context)[0])
     _, end = _compute_term(this_year - (this_year - _YEAR_AFTER_AN_ELECTION) % context.term_years, context)
     options = {f"/{end}": f"Från i dag till {end}"}
+    if end - context.today < _SHORTEST_SUGGESTION:
+        _, end = _compute_term(this_year, context)
+        options[f"/{end}"] = f"Från i dag till {end}"
     for year in range(this_year + 1, this_year - context.term_years, -1):
         first, last = _compute_term(year, context)
         options[f"{first}/{last}"] = f"{first} till {last}"

@@ -280,7 +280,7 @@ def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
     elif all(item.fixed for item in facts.items):
-        yield Lack("Dagordningen har bara de fasta ärendena", "agenda")
+        yield Lack("Dagordningen har bara de fasta ärendena", "agenda", "coming")
     for item in facts.items:
         item_name, place = f"Ärende {item.label}", f"item:{item.id}"
         if item.numbered:

@@ -128,11 +128,19 @@ def build_replies_panel(whole: MeetingWhole, actor: Actor, *, office: bool) -> d
         "kind": mark,
         "moved": own_reply is not None and own_reply.asked_for != meeting.held_on,
         "forecast": quorum,
+        "forecast_mark": quorum and _choose_quorum_mark(meeting, quorum),
         "silent": sum(row.answer is None for row in rows),
         "asked": len(rows),
         "lacks": _list_quorum_warnings(meeting, quorum) if office else [],
         "by_person": {row.person_id: row.answer for row in rows} if sees_all_replies else {},
     }
+
+
+def _choose_quorum_mark(meeting: Meeting, quorum: Forecast) -> str:
+    """Return the forecast's mark. Answers that there is still time to give are no cause for a warning."""
+    if quorum.reached:
+        return "done"
+    return "warning" if is_quorum_at_risk(quorum, meeting.held_on, clock.today()) else "coming"
 
 
 def _list_quorum_warnings(meeting: Meeting, quorum: Forecast | None) -> list[PanelLack]:
@@ -271,7 +279,8 @@ def replies(day: date) -> ViewResponse:
         open=accepts_replies(meeting.state, meeting.held_on, clock.today()),
         groups=group_replies_by_column(convened, rows),
         has_recipients=bool(rows),
-        forecast=compute_quorum_forecast(meeting, convened, rows),
+        forecast=(forecast := compute_quorum_forecast(meeting, convened, rows)),
+        forecast_mark=_choose_quorum_mark(meeting, forecast),
         over=meeting.state not in {MeetingState.SUMMONED, MeetingState.CANCELLED},
     )
 

@@ -153,16 +153,13 @@ def _list_checks(session: Session, whole: MeetingWhole, facts: journey.AgendaFac
 
 
 def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLack]:
-    """Yield findings on the mail server, the public URL and who can open the papers."""
+    """Yield findings on who can open the papers."""
     convenees = whole.convened.everybody
     person_ids = [person.person_id for person in convenees if person.email]
     check = check_before_send(session, person_ids, with_own_link=list_link_reader_ids(session, whole.meeting))
     review_url = url_for("meetings.summons", day=whole.meeting.day, _anchor="skicka")
-    if not check.has_mail_server:
-        yield PanelLack("Ingen e-postserver är inställd", review_url, "warning")
-    elif not check.has_public_address:
-        yield PanelLack("Klubba har ingen publik adress", review_url, "warning")
-    elif not check.locked_out and len(person_ids) == len(convenees) > 1:
+    is_mail_working = check.has_mail_server and check.has_public_address
+    if is_mail_working and not check.locked_out and len(person_ids) == len(convenees) > 1:
         yield PanelLack(f"Alla {len(convenees)} kallade kan öppna handlingarna", "", "done")
     if check.locked_out:
         subject = pluralize(len(check.locked_out), "En kallad", "kallade")

@@ -13,6 +13,7 @@ COURSE = "arendets-gang"  # the section of the matter's course on the page of th
 IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
 QUORUM = "kvorum"
 
+_UNWRITTEN = ("freeze.untouched", "freeze.empty")
 _PAGES = {
     FixLocation.ATTENDANCE: ("minutes.attendance", "people"),
     FixLocation.DISTANCE: ("minutes.distance", "basis"),
@@ -63,11 +64,20 @@ def build_fix_url(day: date, problem: Problem) -> str:
     return url_for(endpoint, day=day, _anchor=anchor or person_anchor or default_anchor)
 
 
-def list_problem_links(day: date, problems: Iterable[Problem], weight: Severity) -> list[dict[str, Any]]:
-    """Return display rows, each with a link to its fix, for problems of one severity (K6)."""
+def list_problem_links(
+    day: date, problems: Iterable[Problem], weight: Severity, *, in_session: bool = False
+) -> list[dict[str, Any]]:
+    """Return display rows, each with a link to its fix, for problems of one severity (K6).
+
+    While the meeting is ``in_session``, a § that is not written yet is no cause for a warning.
+    """
     kind = "missing" if weight is Severity.ERROR else "warning"
     return [
-        {"text": problem.sentence, "href": build_fix_url(day, problem), "kind": kind}
+        {
+            "text": problem.sentence,
+            "href": build_fix_url(day, problem),
+            "kind": "coming" if in_session and problem.code in _UNWRITTEN else kind,
+        }
         for problem in problems
         if problem.weight is weight
     ]

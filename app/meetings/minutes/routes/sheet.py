@@ -75,7 +75,7 @@ def render_sheet(
         "just_finished": request.args.getlist("klar", type=int),
         "presence": current and _build_presence_panel(facts, current),
         "must": list_problem_links(facts.held_on, problems, Severity.ERROR),
-        "should": list_problem_links(facts.held_on, problems, Severity.WARNING),
+        "should": list_problem_links(facts.held_on, problems, Severity.WARNING, in_session=facts.closed_at is None),
         "new_form": NewParagraphForm.of(facts, formdata=None),
         "comments": review.open_comments_by_paragraph(db.session(), meeting.id),
         "draft_requests": review.list_draft_requests(db.session(), meeting.id),

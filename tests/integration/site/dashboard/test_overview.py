@@ -293,7 +293,7 @@ def test_new_association_sees_first_steps_until_dismissed(
     assert "Registrera styrelsen" in steps
     assert "Importera styrelsen, protokollen och diariet" not in steps  # nothing was imported
     assert steps["Planera det första sammanträdet"] == "/sammantraden/nytt"
-    assert steps["Ange nästa § och nästa diarienummer"] == "/forbundet/nummer"
+    assert "/forbundet/nummer" not in steps.values()  # the set-up has asked
     assert steps["Ladda upp logotyp och brevmall"] == "/forbundet/brevpapper"
 
     make.send_summons(db_session, world, make.create_seed_meeting(db_session, world))
