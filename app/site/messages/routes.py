@@ -88,7 +88,7 @@ def _write(load_audience: Callable[[Session], Audience], origin: str, back: str)
 def _describe_outcome(sent: services.Sent | None) -> tuple[str, str]:
     if sent is None:
         return "Meddelandet är skickat. Ingen får samma meddelande två gånger på en dag.", "info"
-    if not settings().smtp_host:
-        return f"Meddelandet är diariefört som {sent.record.number}, men ingen e-postserver är inställd.", "warning"
+    if not settings().smtp_host:  # every page that queues e-mail then warns
+        return f"Meddelandet är diariefört som {sent.record.number}.", "success"
     people = pluralize(sent.recipient_count, "en person", "personer")
     return f"Meddelandet skickas till {people} och är diariefört som {sent.record.number}.", "success"

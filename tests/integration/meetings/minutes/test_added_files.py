@@ -12,9 +12,10 @@ from sqlalchemy import select
 from app.association.register.models import Record
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.models import Annex
+from app.meetings.agenda.models import Annex, Meeting
+from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import added_files, writing
-from tests.factories import cycle
+from tests.factories import cycle, immediately
 from tests.factories.meetings import PDF
 from tests.integration.meetings.minutes.test_exchange import round_trip
 
@@ -80,3 +81,12 @@ def test_a_new_paragraphs_file_is_printed_locked_registered_and_exported(app, sh
     position = paragraph.position
     exported, again = map(json.loads, round_trip(app, db_session, shared_database))
     assert (exported["version"], exported["annexes"][-1]["paragraph"], again) == (4, position, exported)
+
+
+def test_rule_imm_a_paragraph_that_is_attested_by_itself_takes_no_file(db_session, world):
+    immediately.create_attested_paragraph(db_session, world)
+    version = db_session.scalars(select(MinutesVersion)).one()
+    at = {"meeting": db_session.get(Meeting, version.meeting_id), "paragraph_id": version.paragraph_id}
+
+    with pytest.raises(DomainError, match=r"immediate\.attested"):
+        added_files.add_file(db_session, actor=None, filename="a.pdf", content=PDF, **at)

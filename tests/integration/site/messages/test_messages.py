@@ -25,7 +25,7 @@ from tests.integration.association.outgoing.test_own_lines import MARK, NUMBER
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation, get_latest_round
 from tests.integration.records.erasure.conftest import NAME
 from tests.integration.records.erasure.test_texts import MARKED, erase_and_assert_no_trace
-from tests.integration.site.search.test_files import run_worker
+from tests.integration.site.search.test_files import run_worker, search
 
 WORDS = {"subject": "Ny lokal", "text": "Vi ses i <b>växthuset</b>.\n\nVälkomna!"}
 
@@ -73,7 +73,9 @@ def test_each_person_gets_one_email_of_their_own_and_it_is_registered(client, db
     assert all(address in read(record) for address in expected)
     assert find_case_id_of_sent(db_session, [mail.message_id]) == meeting.case_id
     run_worker(db_session)
-    assert record.number in client.get("/sok?q=växthuset").words
+    assert [address for address, *_ in search(client)] == [
+        f"/diarium/{record.case_id}/handling/1/fil/{record.files[0].file_version_id}"
+    ]
 
     client.post(url, data=client.get(url).form() | WORDS)  # the one who was forgotten
 
