@@ -1,5 +1,6 @@
 """External identities: checks of an ID token beyond those of the library. Pure."""
 
+import math
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -49,6 +50,14 @@ class ConfirmationNeeded(Exception):  # noqa: N818 -- an expected outcome, like 
         self.provider, self.bound_to, self.statement = provider, bound_to, statement
 
 
+class MissingClaimError(DomainError):
+    """The token does not show the level or the time. The operator can mend that, and the person cannot."""
+
+    def __init__(self, code: str, provider: Provider, claim: str) -> None:
+        super().__init__(code, provider=provider.name)
+        self.claim = claim
+
+
 def compute_nonce(salt: str, bound_to: str) -> str:
     """Compute the nonce that ties the provider's ID token to one document."""
     return compute_challenge(bytes.fromhex(salt), bound_to).hex()
@@ -73,13 +82,27 @@ def validate_claims(provider: Provider, claims: Mapping[str, Any], *, nonce: str
         return Identity(subject, _read_name(claims), "mfa" in (claims.get("amr") or ()))
     if _PERSONAL_NUMBER.search(_UUID.sub("", subject)):
         raise DomainError("outside.personal_number", provider=provider.name)
-    if claims.get("acr") not in provider.levels:
+    level, authenticated_at = claims.get(provider.level_claim), _read_moment(claims.get(provider.time_claim))
+    if not level or not isinstance(level, str):
+        raise MissingClaimError("outside.no_level", provider, provider.level_claim)
+    if level not in provider.levels:
         raise DomainError("outside.low_level")
-    auth_time = claims.get("auth_time")
-    is_fresh = isinstance(auth_time, int | float) and auth_time >= (begun_at - CLOCK_SKEW).timestamp()
-    if not is_fresh:
+    if authenticated_at is None:
+        raise MissingClaimError("outside.no_time", provider, provider.time_claim)
+    if authenticated_at < (begun_at - CLOCK_SKEW).timestamp():
         raise DomainError("outside.old_authentication", provider=provider.name)
     return Identity(subject, _read_name(claims), has_two_factors=True)
+
+
+def _read_moment(value: object) -> float | None:
+    """Return seconds since 1970, given as a number or as ISO 8601 with a time zone."""
+    if isinstance(value, int | float):
+        return value if math.isfinite(value) else None
+    try:
+        moment = datetime.fromisoformat(str(value))
+    except ValueError:
+        return None
+    return moment.timestamp() if moment.tzinfo else None
 
 
 def _read_name(claims: Mapping[str, Any]) -> str:
@@ -90,6 +113,7 @@ def _read_name(claims: Mapping[str, Any]) -> str:
 
 
 _TELL_OFFICE = "Försök igen, och kontakta kansliet om felet kvarstår."
+_NOT_YOUR_FAULT = "Felet ligger inte i din e-legitimation. Välj ett annat sätt, och kontakta kansliet."
 _HOW_TO_BIND = "Logga in med lösenord och gör kopplingen under Mitt konto, eller be kansliet om en inbjudan."
 # A provider's name may begin in lower case, so no sentence begins with it.
 SENTENCES = {
@@ -109,6 +133,8 @@ SENTENCES = {
     "outside.personal_number": (
         "Tjänsten för {provider} använder personnumret som identitet, och det får inte sparas här. Kontakta kansliet."
     ),
+    "outside.no_level": f"Svaret från {{provider}} anger ingen tillitsnivå. {_NOT_YOUR_FAULT}",
+    "outside.no_time": f"Svaret från {{provider}} anger inte när du legitimerade dig. {_NOT_YOUR_FAULT}",
     "outside.low_level": "E-legitimationen har för låg tillitsnivå. Använd en annan.",
     "outside.old_authentication": (
         f"Tjänsten för {{provider}} bad dig inte att legitimera dig på nytt. {_TELL_OFFICE}"

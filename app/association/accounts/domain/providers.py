@@ -14,11 +14,13 @@ EXPIRY_WARNING = timedelta(days=30)
 _ID = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
 _TENANT = re.compile(r"/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/v2\.0")
 _PRIVATE_ACCOUNTS = "9188040d-6c67-4c5b-b112-36a304b66dad"  # the tenant behind "consumers"
+_TOKEN_TIMES = {"iat", "nbf", "exp"}
 _LOOPBACK = {"127.0.0.1", "::1", "localhost"}
 _REQUIRED = ("name", "kind", "issuer", "client")
+_BROKER_TERMS = ("acr_values", "level_claim", "time_claim")
 _TEXT = (str, "en text inom citattecken")
 _TYPES: dict[str, tuple[type, str]] = {
-    **dict.fromkeys((*_REQUIRED, "key", "secret_file"), _TEXT),
+    **dict.fromkeys((*_REQUIRED, "key", "secret_file", *_BROKER_TERMS), _TEXT),
     "levels": (list, 'en lista, till exempel ["http://id.elegnamnden.se/loa/1.0/loa3"]'),
     "exclusive": (bool, "true eller false, utan citattecken"),
     "expires": (date, "ett datum utan citattecken, till exempel 2028-06-30"),
@@ -41,6 +43,10 @@ class Provider:
     secret_file: str = ""
     # The accepted assurance levels of an e-ID.
     levels: tuple[str, ...] = ()
+    # For a broker with terms of its own: how a level is asked for, and where the token has level and time.
+    acr_values: str = ""
+    level_claim: str = "acr"
+    time_claim: str = "auth_time"
     # A login that is bound to this provider may not have a password.
     exclusive: bool = False
     expires: date | None = None  # the last day of the key or the secret
@@ -114,6 +120,11 @@ def _check_eid(row: Mapping[str, Any]) -> Iterator[str]:
     levels = row.get("levels", [])
     if not levels or not all(isinstance(level, str) and len(level.split()) == 1 for level in levels):
         yield f"levels ska ange de tillitsnivåer som godtas, som {_TYPES['levels'][1]}."
+    for name in ("level_claim", "time_claim"):
+        if name in row and len(row[name].split()) != 1:
+            yield f"{name} ska vara namnet på en uppgift (claim) i tjänstens ID-token."
+    if row.get("time_claim", "").strip() in _TOKEN_TIMES:
+        yield "time_claim ska ange när personen legitimerade sig, inte när svaret skapades eller gäller."
 
 
 def _check_entra(row: Mapping[str, Any], issuer: str) -> Iterator[str]:
@@ -126,7 +137,7 @@ def _check_entra(row: Mapping[str, Any], issuer: str) -> Iterator[str]:
         )
     if not row.get("secret_file"):
         yield "secret_file saknas. Ange filen med appregistreringens klienthemlighet."
-    for name in ("key", "levels", "exclusive"):
+    for name in ("key", "levels", "exclusive", *_BROKER_TERMS):
         if row.get(name):
             yield f'{name} gäller bara kind = "eid". Ta bort raden.'
 

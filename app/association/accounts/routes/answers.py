@@ -43,6 +43,9 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 _CANCELLED = {"access_denied", "login_required", "consent_required", "interaction_required"}
+_REFUSAL_BY_ERROR = dict.fromkeys(_CANCELLED, "outside.cancelled") | {
+    "unmet_authentication_requirements": "outside.low_level"
+}
 
 
 @pages.route(f"{providers.PATH}/<provider_id>/svar", methods=GET_POST)
@@ -140,8 +143,7 @@ def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken"
         with db.transaction() as session:
             attempts.claim_attempt(session, attempt)
         if "error" in request.args or not request.args.get("code"):
-            is_cancelled = request.args.get("error") in _CANCELLED
-            code = "outside.cancelled" if is_cancelled else "outside.refused"
+            code = _REFUSAL_BY_ERROR.get(request.args.get("error", ""), "outside.refused")
             log.info("[%s] svarade %.100r", provider.id, request.args.get("error"))
             raise DomainError(code, provider=provider.name)
         client = providers.get_client(provider.id)
@@ -156,7 +158,12 @@ def _finish_attempt(provider: Provider, attempt: OutsideAttempt, continuation: C
         raise DomainError("outside.other_login")
     token = _redeem_code(provider, attempt)
     nonce = outside.compute_nonce(attempt.salt, attempt.bound_to)
-    identity = outside.validate_claims(provider, token.claims, nonce=nonce, begun_at=attempt.created_at)
+    try:
+        identity = outside.validate_claims(provider, token.claims, nonce=nonce, begun_at=attempt.created_at)
+    except outside.MissingClaimError as error:
+        names = ", ".join(sorted(token.claims))  # never the values, which may hold a personnummer
+        log.warning("[%s] Svaret saknar %s i läsbar form. Det har: %.500s", provider.id, error.claim, names)
+        raise
     if attempt.purpose is AttemptPurpose.SIGN:
         with db.transaction() as session:
             confirmations.store_pending_evidence(session, attempt, provider, identity, token)

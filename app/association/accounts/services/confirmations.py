@@ -51,6 +51,8 @@ def store_pending_evidence(
         "issuer": provider.issuer,
         "client": provider.client,
         "levels": provider.levels,
+        "level_claim": provider.level_claim,
+        "time_claim": provider.time_claim,
         "subject": identity.subject,
         "document_sha256": attempt.bound_to,
         "statement": attempt.statement,
@@ -137,6 +139,8 @@ def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
             issuer=evidence["issuer"],
             client=evidence["client"],
             levels=tuple(evidence["levels"]),
+            level_claim=evidence.get("level_claim", "acr"),  # release 3 recorded neither
+            time_claim=evidence.get("time_claim", "auth_time"),
         )
         confirmed_at = datetime.fromisoformat(evidence["confirmed_at"])
         token = oidc.verify_token(provider, evidence["id_token"], evidence["key"], confirmed_at)

@@ -148,7 +148,7 @@ class Client:
         }
         scopes = metadata.get("scopes_supported") or ()
         if self.provider.is_eid:
-            parameters |= self._build_eid_parameters(scopes, subjects)
+            parameters |= self._build_eid_parameters(metadata, subjects)
         if isinstance(self._credential, str) or not metadata.get("request_parameter_supported"):
             query = {name: value if isinstance(value, str) else json.dumps(value) for name, value in parameters.items()}
         else:
@@ -161,16 +161,26 @@ class Client:
             query["request"] = jwt.encode(header, parameters | sender | _build_lifetime_claims(), key, _ALGORITHMS)
         return str(add_params_to_uri(metadata["authorization_endpoint"], query))
 
-    def _build_eid_parameters(self, scopes: Sequence[str], subjects: Sequence[str]) -> dict[str, Any]:
+    def _build_eid_parameters(self, metadata: Mapping[str, Any], subjects: Sequence[str]) -> dict[str, Any]:
+        provider, scopes = self.provider, metadata.get("scopes_supported") or ()
         claims: dict[str, Any] = dict.fromkeys(("name", "given_name", "family_name"))
-        claims["auth_time"] = {"essential": True}
+        claims[provider.time_claim] = {"essential": True}
+        claims[provider.level_claim] = {"essential": True}
+        # Only an essential claim's values bind the provider. OpenID Connect Core 5.5.1.1 leaves open what
+        # happens when acr_values names levels too, so the request does one or the other.
+        is_standard = metadata.get("claims_parameter_supported") and provider.level_claim == "acr"
+        asked_level = {}
+        if is_standard and not provider.acr_values:
+            claims["acr"]["values"] = list(provider.levels)
+        else:
+            asked_level = {"acr_values": provider.acr_values or " ".join(provider.levels)}
         if len(subjects) == 1:
             claims["sub"] = {"value": subjects[0]}
         return {
             "scope": f"openid {_NAME_SCOPE if _NAME_SCOPE in scopes else 'profile'}",
             "prompt": "login",
-            "acr_values": " ".join(self.provider.levels),
             "claims": {"id_token": claims},
+            **asked_level,
         }
 
     def redeem_code(self, code: str, verifier: str) -> VerifiedToken:

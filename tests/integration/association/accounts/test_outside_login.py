@@ -20,7 +20,7 @@ from app.kernel.database import db
 from app.kernel.health import conditions
 from tests.factories.people import PASSWORD, create_login, create_person, create_seat
 from tests.support.health import use_only_health_checks
-from tests.support.oidc_provider import TENANT, bind, complete_callback, post_and_follow
+from tests.support.oidc_provider import LOA3, TENANT, bind, complete_callback, post_and_follow
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
@@ -30,6 +30,7 @@ OID = "7d1f0c9e-5b2a-4c3d-9e8f-a1b2c3d4e5f6"
 STAFF = {"sub": "another-for-each-registration", "claims": {"oid": OID}}
 WITH_MFA = STAFF | {"token": {"amr": ["pwd", "mfa"]}}
 DISCOVERY = "/.well-known/openid-configuration"
+LOA2 = "http://id.elegnamnden.se/loa/1.0/loa2"
 NOON = 1487156400  # The time of the test clock.
 
 
@@ -60,10 +61,12 @@ def test_an_eid_counts_as_two_factors(provider, client, db_session, asa, path):
 
 
 REFUSALS = [
-    ("low_level", {"acr": "http://id.elegnamnden.se/loa/1.0/loa2"}),
-    ("low_level", {"token": {"acr": None}}),
+    ("low_level", {"token": {"acr": LOA2}}),
+    ("low_level", {"error": "unmet_authentication_requirements"}),
+    ("no_level", {"token": {"acr": None}}),
+    ("no_level", {"token": {"acr": [LOA3]}}),
     ("old_authentication", {"token": {"auth_time": NOON - 121}}),
-    ("old_authentication", {"token": {"auth_time": None}}),
+    ("no_time", {"token": {"auth_time": None}}),
     ("wrong_nonce", {"token": {"nonce": None}}),
     ("wrong_nonce", {"token": {"nonce": "0" * 64}}),
     ("bad_token", {"token": {"aud": "another-association"}}),

@@ -186,9 +186,7 @@ def test_a_draft_follows_the_ruling_and_keeps_what_was_typed(db_session, world, 
     revise(db_session, application, grant_in_part({(2017, 0): 80_000}))
 
     assert read_terms(draft).payments == (PlannedPayment(date(2017, 6, 1), 90_000 * KR),)
-    assert [p.code for p in drafts.find_readiness(db_session, application).open_points] == [
-        "agreement.payments"
-    ]
+    assert [p.code for p in drafts.find_readiness(db_session, application).open_points] == ["agreement.payments"]
 
     revise(db_session, application, REJECTION)
 

@@ -19,7 +19,7 @@ from app.meetings.signing.domain import describe_signature
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import tampering
-from tests.support.oidc_provider import bind, complete_callback, post_and_follow, press_eid
+from tests.support.oidc_provider import LOA3, bind, complete_callback, configured, post_and_follow, press_eid
 from tests.support.second_factor import code_for
 
 pytestmark = pytest.mark.oidc
@@ -118,6 +118,15 @@ def test_broker_without_the_sign_extension_is_offered_beside_password_and_code(
     complete_callback(browser, path)
     assert [row.assurance for row in list_signatures(db_session)] == ["eid"]
     assert provider.read_log()["signRequest"] is None
+
+
+def test_evidence_with_a_brokers_own_claims_holds_after_the_settings_change(app, provider, chair, db_session):
+    with configured(app, provider, eid='level_claim = "loa"\ntime_claim = "instant"'):
+        token = {"acr": None, "auth_time": None, "loa": LOA3, "instant": "2017-02-15T11:00:00Z"}
+        provider.visit(chair, PAGE, read_form(chair), token=token)
+
+    (verification,) = confirmations.verify_evidence(db_session)
+    assert (len(list_signatures(db_session)), verification.findings) == (1, ())
 
 
 def test_a_faulty_answer_signs_nothing(provider, chair, db_session, world):
