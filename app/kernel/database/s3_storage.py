@@ -44,6 +44,10 @@ _CAUSES = {  # by S3's error code
         "Nyckeln saknar behörighet till bucketen.",
         "Rätta KLUBBA_S3_BUCKET, eller ge nyckeln rätt att lista, läsa, skriva och ta bort i den.",
     ),
+    "InvalidRequest": (  # MinIO's answer when an object is locked
+        "Fillagringen avvisar begäran.",
+        "Se efter om bucketen har objektlås (object lock), som hindrar gallring. Använd i så fall en utan.",
+    ),
     "NoSuchBucket": ("Bucketen finns inte.", "Skapa den, eller rätta KLUBBA_S3_BUCKET."),
     "RequestTimeTooSkewed": (
         "Datorns klocka avviker från fillagringens.",

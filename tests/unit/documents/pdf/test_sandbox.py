@@ -62,3 +62,14 @@ def test_without_bubblewrap_neither_runs(tmp_path, monkeypatch):
 
     assert refusal.value.__cause__.filename == failure.value.__cause__.filename == "bwrap"
     assert [check.state for check in sandbox.check_sandbox()] == [HealthState.STOPPED]
+
+
+@pytest.mark.bubblewrap
+def test_the_check_quotes_why_bubblewrap_does_not_start(monkeypatch):
+    confine = sandbox.confine
+    monkeypatch.setattr(sandbox, "confine", lambda _command: confine(["no-such-program"]))
+
+    (check,) = sandbox.check_sandbox()
+
+    assert check.state is HealthState.STOPPED
+    assert "no-such-program: No such file or directory" in check.advice
