@@ -72,6 +72,7 @@ from app.reporting.goals import wiring as goals
 from app.reporting.indicators import wiring as indicators
 from app.reporting.surveys import wiring as surveys
 from app.reporting.year_end import wiring as year_end
+from app.site.accessibility import wiring as accessibility
 from app.site.dashboard import wiring as dashboard
 from app.site.handbook import wiring as handbook
 from app.site.messages import wiring as messages
@@ -131,6 +132,7 @@ PACKAGES = (
     year_end,
     public,
     messages,
+    accessibility,
     archive,
     dashboard,
     personal_data,

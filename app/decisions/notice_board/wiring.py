@@ -21,7 +21,6 @@ from app.meetings.minutes.services import attested, attested_immediately, notice
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    app.register_blueprint(public.site)
     app.register_blueprint(public.notices)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.announce_minutes)

@@ -581,7 +581,7 @@ RULES: tuple[Rule, ...] = (
         "Varje sida följer WCAG 2.1 AA, och en tillgänglighetsredogörelse säger vart man vänder sig med brister.",
         "lag (2018:1937) 10 och 13 §§",
         (E,),
-        "decisions.notice_board.routes",
+        "site.accessibility.domain",
     ),
     Rule(
         "O1",

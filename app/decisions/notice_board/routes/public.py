@@ -1,4 +1,4 @@
-"""What everybody may see without a login, as pages and as a feed (rules K17, K18, K20, DOS)."""
+"""What everybody may see without a login, as pages and as a feed (rules K17, K18, K20)."""
 
 import logging
 import os
@@ -26,8 +26,6 @@ from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.web import ViewResponse
 
-# Two, so that the menu marks the notice board only on the notice board.
-site = Blueprint("site", __name__)
 notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 
@@ -243,13 +241,6 @@ def show(posting_id: int) -> ViewResponse:
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
         appeal=organisation.get_charter(session).how_to_appeal,
     )
-
-
-@site.get("/tillganglighet")
-@requires(PUBLIC)
-def accessibility() -> ViewResponse:
-    """Show how accessible the pages are and where to complain (rule DOS)."""
-    return render_template("decisions/notice_board/accessibility.html")
 
 
 def _build_notice_context(posting: queries.NoticeRow) -> dict[str, Any]:

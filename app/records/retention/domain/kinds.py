@@ -273,7 +273,7 @@ KINDS = (
         _BOARD,
         (
             *("association", "setting", "body", "member_organisation", "notice_board"),
-            *("planned_meeting", "duty_done", "paragraph_pattern", "retention_term"),
+            *("planned_meeting", "duty_done", "paragraph_pattern", "retention_term", "accessibility_statement"),
         ),
         "Sparas tills vidare",
     ),

@@ -181,13 +181,6 @@ def test_somebody_who_is_signed_in_goes_from_the_start_to_the_overview(world, as
     assert as_user(world.director).get("/").location == "/oversikt"
 
 
-def test_rule_dos_the_accessibility_statement_tells_where_to_complain(world, client):
-    page = client.get("/tillganglighet")
-
-    assert page.heading.replace("\u00ad", "") == "Tillgänglighetsredogörelse"
-    assert any(link and link.startswith("mailto:kansli@alvbygden.example") for link in links(page))
-
-
 @pytest.mark.parametrize(("path", "most"), [("/", 8), ("/anslagstavla", 7)])
 def test_public_pages_query_count_does_not_grow_with_notices(db_session, world, client, counting, path, most):
     cycle.create_attested_minutes(db_session, world, date(2016, 9, 8))
