@@ -6,10 +6,15 @@ import { deleteStaleCaches } from "./offline/cache-cleanup.js";
 
 document.documentElement.classList.remove("no-js");
 
-// Centre the current tab in a scrolling tab row.
+// Centre the current tab in a scrolling tab row, and again when the row narrows, as when a phone is turned.
 for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [aria-current]")) {
-  const { left, width } = tab.getBoundingClientRect();
-  tab.closest("ul")?.scrollBy(left - (window.innerWidth - width) / 2, 0);
+  const row = tab.closest("ul");
+  const centre = () => {
+    const { left, width } = tab.getBoundingClientRect();
+    row?.scrollBy(left - (window.innerWidth - width) / 2, 0);
+  };
+  centre();
+  if (row) new ResizeObserver(centre).observe(row);
 }
 
 // The class tells tests that all modules have started.

@@ -30,4 +30,4 @@ def test_every_way_to_libreoffice_leads_through_the_check():
     ):
         unchecked |= more
 
-    assert unchecked == {"Popen", "_is_working", *UNCHECKED}  # the probe returns no PDF
+    assert unchecked == {"Popen", "_is_working", "to_current_format", *UNCHECKED}  # those two return no PDF

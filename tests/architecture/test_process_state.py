@@ -46,7 +46,7 @@ SHARED = {
         site/search/services/__init__:_tokenize_line
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
-        meetings/reader/routes:_load_page_sizes meetings/reader/routes:_render_page_image
+        meetings/agenda/routes/annex_pages:_load_page_sizes meetings/agenda/routes/annex_pages:_render_page_image
     """,
     "keyed by the association's secret, or by a path in its settings": """
         association/accounts/routes/__init__:_get_cookie_serializer

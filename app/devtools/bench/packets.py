@@ -27,12 +27,13 @@ from app.config import ROOT
 from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, create_large_meeting, create_throwaway_app, seeding_session
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
+from app.documents.files.models import PdfCopy
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.packets import services as packets
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.models import Packet
 from app.meetings.packets.services.making import build_next_packet
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
@@ -110,7 +111,7 @@ def _merge_with_pypdf() -> None:
     writer = pypdf.PdfWriter()
     with db.new_session(read_only=True) as session:
         meeting = session.scalars(select(Meeting)).one()
-        copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
+        copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy)) if row.pdf_sha256}
         for paper in agenda.list_annexes(session, meeting.id):
             is_pdf = paper.media_type == PDF
             pdf_content = files.read_content(paper) if is_pdf else get_storage().get(copies[paper.sha256])

@@ -71,6 +71,13 @@ _DESCRIPTIONS = {kind.media_type: kind.words for kind in reversed(_KINDS)}
 ACCEPT = ",".join(f".{kind.extension}" for kind in _KINDS)
 """For the ``accept`` attribute of a file field."""
 
+CURRENT_FORMATS = {DOC: DOCX, XLS: XLSX, PPT: PPTX}
+CONVERTED_PICTURES = frozenset({TIFF, HEIC})
+COPIED_TYPES = frozenset({DOCX, XLSX, PPTX, ODT, ODS, ODP, *CURRENT_FORMATS, *CONVERTED_PICTURES})
+"""What is shown and printed from a PDF copy."""
+SCAN_TYPES = frozenset({PDF, JPEG, PNG, *CONVERTED_PICTURES})
+"""What a scanned or photographed paper can be."""
+
 OCTET_STREAM = "application/octet-stream"
 _INCOMING_TYPES = {
     "msg": "application/vnd.ms-outlook",
@@ -154,6 +161,15 @@ SENTENCES = {
         "LibreOffice gjorde en PDF som inte innehåller dokumentets rubrik och början. Försök igen, "
         "och öppna dokumentet i Word om det händer igen."
     ),
+    "documents.picture_damaged": "Bilden gick inte att göra om till PDF. Den kan vara skadad.",
+    "documents.picture_too_large": (
+        "Bilden är för stor för att göras om till PDF. Den får ha högst 200 sidor och 60 megapixlar per sida."
+    ),
+    "documents.picture_program_down": "Bilden kan inte göras om till PDF just nu, på grund av ett fel på servern.",
+    "documents.macros_handed_on": (
+        "Filen {name} innehåller makron och kan därför inte skickas vidare. "
+        "Spara en kopia som PDF eller utan makron, och använd kopian."
+    ),
     "documents.unusable": "{reasons}",
     "documents.no_renderer": ("Dokumentet {kind} går inte att göra från kommandoraden. Välj mellan: {known}."),
 }
@@ -217,6 +233,18 @@ def choose_annex_title(title: str, filename: str) -> str:
 def get_extension(name: str) -> str:
     """Return the extension in lower case without the dot, or ""."""
     return name.rpartition(".")[2].lower() if "." in name else ""
+
+
+def get_suffix(media_type: str) -> str:
+    """Return the usual ending of an accepted type's files: ".docx"."""
+    return next(f".{kind.extension}" for kind in _KINDS if kind.media_type == media_type)
+
+
+def has_macros(content: bytes) -> bool:
+    try:
+        return _sniff(content) == "macros"
+    except _ZIP_ERRORS:
+        return False
 
 
 def validate_upload(filename: str, content: bytes) -> str:

@@ -74,6 +74,17 @@ class FileSource(Base):
     column_name: Mapped[str] = mapped_column(info=holds.NO_TEXT)  # empty if only the row's log and e-mail quote it
 
 
+class PdfCopy(Base):
+    """The PDF that a file is shown and printed from, or the reason why it has none."""
+
+    __tablename__ = "pdf_copy"
+    __table_args__ = (CheckConstraint("(pdf_sha256 IS NULL) <> (failure IS NULL)", name="made_or_failed"),)
+
+    source_sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
+    pdf_sha256: Mapped[str | None] = mapped_column(info=holds.NO_TEXT | {FILE_REFERENCE: True})
+    failure: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # the code of a ConversionError
+
+
 class Stationery(Base):
     """A logotype, a letterhead or a template from the office; the newest of each name applies."""
 

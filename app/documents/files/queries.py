@@ -7,7 +7,7 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.documents.files.models import Document, FileVersion, Stationery
+from app.documents.files.models import Document, FileVersion, PdfCopy, Stationery
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 
@@ -54,6 +54,26 @@ def list_uploads(
         .where(AuditEntry.user_id == user_id, AuditEntry.at >= since)
     )
     return [(at, size) for at, size in session.execute(statement)]
+
+
+class CopyRow(NamedTuple):
+    """A file's PDF copy, or the code of the error that its conversion ended with."""
+
+    source_sha256: str
+    pdf_sha256: str | None
+    failure: str | None
+
+
+def map_pdf_copies(session: Session, sha256s: Collection[str]) -> dict[str, CopyRow]:
+    """Return the outcome of each file's conversion by its SHA-256; one that still waits is left out."""
+    statement = select(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure)
+    rows = db.fetch_all(session, CopyRow, statement.where(PdfCopy.source_sha256.in_(sha256s)))
+    return {row.source_sha256: row for row in rows}
+
+
+def lock_versions_with(session: Session, sha256: str) -> Sequence[int]:
+    """Return the ids of the versions with these bytes, after any erasure of them that is under way."""
+    return session.scalars(select(FileVersion.id).filter_by(sha256=sha256).with_for_update()).all()
 
 
 class ChecksumRow(NamedTuple):

@@ -65,10 +65,15 @@ _PROFILE_XML = (
     '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
 )
 # Each LibreOffice component is a separate package in Debian and Ubuntu.
-_COMPONENT_SUFFIXES = {"writer": (".docx", ".odt"), "calc": (".xlsx", ".ods"), "impress": (".pptx", ".odp")}
+_COMPONENT_SUFFIXES = {
+    "writer": (".docx", ".odt", ".doc"),
+    "calc": (".xlsx", ".ods", ".xls"),
+    "impress": (".pptx", ".odp", ".ppt"),
+}
+_OUTPUT_MAGIC = {"pdf": b"%PDF-", "docx": b"PK", "xlsx": b"PK", "pptx": b"PK"}
 _PROBE_CONTENT = b"Klubba"  # any working installation can convert this
 # Exit statuses: negative for the launcher itself, above 128 when it reports on the real program.
-_KILLED = {-signal.SIGKILL, -signal.SIGTERM, 128 + signal.SIGKILL, 128 + signal.SIGTERM}
+KILLED = {-signal.SIGKILL, -signal.SIGTERM, 128 + signal.SIGKILL, 128 + signal.SIGTERM}
 _SHORT_TIMEOUT = 60  # seconds, for the probe and for previews
 
 
@@ -110,29 +115,46 @@ def to_pdf(content: bytes, *, suffix: str, timeout: float = 120, options: str = 
         ConversionError: ``documents.pdf_failed`` if LibreOffice works but cannot read the file,
             ``documents.pdf_text_missing`` if no copy gives all of a Word file's text.
     """
+    program = _require_program(suffix)
+    deadline = time.monotonic() + timeout
+    target = f"pdf:writer_pdf_Export:{options}" if options else "pdf"
+    if suffix.lower() == ".doc":  # only the text of a .docx can be compared
+        content = to_current_format(content, suffix=suffix, timeout=timeout)
+    elif suffix.lower() != ".docx":
+        return _convert(program, content, suffix, timeout, target)
+    ordered = put_headers_first(content)
+    for copy in chain([ordered], iter_loosened_copies(ordered)):
+        pdf = _convert(program, copy, ".docx", deadline - time.monotonic(), target)
+        if not find_missing_text(content, pdf):
+            return pdf
+    raise ConversionError("documents.pdf_text_missing")
+
+
+def to_current_format(content: bytes, *, suffix: str, timeout: float = 120) -> bytes:
+    """Convert a .doc, .xls or .ppt file to .docx, .xlsx or .pptx. Raises as :func:`to_pdf`.
+
+    Unlike a PDF, the result keeps comments, tracked changes, hidden sheets and speaker notes.
+    """
+    return _convert(_require_program(suffix), content, suffix, timeout, f"{suffix.lower().removeprefix('.')}x")
+
+
+def _require_program(suffix: str) -> str:
     program = find_executable()
     if program is None:
         raise ConverterUnavailableError("documents.pdf_no_program")
     for component in list_missing_components(program):
         if suffix.lower() in _COMPONENT_SUFFIXES[component]:
             raise ConverterUnavailableError("documents.pdf_no_part", package=f"libreoffice-{component}-nogui")
-    if suffix.lower() != ".docx":
-        return _convert(program, content, suffix, timeout, options)
-    deadline, ordered = time.monotonic() + timeout, put_headers_first(content)
-    for copy in chain([ordered], iter_loosened_copies(ordered)):
-        pdf = _convert(program, copy, suffix, deadline - time.monotonic(), options)
-        if not find_missing_text(content, pdf):
-            return pdf
-    raise ConversionError("documents.pdf_text_missing")
+    return program
 
 
-def _convert(program: str, content: bytes, suffix: str, timeout: float, options: str) -> bytes:
-    """Return LibreOffice's PDF unchecked, or raise the error that says whose fault it is."""
+def _convert(program: str, content: bytes, suffix: str, timeout: float, target: str) -> bytes:
+    """Return LibreOffice's output unchecked, or raise the error that says whose fault it is."""
     error = ConversionError("documents.pdf_failed")
     for _ in range(2):  # the first run may have been ended by a restart
         try:
-            if pdf := _try_convert(program, content, suffix, timeout, options):
-                return pdf
+            if output := _try_convert(program, content, suffix, timeout, target):
+                return output
         except ConversionKilledError as killed:
             error = killed
         except _ConversionTimeoutError:
@@ -165,18 +187,19 @@ def list_missing_components(program: str) -> list[str]:
     return [component for component in _COMPONENT_SUFFIXES if not (registry / f"{component}.xcd").exists()]
 
 
-def _try_convert(program: str, content: bytes, suffix: str, timeout: float, options: str = "") -> bytes:
-    """Run one conversion in a temporary directory; b"" if it produced no PDF."""
+def _try_convert(program: str, content: bytes, suffix: str, timeout: float, target: str = "pdf") -> bytes:
+    """Run one conversion in a temporary directory; b"" if it produced nothing. ``target`` is for --convert-to."""
+    extension = target.partition(":")[0]
     with storage.temp_directory("pdf") as folder:
         source = folder / f"fil{suffix}"
         source.write_bytes(content)
         _write_profile(folder / "profile")
-        _run_libreoffice(program, folder, source, timeout, options)
-        output = folder / "ut" / "fil.pdf"
+        _run_libreoffice(program, folder, source, timeout, target)
+        output = folder / "ut" / f"fil.{extension}"
         # A link could lead out of the sandbox, to another association's file.
         is_own_file = output.resolve().is_relative_to(folder.resolve()) and output.is_file()
-        pdf = output.read_bytes() if is_own_file else b""
-    return pdf if pdf.startswith(b"%PDF-") else b""
+        converted = output.read_bytes() if is_own_file else b""
+    return converted if converted.startswith(_OUTPUT_MAGIC[extension]) else b""
 
 
 def _font_substitutions() -> str:
@@ -253,7 +276,7 @@ def _write_profile(profile: Path) -> None:
     (profile / "user" / "registrymodifications.xcu").write_text(_PROFILE_XML.format(items=items), encoding="utf-8")
 
 
-def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, options: str) -> None:
+def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, target: str) -> None:
     """Convert ``source`` into ``folder``/ut; raise if it times out or is killed.
 
     LibreOffice runs in its own process group, so that a timeout also kills its children.
@@ -265,7 +288,7 @@ def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, o
         "--nolockcheck",
         f"-env:UserInstallation={(folder / 'profile').as_uri()}",
         "--convert-to",
-        f"pdf:writer_pdf_Export:{options}" if options else "pdf",
+        target,
         "--outdir",
         str(folder / "ut"),
         str(source),
@@ -289,7 +312,7 @@ def _run_libreoffice(program: str, folder: Path, source: Path, timeout: float, o
         finally:
             with suppress(ProcessLookupError):  # also kills leftover children
                 os.killpg(process.pid, signal.SIGKILL)
-    if process.returncode in _KILLED:
+    if process.returncode in KILLED:
         raise ConversionKilledError("documents.pdf_killed")
 
 

@@ -42,23 +42,24 @@ def is_required() -> bool:
     return bool(os.environ.get(environment.FLEET))
 
 
-def confine(command: Sequence[str], folder: Path | None = None) -> list[str]:
+def confine(command: Sequence[str], folder: Path | None = None, *, readable: Sequence[str] = ()) -> list[str]:
     """In a fleet, wrap a command in a sandbox with no network that writes to ``folder``.
 
-    Outside a fleet the command is returned unchanged.
+    ``readable`` are paths that it needs besides the installed programs. Outside a fleet the command
+    is returned unchanged.
     """
     if not is_required():
         return list(command)
     if not (bubblewrap := shutil.which("bwrap")):
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), "bwrap")
     program = Path(shutil.which(command[0]) or command[0]).resolve()
-    readable = list(_READABLE)
+    paths = [*_READABLE, *readable]
     if program.parent.name == "program":  # LibreOffice's own packages, under /opt
-        readable.append(str(program.parents[1]))
+        paths.append(str(program.parents[1]))
     # Not bubblewrap's --clearenv: its own first process in the sandbox would keep the variables.
     variables = [f"{name}={value}" for name, value in _VARIABLES.items()]
     arguments = ["/usr/bin/env", "-i", *variables, bubblewrap, *_OPTIONS]
-    for path in readable:
+    for path in paths:
         arguments += ["--ro-bind-try", path, path]
     if folder:
         arguments += ["--bind", str(folder), str(folder)]
@@ -82,4 +83,4 @@ def check_sandbox() -> Iterator[CheckResult]:
             "en profil i AppArmor som tillåter dem." + (f" Programmet svarade: {said[:300]}" if said else ""),
         )
     else:
-        yield CheckResult(COMPONENT, HealthState.OK, "LibreOffice och Tesseract körs i sandlåda.")
+        yield CheckResult(COMPONENT, HealthState.OK, "LibreOffice, Tesseract och bildomvandlingen körs i sandlåda.")

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from app.documents.files.domain import CURRENT_FORMATS
 from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
 
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
@@ -45,6 +46,13 @@ def to_unscreened(sha256: str, name: str) -> Unscreened:
 def is_picture(media_type: str) -> bool:
     """Whether the file is a picture, whose text the scan cannot read."""
     return media_type.startswith("image/")
+
+
+def weigh(media_type: str, size: int) -> int:
+    """Return what a file counts as against :data:`MAX_BYTES_AT_ONCE`. No page waits for a conversion."""
+    if media_type in CURRENT_FORMATS:
+        return MAX_BYTES_AT_ONCE + 1
+    return 0 if is_picture(media_type) else size
 
 
 def choose_files_to_scan_at_once(sizes: Mapping[str, int]) -> set[str]:

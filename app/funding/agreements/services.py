@@ -14,7 +14,7 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files
-from app.documents.files.domain import JPEG, PDF, PNG
+from app.documents.files.domain import SCAN_TYPES
 from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
@@ -44,8 +44,6 @@ if TYPE_CHECKING:
 
 agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
-
-SCAN_MEDIA_TYPES = frozenset({PDF, JPEG, PNG})
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -360,11 +358,11 @@ def _release_old_owner(session: Session, application: Application) -> None:
 
 
 def _validate_scan(filename: str, content: bytes) -> str:
-    """Return the scan's media type; raise unless it is a valid PDF, JPEG or PNG upload."""
+    """Return the scan's media type; raise unless it is a valid PDF or picture."""
     if not content:
         raise DomainError("agreement.no_scan", field="file")
     media_type = files.validate_upload(filename, content)
-    if media_type not in SCAN_MEDIA_TYPES:
+    if media_type not in SCAN_TYPES:
         raise DomainError("agreement.scan_kind", field="file")
     return media_type
 

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.kernel.core import clock
+from app.kernel.core.hooks import Hook
 from app.kernel.database import bell, holds, storage
 from app.kernel.database.db import Base
 from app.kernel.database.encryption import EmailBody
@@ -62,8 +63,13 @@ class OutboxMessage(Base):
     failed_at: Mapped[datetime | None]
 
 
+attaching: Hook[[str, str, str], None] = Hook()
+"""Called with the SHA-256, name and media type of a file that is about to be attached. It may raise DomainError."""
+
+
 def to_attachment(file: Any) -> dict[str, str]:
     """Describe a stored file as an entry of ``OutboxMessage.attachments``."""
+    attaching(file.sha256, file.filename, file.media_type)
     return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
 
 

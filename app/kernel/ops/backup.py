@@ -68,7 +68,7 @@ def _read_file_references(connection: Connection, table: Table, column_name: str
         for sha256, filename in connection.execute(select(column, table.c.filename).distinct()):
             yield sha256, filename
     else:
-        for (sha256,) in connection.execute(select(column).distinct()):
+        for (sha256,) in connection.execute(select(column).where(column.is_not(None)).distinct()):
             yield sha256, ""
 
 

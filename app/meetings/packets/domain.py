@@ -10,7 +10,7 @@ from datetime import date
 from enum import StrEnum
 from itertools import accumulate
 
-from app.documents.files.domain import CSV, DOCX, JPEG, ODP, ODS, ODT, PDF, PNG, PPTX, TXT, XLSX
+from app.documents.files.domain import COPIED_TYPES, CSV, JPEG, PDF, PNG, TXT
 from app.kernel.core.days import date_slug
 
 FRONT = "Handlingar"
@@ -20,7 +20,7 @@ class Conversion(StrEnum):
     """How a file is converted to PDF pages."""
 
     AS_IT_IS = "as_it_is"
-    OFFICE = "office"
+    COPY = "copy"
     IMAGE = "image"
     TEXT = "text"
     NONE = "none"
@@ -28,13 +28,10 @@ class Conversion(StrEnum):
 
 _CONVERSIONS = {
     PDF: Conversion.AS_IT_IS,
-    **dict.fromkeys((DOCX, XLSX, PPTX, ODT, ODS, ODP), Conversion.OFFICE),
+    **dict.fromkeys(COPIED_TYPES, Conversion.COPY),
     **dict.fromkeys((PNG, JPEG), Conversion.IMAGE),
     **dict.fromkeys((TXT, CSV), Conversion.TEXT),
 }
-
-
-OFFICE = frozenset(media_type for media_type, way in _CONVERSIONS.items() if way is Conversion.OFFICE)
 
 
 def get_conversion(media_type: str) -> Conversion:

@@ -1,4 +1,4 @@
-"""Models for packet jobs, and for cached PDF conversions of office files."""
+"""The model of a packet job."""
 
 from datetime import datetime
 
@@ -9,7 +9,6 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
-from app.kernel.database.storage import FILE_REFERENCE
 from app.meetings.agenda.models import Meeting
 
 
@@ -47,12 +46,3 @@ class Packet(Base):
 
     meeting: Mapped[Meeting] = relationship()
     file_version: Mapped[FileVersion | None] = relationship()
-
-
-class PdfCopy(Base):
-    """A cached PDF conversion of an office file, reused by later packets and retries."""
-
-    __tablename__ = "pdf_copy"
-
-    source_sha256: Mapped[str] = mapped_column(primary_key=True, info=holds.NO_TEXT)
-    pdf_sha256: Mapped[str] = mapped_column(info=holds.NO_TEXT | {FILE_REFERENCE: True})

@@ -6,11 +6,13 @@ from datetime import date
 from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload
 
-from app.documents.files.models import FileVersion
+from app.documents.files.domain import COPIED_TYPES
+from app.documents.files.models import FileVersion, PdfCopy
 from app.kernel.core.state_machine import JobState
 from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.by_link import LINK_LIFETIME
 from app.meetings.agenda.models import Annex, Meeting
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.models import Packet
 
 
 def find_newest_packet(
@@ -24,30 +26,21 @@ def find_newest_packet(
     return session.scalar(newest_first.options(joinedload(Packet.file_version)))
 
 
-def find_unconverted_annex(
-    session: Session, media_types: Collection[str], skipped_sha256s: Collection[str], today: date
-) -> FileVersion | None:
-    """Return an office annex of a current summons that has no PDF copy yet, or None."""
-    converted = select(PdfCopy.source_sha256)
+def find_unconverted_annex(session: Session, skipped_sha256s: Collection[str], today: date) -> FileVersion | None:
+    """Return an annex that needs a PDF copy and has not been tried, those that are sent first."""
     return session.scalar(
         select(FileVersion)
         .join(Annex, Annex.file_version_id == FileVersion.id)
         .join(Meeting, Meeting.id == Annex.meeting_id)
         .where(
-            Meeting.state.in_((MeetingState.SUMMONED, MeetingState.IN_SESSION)),
-            Meeting.held_on >= today,
-            FileVersion.media_type.in_(media_types),
-            FileVersion.sha256.not_in(converted),
+            Meeting.held_on >= today - LINK_LIFETIME,  # as are_annexes_converted
+            FileVersion.media_type.in_(COPIED_TYPES),
+            FileVersion.sha256.not_in(select(PdfCopy.source_sha256)),
             FileVersion.sha256.not_in(skipped_sha256s),
         )
-        .order_by(Meeting.held_on, Annex.number, FileVersion.id)
+        .order_by(Meeting.state != MeetingState.SUMMONED, Meeting.held_on, Annex.number, FileVersion.id)
         .limit(1)
     )
-
-
-def find_pdf_copy_sha256(session: Session, sha256: str) -> str | None:
-    """Return the SHA-256 of an office file's PDF copy, or None."""
-    return session.scalar(select(PdfCopy.pdf_sha256).where(PdfCopy.source_sha256 == sha256))
 
 
 def list_pdf_copies(session: Session, media_type: str) -> list[tuple[FileVersion, str]]:
@@ -58,4 +51,4 @@ def list_pdf_copies(session: Session, media_type: str) -> list[tuple[FileVersion
         .where(FileVersion.media_type == media_type)
         .order_by(FileVersion.id)
     )
-    return [(source, pdf_sha256) for source, pdf_sha256 in rows]
+    return [(source, pdf_sha256) for source, pdf_sha256 in rows if pdf_sha256]

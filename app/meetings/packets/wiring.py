@@ -27,7 +27,7 @@ def make_packets() -> bool:
 
 
 def copy_annexes() -> bool:
-    """Make the next office file of a summons into PDF, if any lacks it."""
+    """Make the next annex that lacks a PDF copy into one."""
     from app.meetings.packets.services.making import convert_next_annex  # noqa: PLC0415 -- as above
 
     return convert_next_annex()

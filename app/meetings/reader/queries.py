@@ -9,12 +9,12 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.association.register.models import Record, RecordFile
-from app.documents.files.models import FileVersion
+from app.documents.files.models import FileVersion, PdfCopy
+from app.documents.files.queries import CopyRow
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
-from app.meetings.packets.models import PdfCopy
 from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
 from app.meetings.reader.models import PrivateNote, ReadMark
 
@@ -123,16 +123,16 @@ def _select_pdf_copies(*, meeting_id: int) -> Statement:
         .where(Meeting.id == meeting_id)
     )
     return (
-        select(PdfCopy.source_sha256, PdfCopy.pdf_sha256)
+        select(PdfCopy.source_sha256, PdfCopy.pdf_sha256, PdfCopy.failure)
         .join(FileVersion, FileVersion.sha256 == PdfCopy.source_sha256)
         .where(or_(FileVersion.id.in_(annexes), FileVersion.id.in_(sent_files)))
     )
 
 
-def map_pdf_copies(session: Session, meeting_id: int) -> dict[str, str]:
-    """Map the SHA-256 of each of the meeting's office files to that of its PDF copy."""
-    rows = db.fetch_rows(session, _select_pdf_copies(meeting_id=meeting_id))
-    return {row.source_sha256: row.pdf_sha256 for row in rows}
+def map_pdf_copies(session: Session, meeting_id: int) -> dict[str, CopyRow]:
+    """Return the outcome of the conversion of each of the meeting's files, by its SHA-256."""
+    rows = db.fetch_all(session, CopyRow, _select_pdf_copies(meeting_id=meeting_id))
+    return {row.source_sha256: row for row in rows}
 
 
 def find_note(session: Session, **filters: object) -> PrivateNote | None:

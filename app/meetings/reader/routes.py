@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterable, Mapping
 from datetime import date
-from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from flask import Blueprint, Response, make_response, render_template, request, url_for
@@ -16,11 +15,11 @@ from app.association.register.domain import READ_REGISTER
 from app.config import ROOT
 from app.documents.files import services as files
 from app.documents.files.domain import CSV, JPEG, PDF, PNG, TXT
+from app.documents.files.queries import CopyRow
 from app.documents.pdf import page_images
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
-from app.kernel.database.storage import get_storage
 from app.kernel.database.wordings import Owner, list_wordings
 from app.kernel.http import web
 from app.kernel.http.authz import PUBLIC, authorize, current_actor, require_actor, requires
@@ -31,8 +30,8 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
+from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.services import summoning
-from app.meetings.packets import queries as packets
 from app.meetings.reader import domain, queries, services
 from app.meetings.reader.queries import NoteRow
 
@@ -80,8 +79,6 @@ log = logging.getLogger(__name__)
 _PAPERS = "/<day:day>/las-handlingar"
 _SIZE_COOKIE = "klubba-text"
 _YEAR_SECONDS = 365 * 24 * 3600
-_PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
-_PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
 _IMAGES = frozenset({PNG, JPEG})
 # the browser shows these itself, without running anything
 _INLINE_TYPES = frozenset({PDF, TXT, CSV}) | _IMAGES
@@ -138,13 +135,15 @@ def papers(day: date) -> ViewResponse:
         register=actor.may(READ_REGISTER),
         notes={note.item_id: note for note in notes},
         wordings={note.item_id: list_wordings(session, Owner(NoteForm.text_owner, note.id)) for note in notes},
-        annexes={item.id: _build_annex_rows(item.annexes, page_url, copies) for item in items},
+        annexes={item.id: _build_annex_rows(meeting, item.annexes, page_url, copies) for item in items},
         inline_types=_INLINE_TYPES,
         images=_IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_build_annex_rows((annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies),
+        loose=_build_annex_rows(
+            meeting, (annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies
+        ),
         size=_get_text_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
@@ -177,43 +176,31 @@ class ListedPaper(NamedTuple):
     kind: str
     copied: bool
     pages: page_images.PageSizes
+    obstacle: str  # why it cannot be read here
 
 
 def _build_annex_rows(
-    annexes: Iterable[agenda_queries.AnnexRow], page_url: str, copies: Mapping[str, str]
+    meeting: Meeting, annexes: Iterable[agenda_queries.AnnexRow], page_url: str, copies: Mapping[str, CopyRow]
 ) -> list[ListedPaper]:
     """Build a display row for each annex, with its page sizes if it can be rendered."""
-    return [
-        ListedPaper(
-            annex,
-            f"{annex.number}, {annex.title}",
-            f"{page_url}/bilaga/{annex.number}",
-            f"?v={annex.sha256[:12]}",
-            annex.filename.rpartition(".")[2].upper(),
-            annex.sha256 in copies,
-            _get_annex_page_sizes(annex, copies),
+    rows = []
+    for annex in annexes:
+        copy = copies.get(annex.sha256)
+        pdf_sha256 = annex_pages.get_pdf_sha256(annex, copy)
+        is_shown = pdf_sha256 is not None or annex.media_type in _INLINE_TYPES
+        rows.append(
+            ListedPaper(
+                annex,
+                f"{annex.number}, {annex.title}",
+                f"{page_url}/bilaga/{annex.number}",
+                f"?v={annex.sha256[:12]}",
+                annex.filename.rpartition(".")[2].upper(),
+                pdf_sha256 not in {None, annex.sha256},
+                annex_pages.get_page_sizes(pdf_sha256),
+                "" if is_shown else annex_pages.explain_missing_pages(meeting, annex, copy),
+            )
         )
-        for annex in annexes
-    ]
-
-
-def _get_annex_page_sizes(annex: agenda_queries.AnnexRow, copies: Mapping[str, str]) -> page_images.PageSizes:
-    """Return the page sizes of an annex's PDF or PDF copy; empty if none is readable."""
-    pdf_sha256 = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
-    try:
-        return _load_page_sizes(pdf_sha256) if pdf_sha256 else ()
-    except (OSError, ValueError):  # the file is gone or broken, which its own link tells
-        return ()
-
-
-@lru_cache(maxsize=_PAGE_SIZES_CACHE_SIZE)
-def _load_page_sizes(pdf_sha256: str) -> page_images.PageSizes:
-    return page_images.get_page_sizes(get_storage().get(pdf_sha256))
-
-
-@lru_cache(maxsize=_PAGE_IMAGE_CACHE_SIZE)
-def _render_page_image(pdf_sha256: str, number: int) -> bytes | None:
-    return page_images.render_page(get_storage().get(pdf_sha256), number)
+    return rows
 
 
 def _reattach_orphan_notes(notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]) -> list[NoteRow]:
@@ -323,21 +310,15 @@ def paper(day: date, number: int) -> ViewResponse:
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
 @requires(READ_AGENDA)
 def paper_as_pdf(day: date, number: int) -> ViewResponse:
-    """Serve the PDF copy of an office annex inline."""
-    annex = _get_annex_for_user(_get_readable_meeting(day), number)
-    pdf_sha256 = db.or_404(packets.find_pdf_copy_sha256(db.session(), annex.sha256))
-    filename = f"{annex.filename.rpartition('.')[0]}.pdf"
-    return web.show_inline(web.download(get_storage().get(pdf_sha256), filename=filename, media_type=PDF))
+    """Serve the PDF copy of an annex inline."""
+    return annex_pages.send_pdf(_get_annex_for_user(_get_readable_meeting(day), number))
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
 @requires(READ_AGENDA)
 def paper_page(day: date, number: int, page: int) -> ViewResponse:
     """Serve one page of an annex as a WebP image."""
-    annex = _get_annex_for_user(_get_readable_meeting(day), number)
-    pdf_sha256 = annex.sha256 if annex.media_type == PDF else packets.find_pdf_copy_sha256(db.session(), annex.sha256)
-    image = db.or_404(_render_page_image(pdf_sha256, page) if pdf_sha256 and _load_page_sizes(pdf_sha256) else None)
-    response = Response(image, content_type="image/webp")
+    response = annex_pages.send_page_image(_get_annex_for_user(_get_readable_meeting(day), number), page)
     response.headers["Cache-Control"] = f"private, max-age={_YEAR_SECONDS}, immutable"
     return response
 

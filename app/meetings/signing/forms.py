@@ -82,7 +82,7 @@ class PaperForm(_FileForm):
     file = FileField(
         "Skannad undertecknad sida",
         [FileRequired("Välj den skannade sidan.")],
-        description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
+        description="PDF eller bild. Originalet förvaras hos förbundet.",
     )
 
     checked = BooleanField(
@@ -132,6 +132,6 @@ class ReplaceForm(_FileForm):
     file = FileField(
         "Rätt skannad sida",
         [FileRequired("Välj den skannade sidan.")],
-        description="PDF, JPEG eller PNG. Den förra filen finns kvar här.",
+        description="PDF eller bild. Den förra filen finns kvar här.",
     )
     reason = LongTextField("Varför byts filen?", "Skriv varför filen byts.", plain="reason", limit=1000)

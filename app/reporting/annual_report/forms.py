@@ -154,7 +154,7 @@ class PaperForm(_FileForm, forms.ConfirmForm):
     file = FileField(
         "Skannad undertecknad sida",
         [FileRequired("Välj den skannade sidan.")],
-        description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
+        description="PDF eller bild. Originalet förvaras hos förbundet.",
     )
 
 

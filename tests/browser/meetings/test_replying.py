@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from datetime import date
 from typing import Any
-from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -14,10 +12,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import get_charter
-from app.association.organisation.services import change_settings
 from app.meetings.agenda import queries
-from app.meetings.agenda.services import by_link, replying
+from app.meetings.agenda.services import replying
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -110,23 +106,3 @@ def test_invalid_reply_link_shows_an_accessible_error_page(address: str, open_pa
     page.goto("/sammantraden/svar/nagot-annat")
     expect(page.get_by_role("heading", level=1)).to_have_text("Länken kan inte användas")
     axe(page)
-
-
-def load_board_with_papers_by_link(session: Session) -> None:
-    world = create_world(session)
-    allowed = replace(get_charter(session), papers_by_link=True)
-    change_settings(session, actor=None, charter=allowed)
-    make.send_summons(session, world, make.create_seed_meeting(session, world))
-
-
-def test_personal_link_opens_an_annex_on_a_phone(live_server, clock, app, open_page, axe):
-    page = open_page(live_server(load_board_with_papers_by_link), width=320)
-    with app.app_context(), Session(app.extensions["engine"]) as session:
-        personal_url, *_ = by_link.map_personal_links(session, queries.get_meeting_on(session, HELD)).values()
-
-    page.goto(urlsplit(personal_url).path)
-    axe(page)
-    with page.expect_download() as download:
-        page.locator("main a[href*='/bilaga/']").first.click()
-
-    assert download.value.path().stat().st_size > 0

@@ -11,6 +11,7 @@ from app.documents.files.services.branding import (
     upload_branding,
     upload_template,
 )
+from app.documents.files.services.copies import delete_pdf_copy
 from app.documents.files.services.erasing import blank_file, redact_document, redact_message
 from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
@@ -42,6 +43,7 @@ from app.documents.files.services.versions import (
     link_sources,
     open_content,
     read_content,
+    refuse_macros,
     store,
     store_message,
     verify_files,

@@ -10,6 +10,7 @@ from app.documents.files import domain, queries
 from app.documents.files.models import Document, FileSource, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.audit_chain import Finding, Verification
@@ -111,6 +112,13 @@ def read_content(file_version: StoredFile) -> bytes:
 def open_content(file_version: StoredFile) -> BinaryIO:
     """Open a version's bytes, verified as by ``read_content``; the caller closes the file."""
     return get_storage().open(file_version.sha256)
+
+
+def refuse_macros(sha256: str, filename: str, media_type: str) -> None:
+    """Raise DomainError for a stored file with macros. What the register receives is kept, but not handed on."""
+    may_be_unchecked = media_type == domain.OCTET_STREAM or media_type in domain.CURRENT_FORMATS
+    if may_be_unchecked and domain.has_macros(get_storage().get(sha256)):
+        raise DomainError("documents.macros_handed_on", name=filename)
 
 
 def verify_files(session: Session) -> list[Verification]:

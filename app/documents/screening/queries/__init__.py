@@ -66,11 +66,7 @@ def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: 
     ``scan_all`` every one. Each of the others gives an ``Unscreened`` finding.
     """
     stored = map_stored_files(session, files)
-    sizes = {
-        sha256: 0 if domain.is_picture(file.media_type) else file.size
-        for sha256, file in stored.items()
-        if file.finds is None
-    }
+    sizes = {sha256: domain.weigh(file.media_type, file.size) for sha256, file in stored.items() if file.finds is None}
     to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once(sizes)
     findings: list[FileFinding] = []
     for sha256, name in files.items():

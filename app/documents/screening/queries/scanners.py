@@ -4,6 +4,7 @@ import re
 import zipfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
+from functools import partial
 from io import BytesIO
 from typing import Any
 
@@ -15,6 +16,7 @@ from lxml import etree
 from app.documents.files import domain
 from app.documents.files.domain import CSV, PDF
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
+from app.documents.pdf.libreoffice import to_current_format
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import PICTURE_ROW, is_picture
@@ -148,12 +150,18 @@ def _scan_hidden(name: str, root: etree._Element, elements: list[etree._Element]
             yield SensitiveKind.HIDDEN, "", "rader eller kolumner"
 
 
+def _scan_old_office(media_type: str, content: bytes) -> Iterator[ScanRow]:
+    """Scan a copy in today's format. A PDF would lack what is hidden in the original, which can be fetched."""
+    return _scan_office(to_current_format(content, suffix=domain.get_suffix(media_type)))
+
+
 def _scan_plain_text(content: bytes) -> Iterator[ScanRow]:
     yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
 
 
 _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
     PDF: _scan_pdf,
+    **{media_type: partial(_scan_old_office, media_type) for media_type in domain.CURRENT_FORMATS},
     **dict.fromkeys((domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office),
     **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
 }

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import Any
 
 LINK_LIFETIME = timedelta(days=30)  # after the meeting
@@ -29,6 +29,11 @@ class Withheld:
 
     def __bool__(self) -> bool:
         return bool(self.items or self.files)
+
+
+def are_annexes_converted(held_on: date, today: date) -> bool:
+    """Whether the worker still makes PDF copies of a meeting's annexes: for as long as its links last."""
+    return today <= held_on + LINK_LIFETIME
 
 
 def list_summons_annexes(context: Mapping[str, Any]) -> list[Mapping[str, str]]:

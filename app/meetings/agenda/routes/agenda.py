@@ -22,7 +22,7 @@ from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_sta
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.routes import parts, references, sheet
+from app.meetings.agenda.routes import annex_pages, parts, references, sheet
 from app.meetings.agenda.services import agenda as agenda_services
 from app.meetings.agenda.services import annexes, offers, waiting
 from app.meetings.minutes.queries.frozen import is_signer_for_annex
@@ -269,6 +269,33 @@ def annex(day: date, number: int) -> ViewResponse:
     ``?kallelse=2`` asks for the one sent with that version of the summons.
     """
     return web.download_stored(_get_readable_annex(day, number, request.args.get("kallelse", type=int)))
+
+
+@routes.pages.get(f"{_ANNEX}/las")
+@requires(READ_ANNEX)
+def annex_page(day: date, number: int) -> ViewResponse:
+    """Show an annex in place. This and the next two choose the version as ``annex`` does."""
+    version = request.args.get("kallelse", type=int)
+    annex_row = _get_readable_annex(day, number, version)
+    return annex_pages.render_annex_page(
+        queries.get_meeting_on(db.session(), day),
+        annex_row,
+        url=url_for("meetings.annex", day=day, number=number),
+        query=f"?kallelse={version}" if version else "",
+        back=None,
+    )
+
+
+@routes.pages.get(f"{_ANNEX}/pdf")
+@requires(READ_ANNEX)
+def annex_pdf(day: date, number: int) -> ViewResponse:
+    return annex_pages.send_pdf(_get_readable_annex(day, number, request.args.get("kallelse", type=int)))
+
+
+@routes.pages.get(f"{_ANNEX}/sida/<int:page>.webp")
+@requires(READ_ANNEX)
+def annex_image(day: date, number: int, page: int) -> ViewResponse:
+    return annex_pages.send_page_image(_get_readable_annex(day, number, request.args.get("kallelse", type=int)), page)
 
 
 def _get_annex_or_404(meeting: Meeting, number: int) -> queries.AnnexRow:

@@ -15,6 +15,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, agenda
 from app.meetings.agenda.queries.by_link import compute_link_expiry, compute_withheld
 from app.meetings.agenda.queries.sent import find_sent_papers, is_moved
+from app.meetings.agenda.routes import annex_pages
 from app.meetings.agenda.routes.replying import list_reply_links
 from app.meetings.agenda.services import by_link, summoning
 
@@ -78,7 +79,7 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
         closed=withheld_parts,
         files=annexes,
         links={
-            str(annex_row.number): url_for("by_link.annex", number=annex_row.number, **url_values)
+            str(annex_row.number): url_for("by_link.annex_page", number=annex_row.number, **url_values)
             for annex_row in annexes
         },
         until=compute_link_expiry(db.session(), meeting, person_id),
@@ -86,13 +87,46 @@ def papers(meeting_id: int, token: str) -> ViewResponse:
     )
 
 
+def _open_annex(meeting_id: int, token: str, number: int, *, record: bool = True) -> tuple[Meeting, AnnexRow]:
+    """Return an annex and record the opening; 404 if it is withheld. Every form of an annex passes here."""
+    meeting, summons, person_id = _resolve_link(meeting_id, token)
+    annex_row = db.or_404(agenda.find_annex_by_number(_split_withheld(meeting, summons)[1], number))
+    if record:  # here and not on the summons page, which mail scanners open
+        summoning.record_opening_separately(db.session(), summons_id=summons.id, person_id=person_id)
+    return meeting, annex_row
+
+
 @pages.get("/bilaga/<int:number>")
 @requires(PUBLIC)
 def annex(meeting_id: int, token: str, number: int) -> ViewResponse:
-    """Download an annex by personal link and record the opening; 404 if it is withheld."""
-    meeting, summons, person_id = _resolve_link(meeting_id, token)
-    annex_row = db.or_404(agenda.find_annex_by_number(_split_withheld(meeting, summons)[1], number))
-    # Recorded here and not on the summons page, which mail scanners open.
-    summoning.record_opening_separately(db.session(), summons_id=summons.id, person_id=person_id)
+    """Send the original."""
+    _, annex_row = _open_annex(meeting_id, token, number)
     response = download_stored(annex_row)
     return show_inline(response) if annex_row.media_type in {PDF, PNG, JPEG} else response
+
+
+@pages.get("/bilaga/<int:number>/las")
+@requires(PUBLIC)
+def annex_page(meeting_id: int, token: str, number: int) -> ViewResponse:
+    meeting, annex_row = _open_annex(meeting_id, token, number)
+    anchor = f"arende-{annex_row.item_id}" if annex_row.item_id else None
+    return annex_pages.render_annex_page(
+        meeting,
+        annex_row,
+        url=url_for("by_link.annex", meeting_id=meeting_id, token=token, number=number),
+        back=url_for("by_link.papers", meeting_id=meeting_id, token=token, _anchor=anchor),
+    )
+
+
+@pages.get("/bilaga/<int:number>/pdf")
+@requires(PUBLIC)
+def annex_pdf(meeting_id: int, token: str, number: int) -> ViewResponse:
+    _, annex_row = _open_annex(meeting_id, token, number)
+    return annex_pages.send_pdf(annex_row)
+
+
+@pages.get("/bilaga/<int:number>/sida/<int:page>.webp")
+@requires(PUBLIC)
+def annex_image(meeting_id: int, token: str, number: int, page: int) -> ViewResponse:
+    _, annex_row = _open_annex(meeting_id, token, number, record=False)
+    return annex_pages.send_page_image(annex_row, page)

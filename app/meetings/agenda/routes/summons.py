@@ -30,7 +30,7 @@ from app.meetings.agenda.queries.agenda import load_agenda
 from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
 from app.meetings.agenda.queries.meetings import RecipientRow
 from app.meetings.agenda.queries.sent import find_sent_papers
-from app.meetings.agenda.routes import get_authorized_meeting, pages, parts
+from app.meetings.agenda.routes import annex_pages, get_authorized_meeting, pages, parts
 from app.meetings.agenda.services import by_link, reminders, resending, summoning
 from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
@@ -216,6 +216,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         inside=summons_findings,
         in_annexes=[finding for finding in annex_findings if finding not in unscreened],
         unscreened=unscreened,
+        unconverted=annex_pages.list_failed_conversions(whole.annexes),
         no_login=[convenee.name for convenee in no_login],
         linked=bool(link_reader_ids),
         offers_links=not organisation_queries.get_charter(session).papers_by_link

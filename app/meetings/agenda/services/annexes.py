@@ -6,6 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title, strip_annex_number
+from app.documents.files.queries import get_file_version
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
@@ -81,6 +82,8 @@ def attach_stored_files(
     """
     for title, version_id, secrecy in papers:
         ensure_agenda_open(session, actor, meeting)
+        file = get_file_version(session, version_id)
+        files.refuse_macros(file.sha256, file.filename, file.media_type)
         existing_annex = queries.find_annex_of_document(session, item_id=item_id, file_version_id=version_id)
         if existing_annex is None:
             annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)

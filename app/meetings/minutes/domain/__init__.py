@@ -149,7 +149,7 @@ SENTENCES = {
     "attest.before_freezing": "Dagen ligger före den {day}, då protokollet låstes. Kontrollera "
     "datumet på den undertecknade sidan.",
     "attest.in_future": "Datumet ligger i framtiden. Ange den dag då sidan undertecknades.",
-    "attest.scan_kind": "Välj en skannad sida som PDF, JPEG eller PNG.",
+    "attest.scan_kind": "Välj en skannad sida som PDF eller bild.",
     "extract.not_attested": "Utdrag kan göras när protokollet är justerat.",
     "extract.no_paragraphs": "Välj minst en paragraf.",
     "extract.unknown": "Protokollet har ingen § {number}.",

@@ -2,33 +2,27 @@
 
 from __future__ import annotations
 
-import hashlib
 import logging
-import math
 import time
-from contextlib import suppress
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, BinaryIO
 
-from sqlalchemy import delete
-from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
-from app.documents.files.domain import PDF, get_extension
-from app.documents.pdf import ConversionError, ConverterUnavailableError, to_pdf
-from app.documents.pdf.completeness import find_missing_text
+from app.documents.files.domain import DOCX, PDF
+from app.documents.files.services import copies
+from app.documents.pdf import ConversionError, ConverterUnavailableError
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
-from app.documents.pdf.libreoffice import ConversionKilledError
 from app.documents.screening.services.scanning import ensure_scanned
 from app.kernel.core import clock, errors
 from app.kernel.core.app_state import get_state
 from app.kernel.core.days import date_slug
 from app.kernel.core.settings import absolute_url
 from app.kernel.core.state_machine import JobState
-from app.kernel.database import bell, db, erasure
+from app.kernel.database import bell, db
 from app.kernel.database.storage import get_storage, temp_directory
 from app.kernel.jobs.job_queue import JobQueue, Lease
 from app.meetings.agenda import queries as agenda_queries
@@ -37,8 +31,8 @@ from app.meetings.agenda.services import by_link
 from app.meetings.packets import documents as pdf
 from app.meetings.packets import queries
 from app.meetings.packets.documents import binding, joining
-from app.meetings.packets.domain import OFFICE, Contents, Conversion, Paper, get_conversion
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.domain import Contents, Conversion, Paper, get_conversion
+from app.meetings.packets.models import Packet
 from app.meetings.packets.services import build_contents, request_packet, summons_as_word
 
 if TYPE_CHECKING:
@@ -102,8 +96,8 @@ def _convert_to_pdf(paper: Paper) -> bytes:
     if conversion is Conversion.NONE:
         raise _CannotShow(_REASON_UNSUPPORTED)
     content = files.read_content(paper)
-    if conversion is Conversion.OFFICE:
-        return flatten_pdf(convert_office_file(content, f".{get_extension(paper.filename)}"))
+    if conversion is Conversion.COPY:
+        return flatten_pdf(copies.copy_stored_file(content, paper.media_type))
     if conversion is Conversion.TEXT:
         return pdf.render_text_pages(content)
     if conversion is Conversion.AS_IT_IS:
@@ -112,33 +106,6 @@ def _convert_to_pdf(paper: Paper) -> bytes:
         return pdf.render_image_page(content)
     except ValueError:
         raise _CannotShow(_REASON_BAD_IMAGE) from None
-
-
-def convert_office_file(content: bytes, suffix: str) -> bytes:
-    """Convert an office file to PDF, using the cached copy if there is one and it has all the text."""
-    sha256 = hashlib.sha256(content).hexdigest()
-    with db.new_session(read_only=True) as session:
-        cached_sha256 = queries.find_pdf_copy_sha256(session, sha256)
-    if cached_sha256 is not None:
-        cached = get_storage().get(cached_sha256)
-        if not find_missing_text(content, cached):  # earlier releases stored copies unchecked
-            return cached
-        _discard_pdf_copy(sha256, cached_sha256)
-    converted = to_pdf(content, suffix=suffix)
-    _store_pdf_copy(sha256, get_storage().put(converted))
-    return converted
-
-
-def _discard_pdf_copy(source_sha256: str, pdf_sha256: str) -> None:
-    with db.new_transaction() as session:
-        session.execute(delete(PdfCopy).filter_by(source_sha256=source_sha256, pdf_sha256=pdf_sha256))
-        erasure.release_file(session, pdf_sha256)
-
-
-def _store_pdf_copy(source_sha256: str, pdf_sha256: str) -> None:
-    with suppress(IntegrityError), db.new_transaction() as session:  # another worker may be first
-        erasure.release_file_on_rollback(session, pdf_sha256)  # or no erasure would ever find this copy
-        session.add(PdfCopy(source_sha256=source_sha256, pdf_sha256=pdf_sha256))
 
 
 packets = JobQueue(Packet)
@@ -168,7 +135,7 @@ def _build_packet(lease: Lease) -> None:
         ensure_scanned(paper.sha256)
         _save_progress(lease, 0)
     with temp_directory("packet") as folder, TemporaryFile() as file:
-        summons = _write_part(convert_office_file(summons_docx, ".docx"), "", folder / "kallelse.pdf")
+        summons = _write_part(copies.ensure_pdf_copy(summons_docx, DOCX), "", folder / "kallelse.pdf")
         parts = []
         for done_count, paper in enumerate(contents.papers, 1):
             _save_progress(lease, done_count)
@@ -226,22 +193,21 @@ _RETRY_SECONDS = 600.0  # seconds, when the machine is at fault and not the file
 
 
 def convert_next_annex() -> bool:
-    """Convert to PDF the next office annex of a sent summons; False if there is none, or the server is at fault."""
+    """Convert to PDF the next annex that needs it; False if there is none, or the server is at fault."""
     now = time.monotonic()
     # By SHA-256. The file itself can be downloaded all the while.
     paused_until = get_state("paused_annex_copies", dict[str, float])
     paused_sha256s = [sha256 for sha256, until in paused_until.items() if until > now]
     with db.new_session(read_only=True) as session:
-        file_version = queries.find_unconverted_annex(session, OFFICE, paused_sha256s, clock.today())
+        file_version = queries.find_unconverted_annex(session, paused_sha256s, clock.today())
         if file_version is None:
             return False
-        sha256, suffix = file_version.sha256, f".{get_extension(file_version.filename)}"
-        content = files.read_content(file_version)
+        sha256, media_type = file_version.sha256, file_version.media_type
+    paused_until[sha256] = now + _RETRY_SECONDS  # also a file that cannot be read must not hold up the others
     try:
-        convert_office_file(content, suffix)
+        copies.copy_stored_file(get_storage().get(sha256), media_type)
     except ConversionError as error:
-        is_server_fault = isinstance(error, ConverterUnavailableError | ConversionKilledError)
-        paused_until[sha256] = now + _RETRY_SECONDS if is_server_fault else math.inf
         log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.format_error(error))
-        return not is_server_fault
+        return not isinstance(error, copies.SERVER_FAULTS)
+    del paused_until[sha256]
     return True

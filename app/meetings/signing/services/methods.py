@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 from app.config import Settings, SettingsError
 from app.documents.files import services as files
-from app.documents.files.domain import JPEG, PDF, PNG
+from app.documents.files.domain import PDF, SCAN_TYPES
 from app.kernel.core import clock, tls
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
@@ -30,8 +30,6 @@ from app.meetings.signing.domain import (
     Unreadable,
     VerifiedSignatures,
 )
-
-SCAN_TYPES = frozenset({PDF, JPEG, PNG})
 
 
 def check_scan(filename: str, content: bytes) -> str:

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import is_rewording
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamPaper
-from app.documents.files.models import Document, FileVersion
+from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import to_file_finding
 from app.documents.screening.models import FileScan, FindingApproval
@@ -25,7 +25,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.agenda.queries.agenda import ITEM_REMOVED
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.models import Packet
 from app.records.erasure import domain
 
 _RENAMED = "agenda.annex_renamed"

@@ -92,8 +92,7 @@ def drop_draft_packets(session: Session, act: Erasure, meeting_id: int) -> None:
     for packet in queries.list_draft_packets(session, meeting_id):
         _drop_packet(session, act, packet)
     for pdf_copy in queries.list_loose_pdf_copies(session):
-        erasure.release_file(session, pdf_copy.pdf_sha256)
-        session.delete(pdf_copy)
+        files.delete_pdf_copy(session, pdf_copy)
 
 
 def _redact_submission(session: Session, act: Erasure, submission: Submission, identity: FileIdentity) -> None:
@@ -125,8 +124,7 @@ def _drop_derived_copies(session: Session, act: Erasure, file: FileVersion, old_
     if queries.is_still_stored(session, old_sha256):
         return
     if pdf_copy := queries.find_pdf_copy(session, old_sha256):
-        erasure.release_file(session, pdf_copy.pdf_sha256)
-        session.delete(pdf_copy)
+        files.delete_pdf_copy(session, pdf_copy)
     blank_approvals(session, act, queries.list_approvals(session, old_sha256))
     if scan := queries.find_scan(session, old_sha256):
         session.delete(scan)

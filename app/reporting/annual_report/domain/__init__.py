@@ -237,7 +237,7 @@ SENTENCES = {
         "fastställd eller redan färdig."
     ),
     "year_document.other_bytes": "Sidan visade en annan fil än den fastställda. Ladda om den.",
-    "year_document.not_scan": "Filen ska vara en PDF, JPEG eller PNG.",
+    "year_document.not_scan": "Filen ska vara en PDF eller bild.",
     "year_document.no_reason": "Skriv varför ledamoten inte undertecknar.",
     "year_document.nobody_signs": "Minst en ledamot måste underteckna.",
     "year_document.signature_stays": (

@@ -9,6 +9,7 @@ from app.association.accounts.services.strong import confirm_strongly
 from app.association.register import services as register
 from app.association.reminders.services import queue_reminder_email
 from app.association.reminders.services.arrivals import record_arrival
+from app.documents.files.domain import SCAN_TYPES
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
 from app.funding.figures.services import store_as_word
@@ -30,8 +31,6 @@ from app.reporting.annual_report.services import (
     require_day_in_range,
     transition,
 )
-
-_SCAN_MEDIA_TYPES = frozenset({"application/pdf", "image/jpeg", "image/png"})
 
 
 def _lock_with_awaited_signers(
@@ -95,7 +94,7 @@ def sign_on_paper(
     """
     document, signers = _lock_with_awaited_signers(session, document_id, person_ids)
     require_day_in_range(day, db.require(document.adopted_on))
-    if validate_upload(file.filename, file.content) not in _SCAN_MEDIA_TYPES:
+    if validate_upload(file.filename, file.content) not in SCAN_TYPES:
         raise DomainError("year_document.not_scan", field="file")
     names = join_words(signatory.name for signatory in signers)
     title = f"Underskrifter på papper, {document.title.lower()}"

@@ -136,6 +136,7 @@ PAGE_SECTIONS = {
     "meetings": "sammantrade",
     "meetings.after": "anslag",
     "meetings.agenda": "sammantrade#skriv-dagordningen",
+    "meetings.annex_page": "ledamot#läs-handlingarna",
     "meetings.authors": "sammantrade#låt-någon-annan-skriva-underlaget",
     "meetings.cancel": "sammantrade#ändra-en-skickad-kallelse",
     "meetings.copy_agenda": "sammantrade#skriv-dagordningen",

@@ -12,8 +12,10 @@ from pypdfium2 import PdfiumError
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.documents.pdf import ocr
+from app.documents.files.services import copies
+from app.documents.pdf import ConversionError, ocr
 from app.kernel.core import clock
+from app.kernel.core.errors import format_error
 from app.kernel.database import db
 from app.kernel.database.storage import StorageUnavailableError, get_storage
 from app.site.search import documents
@@ -52,10 +54,14 @@ def read_next_file() -> bool:
         return False
     text = documents.FileText([], [])
     if not claim.is_skipped:
-        content = _load_content(claim)
-        if content is None:
+        if (content := _load_content(claim)) is None:
             return True
-        text = documents.extract_text(content, claim.media_type)
+        try:
+            text = documents.extract_text(*copies.to_readable(content, claim.media_type))
+        except copies.SERVER_FAULTS:
+            return True  # tried again when the lease ends
+        except ConversionError as error:
+            text = documents.FileText([], [], format_error(error))
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
     with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
@@ -77,8 +83,9 @@ def read_next_scan() -> bool:
     number, *later = claim.scans_left
     text = problem = ""
     try:
+        content, _ = copies.to_readable(content, claim.media_type)
         text = ocr.read_image(documents.render_scan(documents.try_flatten_pdf(content), number))
-    except (ocr.OcrError, PdfiumError):
+    except (ocr.OcrError, PdfiumError, ConversionError):
         problem = f"Sidan {number} gick inte att läsa."
     indexed = prepare_text([(f"sidan {number}", text)])
     with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):

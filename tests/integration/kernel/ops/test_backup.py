@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app import create_app
-from app.documents.files.models import FileVersion
+from app.documents.files.models import FileVersion, PdfCopy
 from app.kernel.database import audit_chain, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.storage import get_storage, path_for
@@ -22,7 +22,6 @@ from app.kernel.mail.outbox import queue_mail
 from app.kernel.ops import backup, backup_database
 from app.kernel.ops.backup import check_last_backup
 from app.kernel.ops.backup_database import BackupError
-from app.meetings.packets.models import PdfCopy
 from tests.conftest import build_settings
 from tests.support import processes, tampering
 from tests.support.installations import empty_app, run, store

@@ -124,7 +124,8 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
         links = [a.get("href") for a in page.tree.findall(".//article//a")]
         assert len(links) == 8
         assert [browser.get(link).status_code for link in links] == [200] * 8
-        assert before in [browser.get(link).data for link in links]
+        originals = [browser.get(link).tree.find(".//a[@download]").get("href") for link in links]
+        assert before in [browser.get(link).data for link in originals]
 
 
 def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(

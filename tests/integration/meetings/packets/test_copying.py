@@ -1,4 +1,4 @@
-"""Office files of a sent summons are converted to PDF automatically for on-page reading."""
+"""Annexes in Office formats are converted to PDF automatically for on-page reading."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from sqlalchemy import select
 
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import services as files
+from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE
 from app.meetings.agenda.services import agenda, annexes
-from app.meetings.packets.models import PdfCopy
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
 
 @pytest.mark.libreoffice
-def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, clock):
+def test_an_office_file_becomes_pdf_once_unless_its_meeting_is_long_past(db_session, clock):
     world = create_world(db_session)
     meeting = make.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Underlaget")
@@ -29,11 +29,11 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
             db_session, actor=make.director(world), meeting=meeting, item_id=item.id, filename=name, content=content
         )
     db_session.commit()
+    clock.stop("2017-03-27T12:00")
     making.convert_next_annex()
-    assert count_pdf_copies(db_session) == 0, "nobody has been sent it yet"
+    assert count_pdf_copies(db_session) == 0, "its links have expired"
 
-    make.send_summons(db_session, world, meeting)
-    db_session.commit()
+    clock.stop("2017-03-26T12:00")
     for _ in range(2):
         making.convert_next_annex()
         assert count_pdf_copies(db_session) == 1

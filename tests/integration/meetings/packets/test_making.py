@@ -12,6 +12,8 @@ from PIL import Image
 from sqlalchemy import func, select
 
 from app.documents.files import services as files
+from app.documents.files.models import PdfCopy
+from app.documents.files.services import copies
 from app.kernel.core.state_machine import MAX_ATTEMPTS, RETRY_DELAY, JobState
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
@@ -20,7 +22,7 @@ from app.kernel.jobs.job_queue import LEASE_DURATION
 from app.kernel.ops import cleanup
 from app.meetings.agenda.services.annexes import add_annex
 from app.meetings.packets import queries, services
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.models import Packet
 from app.meetings.packets.services import making
 from tests.factories import meetings as make
 from tests.integration.meetings.packets.conftest import build_word_file
@@ -186,7 +188,7 @@ def test_an_office_file_is_made_once_and_kept_for_the_next_packet(db_session, di
 def test_duplicate_pdf_copies_are_stored_once(db_session, app):
     first = get_storage().put(b"first")
     for content in (b"first", b"first", b"second"):
-        making._store_pdf_copy("a" * 64, get_storage().put(content))
+        copies._store_copy("a" * 64, get_storage().put(content))
     cleanup.run_pending_cleanups()
 
     assert get_storage().list_names() == [first]
@@ -211,7 +213,7 @@ def test_an_annex_in_word_needs_libreoffice_too(db_session, world, director, mee
     add("Tjänsteskrivelse.docx", build_word_file("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
     db_session.commit()
-    making.convert_office_file(files.read_content(sent), ".docx")
+    copies.ensure_pdf_copy(files.read_content(sent), sent.media_type)
     monkeypatch.setenv("PATH", "/finns/inte")
 
     packet = run_packet_job(db_session, services.request_packet(db_session, actor=director, meeting=meeting))

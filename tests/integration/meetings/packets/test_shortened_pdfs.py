@@ -8,11 +8,12 @@ import pytest
 
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX, PDF
+from app.documents.files.models import PdfCopy
+from app.documents.files.queries import map_pdf_copies
 from app.documents.sealing.services import request_pdf
 from app.kernel.core.state_machine import JobState
 from app.kernel.database.storage import get_storage
-from app.meetings.packets import queries, services
-from app.meetings.packets.models import PdfCopy
+from app.meetings.packets import services
 from tests.integration.meetings.packets.conftest import build_word_file
 from tests.integration.meetings.packets.test_making import list_page_texts, run_packet_job
 from tests.support import printing
@@ -39,7 +40,9 @@ def test_a_packet_mends_a_stored_copy_and_names_an_annex_that_cannot_be_mended(d
     assert (packet.state, packet.left_out) == (JobState.DONE, 1)
     assert "oktober 50 000 kr" in rest_of_plan
     assert "Öppna den i Word, spara den som PDF" in placeholder
-    assert "oktober" in printing.read_text(get_storage().get(queries.find_pdf_copy_sha256(db_session, plan_sha256)))
+    assert "oktober" in printing.read_text(
+        get_storage().get(map_pdf_copies(db_session, [plan_sha256])[plan_sha256].pdf_sha256)
+    )
 
 
 def test_the_command_names_stored_pdfs_that_lack_text_and_changes_none(app, db_session, add, tmp_path):

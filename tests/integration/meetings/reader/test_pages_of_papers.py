@@ -9,11 +9,11 @@ from PIL import Image
 
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import services as files
+from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE
 from app.documents.pdf import page_images
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda.services import agenda, annexes
-from app.meetings.packets.models import PdfCopy
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-02-24/las-handlingar"

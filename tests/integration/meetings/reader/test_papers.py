@@ -7,6 +7,7 @@ from functools import partial
 import pytest
 
 from app.documents.files import services as files
+from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE
 from app.kernel.core.actor import Role
 from app.kernel.database.storage import get_storage
@@ -15,7 +16,6 @@ from app.meetings.agenda.domain import ItemDetails, ItemKind
 from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.services import annexes, summoning
 from app.meetings.agenda.services.agenda import add_item, remove_item
-from app.meetings.packets.models import PdfCopy
 from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"

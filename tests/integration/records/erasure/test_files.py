@@ -7,6 +7,7 @@ from sqlalchemy import select
 
 from app.documents.files import services as files
 from app.documents.files.domain import ERASED_TITLE, PDF
+from app.documents.files.models import PdfCopy
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.documents.screening.services.scanning import scan_next_file
@@ -23,7 +24,7 @@ from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.packets import services as packets
-from app.meetings.packets.models import Packet, PdfCopy
+from app.meetings.packets.models import Packet
 from app.records.erasure import queries, services
 from app.records.erasure.domain import Ground, GroundKind, Protection
 from tests.factories import cycle, economy, meetings

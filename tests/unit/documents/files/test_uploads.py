@@ -11,11 +11,30 @@ from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.documents.files.services import detect_incoming_type, validate_upload
 from app.kernel.core import errors
 from app.kernel.core.errors import DomainError
+from tests.factories import other_formats as other
 from tests.unit.documents.files import files
 
 errors.register_messages(domain.SENTENCES)
 
+_MACRO_TYPE = '<Default Extension="bin" ContentType="application/vnd.ms-excel.sheet.binary.macroEnabled.main"/>'
+_MAIN_PART = f'<Override PartName="/main.xml" ContentType="{files.MAIN["xlsx"]}"/>'
+DECLARES_MACROS = {"[Content_Types].xml": f"<Types>{_MACRO_TYPE}{_MAIN_PART}</Types>", "main.xml": "<a/>"}
+VBA_INFO_ATOM = bytes.fromhex("02000004 0c000000 03000000 01000000 02000000")
+
+
+def patch(content: bytes, marker: bytes, offset: int, new: bytes) -> bytes:
+    start = content.index(marker) + offset
+    return content[:start] + new + content[start + len(new) :]
+
+
 GOOD = {
+    "export.xlsx": (files.archive(DECLARES_MACROS), domain.XLSX),
+    "brev.doc": (other.DOC, domain.DOC),
+    "budget.xls": (other.XLS, domain.XLS),
+    "bilder.ppt": (other.PPT, domain.PPT),
+    "IMG_0042.HEIC": (other.HEIC, domain.HEIC),
+    "skanning.tif": (b"II*\x00" + bytes(32), domain.TIFF),
+    "skanning.tiff": (b"MM\x00*" + bytes(32), domain.TIFF),
     "beslut.pdf": (files.PDF, domain.PDF),
     "Bilaga 1.DOCX": (files.word(), domain.DOCX),
     "budget.xlsx": (files.office("xlsx"), domain.XLSX),
@@ -51,6 +70,16 @@ BAD = [
     ("ritning.svg", b"<svg>", "kind_not_allowed", "ritning.svg"),
     ("gammal.rtf", b"{\\rtf1}", "old_office", ".docx eller PDF"),
     ("trasig.xls", files.OLE, "unreadable", "en äldre Excel-fil"),
+    ("export.xlsx", files.archive(DECLARES_MACROS | {"xl/a.BIN": "x"}), "macros", "makron"),
+    ("makro.doc", other.with_vba(other.DOC), "macros", "makron"),
+    ("makro.xls", other.with_vba(other.XLS), "macros", "makron"),
+    ("makroblad.xls", patch(other.XLS, b"Deltagare", -3, b"\x01"), "macros", "makron"),
+    ("makro.ppt", patch(other.PPT, "Odlingen".encode("utf-16-le"), 0, VBA_INFO_ATOM), "macros", "makron"),
+    ("hemlig.doc", patch(other.DOC, b"\xec\xa5", 11, b"\x13"), "locked", "lösenord"),
+    ("hemlig.xls", patch(other.XLS, b"\xe1\x00\x02\x00", 0, b"\x2f"), "locked", "lösenord"),
+    ("hemlig.ppt", patch(other.PPT, b"\x5f\xc0\x91\xe3", 0, b"\xdf\xc4\xd1\xf3"), "locked", "lösenord"),
+    ("budget.doc", other.XLS, "not_what_it_says", "utan en äldre Excel-fil"),
+    ("halv.doc", other.DOC[:4000], "unreadable", "skadad"),
     ("makro.docm", files.office("docm"), "macros", ".docx utan makron"),
     ("makro.xlsm", files.office("xlsx"), "macros", ".xlsx utan makron"),
     ("dold.docx", files.office("docm"), "macros", "makron"),
@@ -75,7 +104,7 @@ BAD = [
 ]
 
 
-@pytest.mark.parametrize(("name", "content", "code", "words"), BAD)
+@pytest.mark.parametrize(("name", "content", "code", "words"), BAD, ids=[row[0] for row in BAD])
 def test_a_bad_file_is_refused_with_what_to_do(name: str, content: bytes, code: str, words: str):
     with pytest.raises(DomainError) as refused:
         validate_upload(name, content)

@@ -43,7 +43,7 @@ def test_every_accepted_file_type_has_a_pdf_conversion():
 
     assert Conversion.NONE not in conversions.values()
     assert conversions["pdf"] is Conversion.AS_IT_IS
-    assert conversions["docx"] is conversions["odt"] is Conversion.OFFICE
+    assert conversions["docx"] is conversions["odt"] is Conversion.COPY
     assert conversions["png"] is conversions["jpeg"] is Conversion.IMAGE
     assert conversions["csv"] is Conversion.TEXT
     assert get_conversion("application/x-okand") is Conversion.NONE

@@ -146,7 +146,7 @@ def add_meeting_objects(session, director):
     packet = {"fingerprint": "", "of_draft": False, "total_papers": 1, "file_version_id": pdf.id}
     add("packet", meeting_id=summoned.id, **job, **packet)
     copies = "SELECT DISTINCT sha256, :pdf FROM file_version f JOIN annex ON file_version_id = f.id"
-    session.execute(text(f"INSERT INTO pdf_copy {copies}"), {"pdf": pdf.sha256})
+    session.execute(text(f"INSERT INTO pdf_copy (source_sha256, pdf_sha256) {copies}"), {"pdf": pdf.sha256})
 
     summons = find_last_summons_with_document(session, summoned.id)
     public = store_pdf(session, director, summons.data | {"offentligt": "Offentligt"})

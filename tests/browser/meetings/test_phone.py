@@ -1,0 +1,102 @@
+"""On a phone the agenda, sending and signing come before any whole document."""
+
+from dataclasses import replace
+from urllib.parse import urlsplit
+
+import pytest
+from playwright.sync_api import expect
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_charter
+from app.association.organisation.services import change_settings
+from app.kernel.core.actor import Role
+from app.meetings.agenda import queries
+from app.meetings.agenda.services import agenda, by_link
+from tests.browser.meetings.test_replying import DAY, HELD, get_user
+from tests.browser.test_journeys import load_frozen_minutes
+from tests.factories import cycle
+from tests.factories import meetings as make
+from tests.factories.people import create_world
+
+SCREENS = ({"width": 390, "height": 664}, {"width": 320, "height": 568})  # what the browser's own bars leave
+
+
+def load_summons_with_a_change(session):
+    world = create_world(session)
+    change_settings(session, actor=None, charter=replace(get_charter(session), papers_by_link=True))
+    meeting = make.create_seed_meeting(session, world)
+    make.send_summons(session, world, meeting)
+    agenda.add_item(session, actor=None, meeting=meeting, heading="Ny lokal")
+
+
+def measure(locator):
+    """Return where an element begins and ends, in pixels from the top of the screen."""
+    box = locator.bounding_box()
+    return box["y"], box["y"] + box["height"]
+
+
+def open_on(page, screen, path):
+    page.set_viewport_size(screen)
+    page.goto(path)
+
+
+def assert_current_tab_is_whole(page):
+    tabs = page.get_by_role("navigation", name="Sammanträdets sidor")
+    row, tab = tabs.locator("ul").bounding_box(), tabs.locator("[aria-current]").bounding_box()
+    assert row["x"] - 1 <= tab["x"] <= row["x"] + row["width"] - tab["width"] + 1
+
+
+def test_the_link_opens_at_the_agenda_and_an_annex_in_place(live_server, clock, app, open_page, axe):
+    page = open_page(live_server(load_summons_with_a_change))
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        link, *_ = by_link.map_personal_links(session, queries.get_meeting_on(session, HELD)).values()
+
+    for screen in SCREENS:
+        open_on(page, screen, urlsplit(link).path)
+        assert measure(page.get_by_role("link", name="Svara om du kommer"))[1] < screen["height"]
+        assert measure(page.get_by_role("heading", name="Dagordning", exact=True))[1] < screen["height"] - 100
+    axe(page)
+    page.locator(".document-annexes a").first.click()
+    first_page = page.get_by_role("img", name="Bilaga 1, sida 1")
+    expect(first_page).to_have_js_property("naturalWidth", 1240)
+    assert measure(first_page)[0] < screen["height"] - 100
+    axe(page)
+    with page.expect_download() as download:
+        page.get_by_role("link", name="Hämta originalet").click()
+    assert download.value.path().read_bytes().startswith(b"%PDF")
+    page.get_by_role("link", name="Tillbaka till dagordningen").last.click()
+    expect(page.locator(".document-item:has(.document-annexes)").first).to_be_in_viewport()
+
+
+@pytest.mark.parametrize("javascript", [True, False])
+def test_the_summons_is_sent_above_its_text(live_server, clock, open_page, enter, javascript):
+    page = open_page(live_server(load_summons_with_a_change), javascript=javascript)
+    enter(page, Role.DIRECTOR)
+
+    for screen in SCREENS:
+        open_on(page, screen, f"{DAY}/kallelse")
+        _, button_ends = measure(page.get_by_role("button", name="Skicka den reviderade kallelsen"))
+        assert button_ends < min(measure(page.locator("#kallelsen"))[0], 1600)
+    for path in ("kallelse", "handelser"):
+        page.goto(f"{DAY}/{path}")
+        assert_current_tab_is_whole(page)
+    if javascript:
+        open_on(page, {"width": 820, "height": 320}, f"{DAY}/handelser")
+        page.set_viewport_size(screen)
+        expect(page.locator(".section-nav [aria-current]")).to_be_in_viewport(ratio=0.98)
+
+
+def test_the_minutes_are_signed_above_their_text(live_server, clock, app, open_page, enter):
+    page = open_page(live_server(load_frozen_minutes))
+    enter(page, get_user(app, "Kent"))
+
+    for screen in SCREENS:
+        open_on(page, screen, f"/sammantraden/{cycle.HELD}/justering")
+        assert measure(page.locator("#justera"))[0] < 700
+        _, button_ends = measure(page.get_by_role("button", name="Justera protokollet"))
+        assert button_ends < min(measure(page.locator("#lydelsen"))[0], 1700)
+        assert_current_tab_is_whole(page)
+    page.get_by_role("link", name="Läs protokollet först").click()
+    expect(page.locator("#lydelsen")).to_be_in_viewport()
+    page.get_by_role("link", name="Gå till justeringen").click()
+    expect(page.locator("#justera")).to_be_in_viewport()
