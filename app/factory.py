@@ -13,6 +13,7 @@ from app.association.organisation import wiring as organisation
 from app.association.outgoing import wiring as outgoing
 from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
+from app.association.saved_mail import wiring as saved_mail
 from app.config import COMMAND, ROOT, Settings, SettingsError
 from app.decisions.assignments import wiring as assignments
 from app.decisions.budget_meeting import wiring as budget_meeting
@@ -89,6 +90,7 @@ PACKAGES = (
     organisation,
     reminders,
     register,
+    saved_mail,
     outgoing,
     applications,
     rulings,

@@ -28,5 +28,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **{f"record_requests.{view}": _sample_record_requests for view in ("show", "answer", "decide", "appeal")},
     **{f"web_register.{view}": _sample_years for view in ("show", "review", "export")},
     **{f"retention.{view}": _sample_record_kinds for view in ("edit_term", "dispose")},
+    # The demonstration has no saved e-mail; association/test_saved_mail.py looks at these pages.
+    **{f"saved_mail.{view}": lambda _session: [] for view in ("propose", "show")},
     "retention.document": lambda _session: [{"retention_document": "dokumenthanteringsplan"}],
 }

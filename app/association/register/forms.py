@@ -1,14 +1,16 @@
 """Forms of the register."""
 
 from collections.abc import Mapping, Sequence
+from textwrap import shorten
 from typing import Any, Self
 
 from wtforms import BooleanField, RadioField, SearchField, SelectField
+from wtforms.validators import InputRequired
 
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.models import Case, Record
-from app.association.register.queries import CaseFilter
+from app.association.register.queries import CaseChoice, CaseFilter
 from app.kernel.core import clock
 from app.kernel.database.editing import content_version
 from app.kernel.http.forms import ConfirmForm, DateField, EditForm, Form, InlineConflictForm, TextField, UploadsField
@@ -130,6 +132,40 @@ class RecordForm(RecordFactsForm):
         """Return the name and the bytes of every chosen file."""
         chosen = [file for file in self.file.data or [] if getattr(file, "filename", "")]
         return [(file.filename, file.read()) for file in chosen]
+
+
+def _group_cases(cases: Sequence[CaseChoice], blank: str) -> dict[str, Any]:
+    """Return the choices of a list of cases, in groups."""
+    choices: dict[str, Any] = {"": blank}
+    for state, group in ((CaseState.OPEN, "Pågående ärenden"), (CaseState.CLOSED, "Avslutade ärenden")):
+        if members := [case for case in cases if case.state is state]:
+            choices[group] = {str(c.id): shorten(f"{c.number} {c.heading}", 100, placeholder=" …") for c in members}
+    return choices
+
+
+class FilingForm(RecordFactsForm):
+    """A proposed record, and the case to register it in."""
+
+    case_id = SelectField("Ärende", coerce=_parse_optional_int)
+
+    @classmethod
+    def proposing(cls, facts: domain.RecordFacts, case_id: int | None, cases: Sequence[CaseChoice]) -> Self:
+        form = cls(obj=facts, case_id=case_id)
+        form.case_id.choices = _group_cases(cases, "Nytt ärende, med innehållet som ärendemening")
+        form.case_id.flags.optional = False
+        return form
+
+
+class OtherCaseForm(Form):
+    """The case to move a record to, or to refer to."""
+
+    case_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")], coerce=_parse_optional_int)
+
+    @classmethod
+    def among(cls, cases: Sequence[CaseChoice], *, but: int) -> Self:
+        form = cls()
+        form.case_id.choices = _group_cases([case for case in cases if case.id != but], "Välj ett ärende")
+        return form
 
 
 class MarkForm(InlineConflictForm):

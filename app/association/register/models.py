@@ -89,7 +89,7 @@ class Record(Base):
     )
     confidentiality_marked_on: Mapped[date | None]
     moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
-    struck_at: Mapped[datetime | None]  # as a case's
+    struck_at: Mapped[datetime | None]  # as a case's, or because it was moved
     erased_at: Mapped[datetime | None]  # its content then states the ground (ADR 58)
     # Klubba worded the content, or the office has approved it for the public register.
     is_public: Mapped[bool] = mapped_column(default=False)
@@ -116,6 +116,30 @@ class RecordFile(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
+class RecordMove(Base):
+    """A misfiled record, which is struck, and the record that it became in another case."""
+
+    __tablename__ = "record_move"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    from_record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), unique=True)
+    to_record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), unique=True)
+
+
+class CaseLink(Base):
+    """Two cases that refer to each other. It passes on no secrecy, no right to read and no term of retention."""
+
+    __tablename__ = "case_link"
+    __table_args__ = (
+        UniqueConstraint("first_case_id", "second_case_id"),
+        CheckConstraint("first_case_id < second_case_id", name="in_order"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    first_case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))
+    second_case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"), index=True)
+
+
 # Rule O7: nothing is deleted, and no number is changed; the database itself says no.
 _MARK = ("confidentiality_provision", "confidentiality_authority", "confidentiality_marked_on")
 append_only(
@@ -126,3 +150,4 @@ append_only(
     mutable=(*_MARK, *("direction", "dated", "counterpart", "content"), *("struck_at", "erased_at", "is_public")),
 )
 append_only(RecordFile)
+append_only(RecordMove, sealed=False)  # the sealed log has every move

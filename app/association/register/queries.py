@@ -7,22 +7,23 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.register import domain
 from app.association.register.domain import CaseState, RecordDirection, count_days_late
-from app.association.register.models import Case, Record, RecordFile
-from app.documents.files.domain import ERASED_SHA256, format_size
+from app.association.register.models import Case, CaseLink, Record, RecordFile, RecordMove
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db, text_search
 from app.kernel.database.db import Base, Statement
-from app.kernel.text import search_terms
+from app.kernel.text import emails, search_terms
 
 PAGE = 50
+_FILED_BY_HAND = {"handling", EMAIL_KIND, EMAIL_ATTACHMENT_KIND}  # kinds of document
 _CASE_NOT_VOIDED, _RECORD_NOT_VOIDED = Case.struck_at.is_(None), Record.struck_at.is_(None)
 
 
@@ -75,6 +76,10 @@ class FileRow:
         return self.sha256 == ERASED_SHA256
 
     @property
+    def is_email(self) -> bool:
+        return self.media_type in emails.MEDIA_TYPES
+
+    @property
     def size_words(self) -> str:
         """Return the size in words: "120 kB"."""
         return format_size(self.size)
@@ -116,6 +121,17 @@ def get_case(session: Session, case_id: int) -> Case:
     if case is None or case.struck_at is not None:
         raise NotFound
     return case
+
+
+def get_case_for_page(session: Session, case_id: int) -> tuple[Case, bool]:
+    """Return a case, and whether it has moves or links. Few have, so its page seldom asks for them."""
+    record_ids = select(Record.id).filter_by(case_id=case_id)
+    is_moved = RecordMove.from_record_id.in_(record_ids) | RecordMove.to_record_id.in_(record_ids)
+    is_linked = (CaseLink.first_case_id == case_id) | (CaseLink.second_case_id == case_id)
+    has_ties = select(RecordMove.id).where(is_moved).exists() | select(CaseLink.id).where(is_linked).exists()
+    statement = select(Case, has_ties).where(Case.id == case_id, _CASE_NOT_VOIDED)
+    case, is_tied = db.or_404(session.execute(statement.options(joinedload(Case.responsible))).first())
+    return case, bool(is_tied)
 
 
 def find_case(session: Session, number: str) -> Case | None:
@@ -251,6 +267,7 @@ def _select_possibly_late(case_ids: Sequence[int] | None) -> Statement:
     ).where(  # the database sorts out what cannot be late; working days are counted here
         Record.direction != RecordDirection.INTERNAL,
         ~Record.moved_in,
+        _RECORD_NOT_VOIDED,
         func.date(Record.registered_at, type_=Date) > Record.dated,
     )
     return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
@@ -319,13 +336,14 @@ def find_case_in_use(session: Session, case_ids: Collection[int], record_ids: Co
     return next(iter(cases), None)
 
 
-def _select_references(model: type[Base]) -> Iterator[Select[Any]]:
+def _select_references(model: type[Base], *ignored: type[Base]) -> Iterator[Select[Any]]:
     """Yield a select of each foreign key to the model from outside the register.
 
     Every table is inspected, so that one added later is not forgotten.
     """
+    own_tables = [Record.__table__, RecordFile.__table__, *(other.__table__ for other in ignored)]
     for table in Base.metadata.tables.values():
-        if table not in (Record.__table__, RecordFile.__table__):
+        if table not in own_tables:
             for key in table.foreign_keys:
                 if key.column.table is model.__table__:
                     yield select(key.parent)
@@ -336,3 +354,95 @@ def list_log_entries(session: Session, *, year: int) -> Sequence[audit_log.Audit
     is_register_entry = audit_log.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
     statement = select(audit_log.AuditEntry).where(is_register_entry, *audit_log.in_year(year))
     return session.scalars(statement.order_by(audit_log.AuditEntry.id)).all()
+
+
+def is_bound_to_case(session: Session, record: Record) -> bool:
+    """Tell whether Klubba builds on the record: it has made its files, cites it, or has imported it as minutes."""
+    if any(link.file_version.document.kind not in _FILED_BY_HAND for link in record.files):
+        return True
+    is_used = or_(*map(Record.id.in_, _select_references(Record, RecordMove)))
+    if record.moved_in:
+        is_used |= or_(*map(Record.case_id.in_, _select_references(Case, CaseLink)))
+    return session.scalar(select(Record.id).where(Record.id == record.id, is_used)) is not None
+
+
+class Move(NamedTuple):
+    from_case_id: int
+    from_case_number: str
+    from_serial: int
+    to_case_id: int
+    to_case_number: str
+    to_serial: int
+    moved_at: datetime
+
+    @property
+    def from_number(self) -> str:
+        return f"{self.from_case_number}-{self.from_serial}"
+
+    @property
+    def to_number(self) -> str:
+        return f"{self.to_case_number}-{self.to_serial}"
+
+
+def list_moves(session: Session, case_id: int) -> list[Move]:
+    """List the moves of records to and from a case."""
+    old, new = aliased(Record), aliased(Record)
+    columns = [
+        column.label(f"{side}_{name}")
+        for side, record in (("from", old), ("to", new))
+        for name, column in (
+            ("case_id", record.case_id),
+            ("case_number", select(Case.number).where(Case.id == record.case_id).scalar_subquery()),
+            ("serial", record.serial),
+        )
+    ]
+    statement = (
+        select(*columns, old.struck_at.label("moved_at"))
+        .join_from(RecordMove, old, old.id == RecordMove.from_record_id)
+        .join(new, new.id == RecordMove.to_record_id)
+        .where((old.case_id == case_id) | (new.case_id == case_id))
+    )
+    return db.fetch_all(session, Move, statement.order_by(RecordMove.id))
+
+
+class CaseChoice(NamedTuple):
+    id: int
+    number: str
+    heading: str
+    state: CaseState
+
+
+def list_case_choices(session: Session) -> list[CaseChoice]:
+    """List every case, the newest first."""
+    statement = select(Case.id, Case.number, Case.heading, Case.state).where(_CASE_NOT_VOIDED)
+    return db.fetch_all(session, CaseChoice, statement.order_by(Case.opened_on.desc(), Case.id.desc()))
+
+
+def find_case_id_in_text(session: Session, text: str) -> int | None:
+    """Return the case whose number a text has, if there is exactly one."""
+    cases = find_cases(session, domain.list_possible_numbers(text))
+    return cases[0].id if len(cases) == 1 else None
+
+
+class LinkedCase(NamedTuple):
+    """``heading`` is None for a case with a mark, which a link must not reveal (rule O3)."""
+
+    id: int
+    number: str
+    heading: str | None
+
+
+def list_linked_cases(session: Session, case_id: int) -> list[LinkedCase]:
+    later = select(CaseLink.second_case_id).filter_by(first_case_id=case_id)
+    earlier = select(CaseLink.first_case_id).filter_by(second_case_id=case_id)
+    cases = list_unvoided_cases(session, Case.id.in_(later.union(earlier)))
+    return [
+        LinkedCase(case.id, case.number, None if case.confidentiality_provision else case.heading) for case in cases
+    ]
+
+
+def lock_link(session: Session, case_id: int, other_id: int) -> CaseLink | None:
+    """Return the link between two cases, and keep others from changing it, also if there is none."""
+    first, second = sorted((case_id, other_id))
+    session.execute(select(Case.id).filter_by(id=first).with_for_update())
+    return session.scalar(select(CaseLink).filter_by(first_case_id=first, second_case_id=second))

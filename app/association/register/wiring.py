@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.organisation.services import number_series
 from app.association.register import domain, exchange, routes, services
+from app.association.register.routes import moving
 from app.kernel.core import errors
 from app.kernel.http import menu
 

@@ -35,6 +35,7 @@ PDF, PNG, JPEG = "application/pdf", "image/png", "image/jpeg"
 TIFF, HEIC = "image/tiff", "image/heic"
 TXT, CSV = "text/plain", "text/csv"
 LOGOTYPE, LETTERHEAD = "logotype", "letterhead"
+EMAIL_KIND, EMAIL_ATTACHMENT_KIND = "epost", "epostbilaga"  # a saved e-mail, and a file that was taken out of one
 
 
 @dataclass(frozen=True, slots=True)

@@ -85,6 +85,16 @@ class PdfCopy(Base):
     failure: Mapped[str | None] = mapped_column(info=holds.NO_TEXT)  # the code of a ConversionError
 
 
+class AttachedFile(Base):
+    """A file that was taken out of a saved e-mail, which still holds the same bytes."""
+
+    __tablename__ = "attached_file"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    message_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), index=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"), unique=True)
+
+
 class Stationery(Base):
     """A logotype, a letterhead or a template from the office; the newest of each name applies."""
 

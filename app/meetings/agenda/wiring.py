@@ -5,6 +5,7 @@ from flask import Flask
 from app.association.organisation.services import seat_used
 from app.association.register import services as register
 from app.association.reminders.services import urgently_awaited
+from app.association.saved_mail import services as saved_mail
 from app.documents.files.services import register_renderer
 from app.documents.screening.queries import outgoing_files
 from app.kernel.core import errors, hooks
@@ -27,7 +28,7 @@ from app.meetings.agenda.routes import (  # add pages
     tasks,
     workspace,
 )
-from app.meetings.agenda.services import reminders, replying, summoning
+from app.meetings.agenda.services import attachments, reminders, replying, summoning
 
 
 def init_app(app: Flask) -> None:
@@ -44,6 +45,8 @@ def init_app(app: Flask) -> None:
     register_renderer("kallelse", summoning.render_summons)
     register.case_panels.subscribe(workspace.build_case_panel)
     register.meeting_cases.subscribe(select_meeting_case_ids)
+    saved_mail.destinations.subscribe(attachments.list_items)
+    saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     outgoing_files.subscribe(select_annex_file_ids)
     seat_used.subscribe(sending.was_summoned_during_seat)
     hooks.tasks.subscribe(tasks.list_summons_tasks)

@@ -15,7 +15,7 @@ from app.documents.files import domain as files
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_scan
-from app.kernel.text import word_reader
+from app.kernel.text import emails, word_reader
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
@@ -195,8 +195,17 @@ def _read_plain_text(content: bytes) -> Iterator[Page]:
     yield Page("", files.decode_text(content) or content.decode("cp1252", "replace"))
 
 
+def _read_email(content: bytes) -> Iterator[Page]:
+    """Its attachments are files of their own."""
+    message = emails.read_message(content)
+    yield Page("", message.full_text)
+    if any(part.is_encrypted for part in message.walk()):
+        raise ParseError("Meddelandet är krypterat.")
+
+
 _READERS: Mapping[str, Callable[[bytes], Iterator[Page]]] = {
     files.PDF: _read_pdf,
+    **dict.fromkeys(emails.MEDIA_TYPES, _read_email),
     files.DOCX: _read_word,
     files.XLSX: _read_workbook,
     files.PPTX: _read_slides,

@@ -29,6 +29,7 @@ export const start = (container) => {
     if (!hasFiles(event)) return;
     event.preventDefault();
     container.removeAttribute("data-drag-over");
+    container.closest("details")?.toggleAttribute("open", true); // the status is shown there
     input.files = event.dataTransfer.files;
     form.requestSubmit();
   });

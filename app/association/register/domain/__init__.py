@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
 from functools import lru_cache
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from app.association.register.domain.rulings import MatterRuling
@@ -78,6 +79,13 @@ SENTENCES = {
     "registry.counterpart_missing": "Fyll i vem handlingen kom från eller skickades till.",
     "registry.content_missing": "Fyll i kort vad handlingen gäller.",
     "registry.record_erased": "Handlingen är gallrad och kan inte rättas.",
+    "registry.same_case": "Välj ett annat ärende.",
+    "registry.already_moved": "Handlingen är redan flyttad.",
+    "registry.move_erased": "Handlingen är gallrad och kan inte flyttas.",
+    "registry.move_bound": (
+        "Handlingen hör till ett sammanträde, ett beslut, en ansökan eller en begäran i Klubba och måste finnas "
+        "kvar i sitt ärende. Hänvisa i stället till det andra ärendet."
+    ),
     "registry.dated_in_future": (
         "Datumet {day} ligger i framtiden. Ange den dag då handlingen kom in, skickades eller upprättades."
     ),
@@ -199,6 +207,16 @@ def normalize_search_text(pattern: str, text: str) -> str:
     if year_and_serial is None and (loose_match := _LOOSE_NUMBER.fullmatch(number)):
         year_and_serial = int(loose_match["year"]), int(loose_match["serial"])
     return format_case_number(pattern, year=year_and_serial[0], serial=year_and_serial[1]) if year_and_serial else query
+
+
+_NUMBER_IN_TEXT = re.compile(r"\w[\w/.:-]*\w")
+
+
+def list_possible_numbers(text: str) -> set[str]:
+    """Return the words and pairs of words in a text that have a digit, and so may be a case's number."""
+    words = _NUMBER_IN_TEXT.findall(text)
+    candidates = {*words, *map(" ".join, pairwise(words)), *(word.rpartition("-")[0] for word in words)}
+    return {candidate for candidate in candidates if any(map(str.isdigit, candidate))}
 
 
 @dataclass(frozen=True, slots=True)

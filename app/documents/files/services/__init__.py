@@ -40,6 +40,7 @@ from app.documents.files.services.versions import (
     Source,
     describe_file_damage,
     files_detached,
+    link_attachments,
     link_sources,
     open_content,
     read_content,

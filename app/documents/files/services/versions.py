@@ -7,7 +7,7 @@ from typing import Any, BinaryIO, Protocol
 from sqlalchemy.orm import Session
 
 from app.documents.files import domain, queries
-from app.documents.files.models import Document, FileSource, FileVersion
+from app.documents.files.models import AttachedFile, Document, FileSource, FileVersion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -89,6 +89,11 @@ def link_sources(session: Session, version: FileVersion, sources: Sequence[Sourc
         FileSource(file_version_id=version.id, table_name=row.__tablename__, row_id=row.id, column_name=column)
         for row, column in sources
     )
+
+
+def link_attachments(session: Session, message: FileVersion, attachments: Sequence[FileVersion]) -> None:
+    """Note that the files were taken out of a saved e-mail, so that they are erased together."""
+    session.add_all(AttachedFile(message_id=message.id, file_version_id=file.id) for file in attachments)
 
 
 def log_stored(session: Session, actor: Actor | None, version: FileVersion, kind: str) -> None:

@@ -59,15 +59,17 @@ def list_approval_ids(session: Session, findings: Iterable[SensitiveFinding]) ->
     return list(session.scalars(select(FindingApproval.id).where(FindingApproval.key.in_(keys))))
 
 
-def list_file_findings(session: Session, files: Mapping[str, str], *, scan_all: bool = False) -> list[FileFinding]:
+def list_file_findings(
+    session: Session, files: Mapping[str, str], *, scan_all: bool = False, scan_none: bool = False
+) -> list[FileFinding]:
     """Return the findings for stored files, given as {SHA-256: display name}.
 
     Files that the worker has not reached are scanned here: as many as a page can wait for, or with
-    ``scan_all`` every one. Each of the others gives an ``Unscreened`` finding.
+    ``scan_all`` every one, or with ``scan_none`` none. Each of the others gives an ``Unscreened`` finding.
     """
     stored = map_stored_files(session, files)
     sizes = {sha256: domain.weigh(file.media_type, file.size) for sha256, file in stored.items() if file.finds is None}
-    to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once(sizes)
+    to_scan = sizes.keys() if scan_all else domain.choose_files_to_scan_at_once({} if scan_none else sizes)
     findings: list[FileFinding] = []
     for sha256, name in files.items():
         if sha256 not in stored:  # erased, so there is nothing to read

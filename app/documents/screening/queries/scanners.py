@@ -20,6 +20,7 @@ from app.documents.pdf.libreoffice import to_current_format
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.documents.pdf.scans import is_scan
 from app.documents.screening.domain import PICTURE_ROW, is_picture
+from app.kernel.text import emails
 from app.kernel.text.safe_xml import parse_untrusted_xml
 from app.kernel.text.sensitive import SensitiveKind, scan_text
 from app.kernel.text.swedish import join_words, list_ranges
@@ -159,9 +160,23 @@ def _scan_plain_text(content: bytes) -> Iterator[ScanRow]:
     yield from _scan_text(domain.decode_text(content) or content.decode("cp1252", "replace"))
 
 
+def _scan_email(content: bytes) -> Iterator[ScanRow]:
+    """Scan the text and each attachment, which is named by its number, since a name may be sensitive."""
+    message = emails.read_message(content)
+    yield from _scan_text(message.full_text)
+    if any(part.is_encrypted for part in message.walk()):
+        yield SensitiveKind.UNREAD, "", "krypterat"
+    for number, file in enumerate(message.files, start=1):
+        media_type = domain.detect_incoming_type(file.filename, file.content)
+        # A message among the files is one that could not be read.
+        for kind, place, text in scan_file(file.content, "" if media_type in emails.MEDIA_TYPES else media_type):
+            yield kind, ", ".join(filter(None, (f"bilaga {number}", place))), text
+
+
 _SCANNERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
     PDF: _scan_pdf,
     **{media_type: partial(_scan_old_office, media_type) for media_type in domain.CURRENT_FORMATS},
+    **dict.fromkeys(emails.MEDIA_TYPES, _scan_email),
     **dict.fromkeys((domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _scan_office),
     **dict.fromkeys((domain.TXT, CSV), _scan_plain_text),
 }

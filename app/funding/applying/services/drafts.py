@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from datetime import date, timedelta
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
@@ -46,6 +46,8 @@ from app.kernel.database import db
 from app.kernel.text.stored_text import pack_texts, unpack_texts
 from app.kernel.text.swedish import pluralize
 
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
 _SAME_SITTING = timedelta(minutes=15)
 MAX_OPEN_DRAFTS, MAX_NEW_DRAFTS_A_DAY = 10, 20  # for each login outside the office
 
@@ -361,10 +363,7 @@ def add_file(
     application = application_queries.get_application_for_update(session, application_id)
     require_editable_page(session, application, FILES)
     media_type = files.validate_upload(filename, content)
-    if len(application_queries.list_attachments(session, application_id)) >= MAX_FILES:
-        raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
-    code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
-    require_no_personal_numbers(session, get_attachment_names_place(application_id), code, file=names)
+    check_new_file(session, application_id, filename, title)
     attachment_title = choose_annex_title(title, filename)
     file = files.store_applicant_upload(
         session,
@@ -375,7 +374,20 @@ def add_file(
         media_type=media_type,
         content=content,
     )
-    attachment = services.attach_file(session, actor, application, attachment_title, file)
+    return attach_and_log(session, actor, application, attachment_title, file)
+
+
+def check_new_file(session: Session, application_id: int, filename: str, title: str = "") -> None:
+    if len(application_queries.list_attachments(session, application_id)) >= MAX_FILES:
+        raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
+    code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
+    require_no_personal_numbers(session, get_attachment_names_place(application_id), code, file=names)
+
+
+def attach_and_log(
+    session: Session, actor: Actor, application: models.Application, title: str, file: "FileVersion"
+) -> models.ApplicationFile:
+    attachment = services.attach_file(session, actor, application, title, file)
     log_text = f"lade till en bilaga (fil {file.id})"
     record_audit(session, actor, application, "file_added", log_text, file_version_id=file.id)
     return attachment

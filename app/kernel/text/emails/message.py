@@ -82,6 +82,7 @@ class Message:
     text: str = ""
     attachments: tuple[Attachment, ...] = ()
     forwarded: tuple[Message, ...] = ()  # messages that are attached
+    other_versions: str = ""  # the text of the alternatives that are not shown
     is_signed: bool = False  # the signature is not checked
     is_encrypted: bool = False
 
@@ -112,6 +113,16 @@ class Message:
             ("Ämne", self.subject),
         )
         return [(label, value) for label, value in rows if value]
+
+    @property
+    def full_text(self) -> str:
+        """All words outside the attachments' contents, for searching and screening."""
+        pieces = []
+        for message in self.walk():
+            pieces += [f"{label}: {value}" for label, value in message.headers]
+            pieces += [message.text, *(f"Bilaga: {attachment.filename}" for attachment in message.attachments)]
+        pieces += [message.other_versions for message in self.walk()]
+        return "\n".join(filter(None, pieces))
 
 
 class Budget:

@@ -84,6 +84,7 @@ class Body:
     budget: Budget
     read_attached: Callable[[bytes], Message]
     texts: list[str] = field(default_factory=list)
+    other_versions: list[str] = field(default_factory=list)
     attachments: list[Attachment] = field(default_factory=list)
     forwarded: list[Message] = field(default_factory=list)
     is_signed: bool = False
@@ -94,6 +95,7 @@ class Body:
         return replace(
             headers,
             text=text,
+            other_versions=decoding.clean_body("\n\n".join(self.other_versions)),
             attachments=tuple(self.attachments),
             forwarded=tuple(self.forwarded),
             is_signed=self.is_signed,
@@ -127,6 +129,8 @@ class Body:
         if versions:  # the plain text comes first, but may be only "Öppna meddelandet i webbläsaren"
             longest = max(map(len, versions))
             self.texts.append(next(text for text in versions if 2 * len(text) >= longest))
+            shown_words = set(self.texts[-1].split())
+            self.other_versions += [text for text in versions if not shown_words.issuperset(text.split())]
 
     def _add_leaf(self, part: Part, content_type: str) -> None:
         content = cast("bytes", part.get_payload(decode=True) or b"")

@@ -4,11 +4,11 @@ import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Case, Record, RecordFile
-from app.documents.files.models import FileVersion
+from app.documents.files.models import AttachedFile, FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.database.erasure_log import Erasure
@@ -19,7 +19,7 @@ from app.records.erasure.queries.protection import find_file_protection, find_re
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """One erasure in a case: of a ``record`` with its ``files``, or of one file alone.
+    """One erasure in a case: of a ``record`` with its ``files``, or of one file, which comes first in ``files``.
 
     With neither, it is of the case's earlier headings and counterparts in the log.
     """
@@ -65,8 +65,26 @@ def plan_file_erasure(session: Session, case: Case, file_version_id: int) -> Pla
         raise NotFound
     file = session.get_one(FileVersion, file_version_id)
     place = f"handling {records[0].number}" if records else f"ärende {case.number}"
-    protection = find_file_protection(session, file)
-    return Plan(case, f"fil {file.id} i {place}", files=[file], protection=protection)
+    attachments = _list_attachments(session, file)
+    shared_files = [other for other in attachments if len(list_holding_records(session, other.id)) > 1]
+    files = [file, *_list_messages_with(session, file), *(other for other in attachments if other not in shared_files)]
+    protection = next(filter(None, (find_file_protection(session, planned) for planned in files)), None)
+    return Plan(case, f"fil {file.id} i {place}", files=files, protection=protection, shared_files=shared_files)
+
+
+def _list_attachments(session: Session, message: FileVersion) -> list[FileVersion]:
+    """List the unerased files that were taken out of a saved e-mail. They go with it."""
+    return _list_unerased(session, select(AttachedFile.file_version_id).filter_by(message_id=message.id))
+
+
+def _list_messages_with(session: Session, attachment: FileVersion) -> list[FileVersion]:
+    """List the unerased e-mail that a file was taken out of. It holds the same bytes, so it must go too."""
+    return _list_unerased(session, select(AttachedFile.message_id).filter_by(file_version_id=attachment.id))
+
+
+def _list_unerased(session: Session, ids: Select[int]) -> list[FileVersion]:
+    files = session.scalars(select(FileVersion).where(FileVersion.id.in_(ids)).order_by(FileVersion.id))
+    return [file for file in files if not file.is_erased]
 
 
 def plan_wording_erasure(case: Case) -> Plan:

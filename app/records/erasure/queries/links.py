@@ -5,9 +5,10 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Column, Table, literal, select, tuple_, union_all
+from sqlalchemy import Column, ColumnElement, Table, literal, select, true, tuple_, union_all
 from sqlalchemy.orm import Session
 
+from app.association.register.models import RecordFile, RecordMove
 from app.documents.files.models import Document, FileVersion
 from app.kernel.database import db
 from app.kernel.mail.outbox import SUBJECT_TABLES
@@ -120,6 +121,12 @@ def list_file_holders(session: Session, file_ids: list[int]) -> Iterator[tuple[R
     columns = [column for column in list_referring_columns(FileVersion) if "id" in column.table.c]
     for start in range(0, len(file_ids), _AT_ONCE):
         chosen = file_ids[start : start + _AT_ONCE]
-        parts = (select(c, literal(c.table.name), c.table.c.id).where(c.in_(chosen)) for c in columns)
+        parts = (select(c, literal(c.table.name), c.table.c.id).where(c.in_(chosen), _is_current(c)) for c in columns)
         for file_id, table, row_id in sorted(map(tuple, session.execute(union_all(*parts)))):
             yield Ref(FILE, file_id), Ref(table, row_id)
+
+
+def _is_current(column: Column[Any]) -> ColumnElement[bool]:
+    """A record that has been moved no longer holds its files."""
+    is_record = column.table is RecordFile.__table__
+    return RecordFile.record_id.not_in(select(RecordMove.from_record_id)) if is_record else true()

@@ -22,6 +22,7 @@ from app.records.record_requests.queries import select_awaited_record_ids
 _ALLOWING_TABLES = {
     "record_file",
     "file_source",
+    "attached_file",
     "annex",
     "summons",
     "packet",

@@ -6,7 +6,7 @@ from datetime import timedelta
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.documents.files.domain import ERASED_SHA256
+from app.documents.files.domain import EMAIL_KIND, ERASED_SHA256
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
@@ -16,14 +16,16 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.agenda import ITEM_REMOVED
 from app.records.erasure.queries.protection import list_referring_columns
 
-_DRAFT_UPLOAD_KINDS = ("bilaga", "underlag", "per_capsulam_paper")
+_DRAFT_UPLOAD_KINDS = ("bilaga", "underlag", "per_capsulam_paper", EMAIL_KIND)
+_DROPPED_FOR = timedelta(days=1)  # an e-mail waits this long to be registered
 _RESTORABLE_FOR = timedelta(days=30)  # after the meeting
 
 
 def list_unsent_files(session: Session, among: Collection[int] | None = None) -> list[FileVersion]:
     """List the draft uploads that were never sent and that nothing refers to.
 
-    Without ``among``, the annexes of removed agenda items that can still be restored are left out.
+    Without ``among``, the annexes of removed agenda items that can still be restored are left out, and so is
+    e-mail that was dropped less than a day ago.
     """
     is_abandoned = (Application.state == ApplicationState.WITHDRAWN) & Application.case_id.is_(None)
     attached = (
@@ -44,7 +46,8 @@ def list_unsent_files(session: Session, among: Collection[int] | None = None) ->
         .order_by(FileVersion.id)
     )
     if among is None:
-        statement = statement.where(FileVersion.id.not_in(_list_restorable_annexes(session)))
+        is_waiting = (Document.kind == EMAIL_KIND) & (FileVersion.created_at > clock.now() - _DROPPED_FOR)
+        statement = statement.where(FileVersion.id.not_in(_list_restorable_annexes(session)), ~is_waiting)
     else:
         statement = statement.where(FileVersion.id.in_(among))
     return [file for file in session.scalars(statement).all() if not _was_submitted(session, file)]

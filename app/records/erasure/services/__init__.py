@@ -69,7 +69,7 @@ def erase_file(session: Session, *, actor: Actor, record_id: int, file_version_i
 
 
 def _erase_planned_file(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
-    (file,) = plan.files
+    file = plan.files[0]
     session.refresh(file, with_for_update=True)
     if file.is_erased:
         raise DomainError("erasure.already_erased")

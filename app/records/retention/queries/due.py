@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session, contains_eager
 
 from app.association.register.domain import CaseState
-from app.association.register.models import Case, Record, RecordFile
+from app.association.register.models import Case, CaseLink, Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import Document, FileVersion
 from app.funding.payments.domain import RequestState
@@ -112,7 +112,8 @@ def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
     unreferenced = [
         Case.id.not_in(select(column).where(column.is_not(None)))
         for column in list_referring_columns(Case)
-        if column.table not in (Record.__table__, OfficeMessage.__table__)  # a message is only a record
+        # A message is only a record, and a link keeps nothing.
+        if column.table not in (Record.__table__, OfficeMessage.__table__, CaseLink.__table__)
     ]
     return _find_erasable(session, _is_case_ended_before(before), *unreferenced)
 

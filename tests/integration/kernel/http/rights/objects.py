@@ -8,6 +8,7 @@ from itertools import product
 from sqlalchemy import insert, select, text
 
 from app.association.organisation.models import Setting
+from app.association.saved_mail import services as saved_mail
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import hash_finding_key
@@ -31,7 +32,9 @@ from app.meetings.minutes.services import freezing
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
 from tests.browser import samples
+from tests.factories import saved_mail as messages
 from tests.integration.kernel.http.rights.people import find_user
+from tests.support.emails import build_eml
 from tests.support.people import actor_of
 
 _RECORD_FILES = (
@@ -124,8 +127,14 @@ def add_missing_objects(session):
             "AND NOT EXISTS (SELECT 1 FROM application a WHERE a.case_id = x.case_id))"
         )
     )
+    add_saved_mail(session, director)
     add_meeting_objects(session, director)
     add_signing_objects(session, director, frozen)
+
+
+def add_saved_mail(session, director):
+    messages.register(session, director, build_eml(files={"Bilaga.txt": b"Bilaga"}))
+    saved_mail.store_original(session, actor=director, content=build_eml())
 
 
 def store_pdf(session, actor, data=None):
@@ -318,6 +327,13 @@ BY_ENDPOINT = {
     ),
     "review.reopen": _COMMENTS,
     "review.resolve": _COMMENTS,
+    "saved_mail.propose": query(
+        "SELECT id AS file_version_id FROM file_version WHERE media_type = 'message/rfc822' "
+        "AND id NOT IN (SELECT file_version_id FROM record_file)"
+    ),
+    "saved_mail.show": query(
+        f"SELECT f.* FROM ({_RECORD_FILES}) f JOIN attached_file ON message_id = f.file_version_id"
+    ),
     "signing.accept_signed": _RETURNED,
     "signing.go_to_remote": _REQUESTS,
     "signing.signed_file": _RETURNED,

@@ -11,16 +11,18 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import domain, queries, services
 from app.association.register.domain import CaseDeadline, CaseState, RecordDirection
-from app.association.register.forms import CaseForm, CorrectRecordForm, FilterForm, MarkForm, RecordForm
+from app.association.register.forms import CaseForm, CorrectRecordForm, FilingForm, FilterForm, MarkForm, RecordForm
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseFilter
+from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
+from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
-from app.kernel.text import sensitive
+from app.kernel.text import emails, sensitive
 
 pages = Blueprint("registry", __name__, url_prefix="/diarium")
 
@@ -103,6 +105,7 @@ def _render_case_list(
         page=page,
         today=clock.today(),
         may_keep=require_actor().may(domain.KEEP_REGISTER),
+        upload_limit=settings().max_upload,
         **context,
     )
 
@@ -129,8 +132,9 @@ def new_case() -> ViewResponse:
 def case(case_id: int) -> ViewResponse:
     """Show one case with its records."""
     session, actor = db.session(), require_actor()
-    stored_case = queries.get_case(session, case_id)
+    stored_case, is_tied = queries.get_case_for_page(session, case_id)
     records = queries.list_records(session, case_id)
+    moves = queries.list_moves(session, case_id) if is_tied else []
     entries = audit_log.list_entries(session, stored_case)
     files = [file.id for record in records for file in record.files]
     return render_template(
@@ -143,6 +147,10 @@ def case(case_id: int) -> ViewResponse:
         ),
         state_word=domain.STATE_WORDS[stored_case.state],
         records=records,
+        moved_out=[move for move in moves if move.from_case_id == case_id],
+        moved_in={move.to_serial: move for move in moves if move.to_case_id == case_id},
+        linked_cases=queries.list_linked_cases(session, case_id) if is_tied else [],
+        upload_limit=settings().max_upload,
         signed=services.map_signed_copies(session, files),
         directions=domain.DIRECTION_WORDS,
         counterparts=domain.COUNTERPART_WORDS,
@@ -208,18 +216,14 @@ def _store_and_register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
     checked = [(name, content, files.detect_incoming_type(name, content)) for name, content in uploads]
-    stored = [
-        files.store(
-            session,
-            actor=require_actor(),
-            kind="handling",
-            title=form.content.data or name,
-            filename=name,
-            media_type=media_type,
-            content=content,
-        )
-        for name, content, media_type in checked
-    ]
+    actor, stored = require_actor(), []
+    for name, content, media_type in checked:
+        if media_type in emails.MEDIA_TYPES:
+            original = saved_mail.store_original(session, actor=actor, content=content, filename=name)
+            stored += [original, *saved_mail.store_attachments(session, actor, original)]
+        else:
+            names = {"kind": "handling", "title": form.content.data or name, "filename": name, "media_type": media_type}
+            stored.append(files.store(session, actor=actor, content=content, data=None, after=None, **names))
     return services.register_record(
         session,
         actor=require_actor(),
@@ -230,6 +234,11 @@ def _store_and_register(
         content=form.content.data or "",
         file_version_ids=[version.id for version in stored],
     )
+
+
+def build_filing_form(facts: domain.RecordFacts, case_id: int | None) -> FilingForm:
+    """Return the form for a record that another page proposes. Its ``case_id`` is None for a new case."""
+    return FilingForm.proposing(facts, case_id, queries.list_case_choices(db.session()))
 
 
 @pages.route(f"{_RECORD}/ratta", methods=GET_POST)

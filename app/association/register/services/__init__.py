@@ -226,6 +226,10 @@ def _build_record_counter_name(case: Case) -> str:
     return f"record:{case.id}"
 
 
+def allocate_serial(session: Session, case: Case) -> int:
+    return counters.allocate(session, _build_record_counter_name(case))
+
+
 def _add_case(session: Session, actor: Actor | None, case: Case) -> Case:
     session.add(case)
     facts = {"heading": case.heading, "counterpart": case.counterpart}
@@ -386,7 +390,7 @@ def _add_record(
     """Add and audit a record, allocating the case's next serial unless one is given."""
     record = Record(
         case=case,
-        serial=serial or counters.allocate(session, _build_record_counter_name(case)),
+        serial=serial or allocate_serial(session, case),
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
         moved_in=moved_in,

@@ -1,0 +1,51 @@
+"""Stored messages, their attachments and the records that hold them."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import Select, select
+from sqlalchemy.orm import Session
+
+from app.association.organisation import queries as organisation
+from app.association.register.models import Record, RecordFile
+from app.documents.files.domain import EMAIL_KIND
+from app.documents.files.models import AttachedFile, Document, FileVersion
+from app.kernel.core import clock
+from app.kernel.database import db
+
+
+def select_message_ids() -> Select[int]:
+    return select(FileVersion.id).join(Document).where(Document.kind == EMAIL_KIND)
+
+
+def get_message_file(session: Session, file_version_id: int, *, lock: bool = False) -> FileVersion:
+    """Return a stored message; raises NotFound for any other file."""
+    statement = select(FileVersion).join(Document).where(FileVersion.id == file_version_id, Document.kind == EMAIL_KIND)
+    if lock:
+        statement = statement.with_for_update(of=FileVersion).execution_options(populate_existing=True)
+    return db.or_404(session.scalar(statement))
+
+
+def find_holder(session: Session, original: FileVersion) -> Record | None:
+    """Return the record that the message has been registered as."""
+    return session.scalar(_select_holders().where(FileVersion.id == original.id))
+
+
+def find_twin(session: Session, original: FileVersion) -> Record | None:
+    """Return a record that holds the same bytes."""
+    return session.scalar(_select_holders().where(FileVersion.sha256 == original.sha256))
+
+
+def _select_holders() -> Select[Record]:
+    statement = select(Record).join(Record.files).join(RecordFile.file_version)
+    return statement.where(Record.struck_at.is_(None)).order_by(Record.id).limit(1)
+
+
+def list_attachments(session: Session, original: FileVersion) -> Sequence[FileVersion]:
+    statement = select(FileVersion).join(AttachedFile, AttachedFile.file_version_id == FileVersion.id)
+    return session.scalars(statement.where(AttachedFile.message_id == original.id).order_by(AttachedFile.id)).all()
+
+
+def list_own_addresses(session: Session) -> set[str]:
+    """Return the addresses of the association and of today's office, in lower case."""
+    office = (seat.email for seat in organisation.list_office_seats(session, clock.today()))
+    return {address.lower() for address in (organisation.get_association(session).email, *office) if address}

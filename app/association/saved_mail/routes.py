@@ -1,0 +1,164 @@
+"""Pages that take a dropped message, register it and show it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, flash, render_template, request, url_for
+
+from app.association.register import queries as register
+from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
+from app.association.register.routes import build_filing_form
+from app.association.saved_mail import queries, services
+from app.documents.files import services as files
+from app.documents.files.domain import CURRENT_FORMATS, KINDS_BY_EXTENSION, clean_filename, format_size, get_extension
+from app.documents.screening import queries as screening
+from app.documents.screening.domain import Unscreened
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.database import db
+from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.forms import Form
+from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
+from app.kernel.text import emails
+from app.kernel.text.sensitive import SensitiveKind, truncated_personal_numbers
+
+if TYPE_CHECKING:
+    from app.documents.files.models import FileVersion
+
+pages = Blueprint("saved_mail", __name__, url_prefix="/diarium")
+
+_DROPPED = "/e-post/<int:file_version_id>"
+_FILE = "/<int:case_id>/handling/<int:serial>/fil/<int:file_version_id>"
+_ANNEX_TYPES = {kind.media_type for kind in KINDS_BY_EXTENSION.values()}
+_OLD_OFFICE = {name for name, kind in KINDS_BY_EXTENSION.items() if kind.media_type in CURRENT_FORMATS}
+
+
+def _get_origin() -> int | None:
+    """Return the id of the case that the message was dropped on, if any."""
+    case_id = request.args.get("arende", type=int)
+    return register.get_case(db.session(), case_id).id if case_id and 0 < case_id < 2**31 else None
+
+
+def _redirect_to_origin() -> ViewResponse:
+    case_id = _get_origin()
+    return redirect_to("registry.case", case_id=case_id) if case_id else redirect_to("registry.ongoing")
+
+
+@pages.post("/e-post")
+@requires(KEEP_REGISTER)
+def drop() -> ViewResponse:
+    """Keep a dropped message, and go on to the record that it proposes."""
+    form, case_id = Form(), _get_origin()
+    uploads = [upload for upload in request.files.getlist("message") if upload.filename]
+    if form.validate_on_submit():
+        with form.catch_domain_errors():
+            if len(uploads) != 1:
+                raise DomainError("saved_mail.one_file")
+            content = uploads[0].read()
+            services.check_readable(content)  # before the transaction, since reading takes time
+            with db.transaction() as session:
+                filename = uploads[0].filename or ""
+                original = services.store_original(session, actor=require_actor(), content=content, filename=filename)
+            return redirect_to("saved_mail.propose", file_version_id=original.id, arende=case_id)
+    form.flash_errors()
+    return _redirect_to_origin()
+
+
+@pages.route(_DROPPED, methods=GET_POST)
+@requires(KEEP_REGISTER)
+def propose(file_version_id: int) -> ViewResponse:
+    """Show a dropped message beside its proposed record, and register it."""
+    session, origin = db.session(), _get_origin()
+    original = queries.get_message_file(session, file_version_id)
+    if holder := queries.find_holder(session, original):
+        message = f"Meddelandet är diariefört som handling {holder.number}."
+        return flash_and_redirect(message, "registry.case", case_id=holder.case_id)
+    if original.is_erased:
+        flash("Meddelandet är borttaget. Släpp det på sidan igen.", "warning")
+        return _redirect_to_origin()
+    context = _describe(original)
+    facts = services.propose_record(session, context["message"])
+    form = build_filing_form(facts, origin or register.find_case_id_in_text(session, context["message"].subject))
+    if form.validate_on_submit() and (
+        record := form.run_for_result(
+            services.register_message,
+            actor=require_actor(),
+            file_version_id=file_version_id,
+            case_id=form.case_id.data,
+            facts=form.to_facts(),
+        )
+    ):
+        message = f"Meddelandet är diariefört som handling {record.number}."
+        return flash_and_redirect(message, "registry.case", case_id=record.case_id)
+    return form.render(
+        "association/saved_mail/propose.html",
+        twin=queries.find_twin(session, original),
+        discard_url=url_for("saved_mail.discard", file_version_id=file_version_id, arende=origin),
+        **context,
+    )
+
+
+@pages.post(f"{_DROPPED}/avbryt")
+@requires(KEEP_REGISTER)
+def discard(file_version_id: int) -> ViewResponse:
+    """Remove a dropped message that is not to be registered."""
+    with db.transaction() as session:
+        services.discard_message(session, actor=require_actor(), file_version_id=file_version_id)
+    return _redirect_to_origin()
+
+
+@pages.get(f"{_FILE}/las")
+@requires(READ_REGISTER)
+def show(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Show a registered message as text, with its attachments."""
+    session, actor = db.session(), require_actor()
+    original = register.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
+    if original.media_type not in emails.MEDIA_TYPES:
+        raise NotFound
+    attachments = queries.list_attachments(session, original)
+    usable_ids = {file.id for file in attachments if file.media_type in _ANNEX_TYPES and not file.is_erased}
+    may_keep = actor.may(KEEP_REGISTER)
+    return render_template(
+        "association/saved_mail/show.html",
+        record=register.get_record(session, case_id=case_id, serial=serial),
+        attachments=attachments,
+        usable_ids=usable_ids,
+        destinations=services.list_destinations(session, actor, case_id) if may_keep and usable_ids else [],
+        may_keep=may_keep,
+        **_describe(original),
+    )
+
+
+@pages.post(f"{_FILE}/bifoga")
+@requires(KEEP_REGISTER)
+def attach(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
+    """Make an attachment of this message an annex or an application's file."""
+    form, place = Form(), {"case_id": case_id, "serial": serial}
+    original = register.get_record_file(db.session(), file_version_id=file_version_id, **place)
+    chosen = {"file_version_id": request.form.get("file", 0, type=int), "key": request.form.get("destination", "")}
+    if form.validate_on_submit() and (
+        destination := form.run_for_result(services.send_attachment, actor=require_actor(), **place, **chosen)  # type: ignore[arg-type]
+    ):
+        flash(f"Filen är bifogad: {destination.label}.", "success")
+    form.flash_errors()
+    return redirect_to("saved_mail.show", file_version_id=original.id, **place)
+
+
+def _describe(original: FileVersion) -> dict[str, Any]:
+    """Read a stored message for a page, with the personnummer that its text and attachments hold."""
+    try:
+        message, problem = emails.read_message(files.read_content(original)), ""
+    except emails.UnreadableMessage as refusal:
+        message, problem = emails.Message(), str(refusal)
+    needs_conversion = any(get_extension(clean_filename(file.filename)) in _OLD_OFFICE for file in message.files)
+    findings = screening.list_file_findings(db.session(), {original.sha256: "meddelandet"}, scan_none=needs_conversion)
+    numbers = [f"{f.text} ({f.where})" for f in findings if f.what is SensitiveKind.PERSONAL_NUMBER]
+    is_unscreened = any(isinstance(finding, Unscreened) for finding in findings)
+    return {
+        "original": original,
+        "message": message,
+        "problem": problem,
+        "numbers": truncated_personal_numbers(message.full_text) if is_unscreened else numbers,
+        "is_unscreened": is_unscreened,
+        "format_size": format_size,
+    }

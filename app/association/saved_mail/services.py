@@ -1,0 +1,134 @@
+"""Store a message, register it with its attachments, and pass an attachment on."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association.register import queries as register_queries
+from app.association.register import services as register
+from app.association.register.domain import RecordDirection, RecordFacts, check_record
+from app.association.saved_mail import domain, queries
+from app.documents.files import services as files
+from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, check_size, clean_filename, get_extension
+from app.kernel.core import clock
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import DomainError, NotFound
+from app.kernel.core.hooks import Hook
+from app.kernel.text import emails
+from app.kernel.text.table_reader import OLE_MAGIC
+
+if TYPE_CHECKING:
+    from app.association.register.models import Record
+    from app.documents.files.models import FileVersion
+
+destinations: Hook[[Session, Actor, int], list[domain.Destination]] = Hook()
+"""Answers with where a person can put an attachment from a case (its id)."""
+
+attachment_sent: Hook[[Session, Actor, str, Record, FileVersion], None] = Hook()
+"""Called with the key of a destination that was offered. Its owner adds the record's file."""
+
+
+def store_original(session: Session, *, actor: Actor | None, content: bytes, filename: str = "") -> FileVersion:
+    """Store a message unchanged, readable or not. Unless it is registered within a day, it is erased."""
+    is_outlook = content.startswith(OLE_MAGIC)
+    extension, media_type = ("msg", emails.MSG) if is_outlook else ("eml", emails.EML)
+    filename = clean_filename(filename or "Meddelande")
+    check_size(filename, content)
+    if get_extension(filename) not in {"eml", "msg"}:
+        filename = f"{filename}.{extension}"
+    names = {"kind": EMAIL_KIND, "title": "E-postmeddelande", "filename": filename, "media_type": media_type}
+    return files.store(session, actor=actor, content=content, data=None, after=None, **names)
+
+
+def check_readable(content: bytes) -> None:
+    try:
+        emails.read_message(content)
+    except emails.UnreadableMessage as refusal:
+        raise DomainError("saved_mail.unreadable", reason=str(refusal)) from None
+
+
+def propose_record(session: Session, message: emails.Message) -> RecordFacts:
+    return domain.propose_record(message, queries.list_own_addresses(session), clock.today())
+
+
+def register_message(
+    session: Session, *, actor: Actor | None, file_version_id: int, case_id: int | None, facts: RecordFacts
+) -> Record:
+    """Register a message that :func:`store_original` has stored. Without a case, one is opened for it."""
+    original = queries.get_message_file(session, file_version_id, lock=True)
+    if original.is_erased:
+        raise DomainError("saved_mail.gone")
+    if holder := queries.find_holder(session, original):
+        raise DomainError("saved_mail.registered", number=holder.number)
+    check_record(facts, today=clock.today())
+    if case_id is None:
+        counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
+        responsible_id = actor.person_id if actor else None
+        case = register.open_case(
+            session, actor=actor, heading=facts.content, counterpart=counterpart, responsible_id=responsible_id
+        )
+        session.flush()
+        case_id = case.id
+    return register.register_record(
+        session,
+        actor=actor,
+        case_id=case_id,
+        direction=facts.direction,
+        dated=facts.dated,
+        counterpart=facts.counterpart,
+        content=facts.content,
+        file_version_ids=[file.id for file in (original, *store_attachments(session, actor, original))],
+    )
+
+
+def store_attachments(session: Session, actor: Actor | None, original: FileVersion) -> list[FileVersion]:
+    """Store a message's attachments as files of their own. An unreadable message has none."""
+    try:
+        message = emails.read_message(files.read_content(original))
+    except emails.UnreadableMessage:
+        return []
+    stored = [
+        files.store(
+            session,
+            actor=actor,
+            kind=EMAIL_ATTACHMENT_KIND,
+            title="Bilaga till e-post",
+            filename=attachment.filename,
+            media_type=files.detect_incoming_type(attachment.filename, attachment.content),
+            content=attachment.content,
+        )
+        for attachment in message.files
+    ]
+    files.link_attachments(session, original, stored)
+    return stored
+
+
+def discard_message(session: Session, *, actor: Actor, file_version_id: int) -> None:
+    """Erase a message that was dropped but never registered. A registered one is left as it is."""
+    files.files_detached(session, actor, [queries.get_message_file(session, file_version_id, lock=True).id])
+
+
+def list_destinations(session: Session, actor: Actor, case_id: int) -> list[domain.Destination]:
+    """List the case's own destinations first."""
+    offered = (destination for answer in destinations(session, actor, case_id) for destination in answer)
+    return sorted(offered, key=lambda destination: not destination.is_of_case)
+
+
+def send_attachment(
+    session: Session, *, actor: Actor, case_id: int, serial: int, file_version_id: int, key: str
+) -> domain.Destination:
+    """Make an attachment an annex or an application's file, after the checks of an upload. Twice changes nothing."""
+    record = register_queries.get_record(session, case_id=case_id, serial=serial)
+    file = register_queries.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
+    session.refresh(file, with_for_update=True)
+    if file.is_erased or file.document.kind != EMAIL_ATTACHMENT_KIND:
+        raise NotFound
+    destination = next((place for place in list_destinations(session, actor, case_id) if place.key == key), None)
+    if destination is None:
+        raise DomainError("saved_mail.no_destination")
+    files.validate_upload(file.filename, files.read_content(file))
+    if file.id not in destination.file_ids:
+        attachment_sent(session, actor, key, record, file)
+    return destination

@@ -1,0 +1,123 @@
+"""Moving a record to another case, and cases that refer to each other."""
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.association.register import queries, services
+from app.association.register.domain import Confidentiality
+from app.association.register.models import CaseLink, Record
+from app.association.register.services import moving
+from app.kernel.core.errors import DomainError
+from app.kernel.database import audit_chain, audit_log
+from app.records.erasure import services as erasure
+from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.passages import Passage
+from app.records.erasure.queries.hits import find_passage
+from app.records.retention.domain import Term
+from app.records.retention.domain.kinds import Disposable
+from app.records.retention.queries.due import list_due_items
+from app.records.web_register.queries import list_rows
+from app.site.search import wiring as search
+from tests.factories import meetings, saved_mail
+from tests.support import traces
+from tests.support.emails import build_eml
+
+MESSAGE = build_eml("Rabarberprojektet", subject="Krusbärsfrågan", date="Fri, 10 Feb 2017 10:00:00 +0100")
+MARK = Confidentiality("21 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
+
+
+@pytest.fixture
+def cases(db_session, director):
+    opened = [services.open_case(db_session, actor=director, heading=name) for name in ("Lokalhyra", "Deltagarklagan")]
+    db_session.flush()
+    return opened
+
+
+@pytest.mark.both_databases
+def test_a_moved_record_shows_in_both_cases_and_is_found_and_erased_in_the_new_one(
+    db_session, office, director, cases, clock
+):
+    wrong, right = cases
+    saved_mail.register(db_session, director, MESSAGE, wrong.id)
+    services.register_record(db_session, actor=director, case_id=right.id, content="Anteckning")
+    (before,) = queries.list_records(db_session, wrong.id)
+    audit_chain.seal_new_rows(db_session)
+    clock.move(minutes=5)
+    address = f"/diarium/{wrong.id}/handling/1/flytta"
+
+    assert [office.post(address, data={"case_id": to}).status_code for to in ("", wrong.id)] == [422, 422]
+    assert [office.post(address, data={"case_id": right.id}).status_code for _ in range(2)] == [303, 303]
+
+    _, after = queries.list_records(db_session, right.id)
+    kept = ("direction", "dated", "counterpart", "content", "registered_at", "files", "days_late")
+    assert [getattr(after, name) for name in kept] == [getattr(before, name) for name in kept]
+    assert "1. Flyttad 2017-02-15 till handling 2017/0002-2" in office.get(f"/diarium/{wrong.id}").words
+    assert "Flyttad 2017-02-15 från handling 2017/0001-1" in office.get(f"/diarium/{right.id}").words
+    assert office.get(f"/diarium/{wrong.id}/handling/1/fil/{after.files[0].id}").status_code == 404
+    assert {(row.case_number, row.serial) for row in list_rows(db_session, 2017)} == {(right.number, n) for n in (1, 2)}
+    assert [(row.records, row.late) for row in queries.list_cases(db_session, queries.CaseFilter())] == [(2, 1), (0, 0)]
+    db_session.commit()
+    while search.read_files():
+        pass
+    assert "2017/0001" not in (found := office.get("/sok?q=krusbärsfrågan").words)
+    assert "2017/0002-2" in found
+    (group,) = find_passage(db_session, director, Passage("Rabarberprojektet")).groups
+    assert [hit.file_case_id for hit in group.hits] == [right.id]
+
+    erasure.erase_record(db_session, actor=director, record_id=after.id, ground=Ground(GroundKind.NOT_A_RECORD, "Fel"))
+    db_session.commit()
+    traces.assert_erased("Rabarberprojektet", "Krusbärsfrågan")
+
+
+@pytest.mark.parametrize("serial", [None, 1], ids=["of the case", "of the record"])
+def test_a_mark_goes_with_the_record_also_back_again(db_session, director, cases, serial):
+    first, second = cases
+    services.register_record(db_session, actor=director, case_id=first.id, content="Intyg")
+    services.mark_case(db_session, actor=director, case_id=first.id, serial=serial, mark=MARK)
+
+    moving.move_record(db_session, actor=director, case_id=first.id, serial=1, to_case_id=second.id)
+    moving.move_record(db_session, actor=director, case_id=second.id, serial=1, to_case_id=first.id)
+
+    records = db_session.scalars(select(Record).order_by(Record.id))
+    marks = [(record.number, record.confidentiality_provision) for record in records]
+    assert marks == [("2017/0001-1", ""), ("2017/0002-1", ""), ("2017/0001-2", MARK.provision)]
+
+
+def test_a_record_that_klubba_has_made_stays(db_session, world, director, cases):
+    meeting = meetings.create_seed_meeting(db_session, world)
+    meetings.send_summons(db_session, world, meeting)
+
+    with pytest.raises(DomainError) as refusal:
+        moving.move_record(db_session, actor=director, case_id=meeting.case_id, serial=1, to_case_id=cases[0].id)
+
+    assert refusal.value.code == "registry.move_bound"
+
+
+@pytest.mark.both_databases
+def test_a_link_shows_in_both_cases_but_only_the_number_of_a_secret_one(db_session, office, director, cases):
+    plain, secret = cases
+    services.mark_case(db_session, actor=director, case_id=secret.id, mark=MARK)
+
+    for case, other in (cases, cases[::-1]):
+        assert office.post(f"/diarium/{case.id}/hanvisa", data={"case_id": other.id}).status_code == 303
+
+    assert "2017/0001 Lokalhyra" in office.get(f"/diarium/{secret.id}").words
+    page = office.get(f"/diarium/{plain.id}")
+    assert ("2017/0002 Sekretess" in page.words, secret.heading in page.text) == (True, False)
+    office.post(f"/diarium/{secret.id}/hanvisa/ta-bort", data={"other": plain.id})
+    assert db_session.scalars(select(CaseLink)).all() == []
+    actions = [entry.action for entry in audit_log.list_entries(db_session, plain)]
+    assert actions == ["registry.unlink_case", "registry.link_case", "registry.open_case"]
+
+
+def test_a_link_does_not_keep_a_message_from_its_disposal(db_session, director, cases, clock):
+    record = saved_mail.register(db_session, director, build_eml(files={"a.txt": b"a"}), cases[0].id)
+    moving.link_cases(db_session, actor=director, case_id=cases[0].id, other_id=cases[1].id)
+    services.close_case(db_session, actor=director, case_id=cases[0].id)
+    clock.move(days=4 * 365)
+
+    due = list_due_items(db_session, Disposable.OTHER_CASES, Term(2, "Planen", date(2017, 1, 20)))
+
+    assert [item.id for item in due] == [record.id]
