@@ -15,8 +15,10 @@ from app.association.register import wiring as register
 from app.association.reminders import wiring as reminders
 from app.association.saved_mail import wiring as saved_mail
 from app.config import COMMAND, ROOT, Settings, SettingsError
+from app.decisions.after_meeting import wiring as after_meeting
 from app.decisions.assignments import wiring as assignments
 from app.decisions.budget_meeting import wiring as budget_meeting
+from app.decisions.circulation import wiring as circulation
 from app.decisions.delegated import wiring as delegated
 from app.decisions.extracts import wiring as extracts
 from app.decisions.matters import wiring as matters
@@ -118,10 +120,12 @@ PACKAGES = (
     review,
     signing,
     corrections,
+    after_meeting,
     notice_board,
     budget_meeting,
     extracts,
     public_minutes,
+    circulation,
     activities,
     books,
     budget,

@@ -15,6 +15,7 @@ from app.meetings.minutes.exchange import MEETING
 ELSEWHERE = {
     MEETING: {
         "attested_document": "documents under way to an archive, which is the association's own",
+        "circulation": "sent from where the minutes were attested",
         "commission": "followed up where it was given",
         "correction_proposal": "signed where the matter is handled; the rättelse names its signers",
         "dispatch": "sent from where the minutes were attested",

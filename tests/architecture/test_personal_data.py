@@ -44,6 +44,7 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
         ("summons_recipient", "email"),
         ("user_account", "email"),
         ("person", "email"),
+        ("member_organisation", "email"),  # an authority's address
     }
 
 

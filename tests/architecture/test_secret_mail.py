@@ -27,6 +27,7 @@ NOT_GATED = {
     "association/accounts": _NO_CASE,
     "association/reminders": "it sends for the others, and record_arrival asks the gate for each line of the digest",
     "decisions/budget_meeting": _PUBLIC,
+    "decisions/circulation": "minutes with anything secret are linked to and never attached",
     "decisions/extracts": "a secret extract goes only with a recorded reason",
     "decisions/notice_board": _PUBLIC,
     "finance/budget": "the budget masks secret names",

@@ -40,6 +40,8 @@ class Counter:
 
     def __init__(self, visitor: Visitor) -> None:
         self._page, self._total = visitor.page, Effort()
+        self._stages: dict[str, Effort] = {}
+        self._stage_start = Effort()
         visitor.context.expose_function("clicked", self._add_click)
         visitor.context.add_init_script("addEventListener('pointerdown', () => clicked(), true)")
         visitor.page.on("load", self._add_page)
@@ -58,6 +60,17 @@ class Counter:
     def total(self) -> Effort:
         self._page.evaluate("0")  # lets the events that are on their way arrive
         return replace(self._total)
+
+    def end_stage(self, name: str) -> Effort:
+        """Give a name to all that has been counted since the last stage ended, and return it."""
+        total = self.total
+        self._stages[name] = total - self._stage_start
+        self._stage_start = total
+        return self._stages[name]
+
+    def format_stages(self) -> str:
+        stages = self._stages | {"in all": self._stage_start}
+        return "\n".join(f"{name}: {effort.clicks} clicks, {effort.pages} pages" for name, effort in stages.items())
 
 
 class Installation:

@@ -73,35 +73,47 @@ def test_the_whole_chain_from_an_empty_installation(chromium, tmp_path, record_p
     with closing(house):
         with klubba.running("2027-02-10T09:00+01:00"):
             set_up_association(director)
+            counter.end_stage("set-up")
             import_people(director, counter, BOARD + SUBSTITUTES, GROUP)
+            counter.end_stage("people")
             open_call(director)
+            counter.end_stage("call")
             submit_application(house.visitor(), klubba)
             ask_for_opinions(director)
+            counter.end_stage("opinions")
             for name, _ in GROUP[:3]:
                 assert give_opinion(house.visitor(), klubba, name).clicks <= 2  # and the e-mail's
-            report_and_propose(director)
-            before = counter.total
+            hold_group_meeting(director)
+            counter.end_stage("group's meeting")
+            director.link("Planera styrelsens sammanträde")
             plan_meeting(director)
             write_agenda(director, counter)
             send_summons(director)
-            summons = counter.total - before
+            summons = counter.end_stage("summons")
         with klubba.running("2027-02-24T12:10+01:00"):
             director.goto("/logga-in")
             log_in(director, build_email_address(DIRECTOR))
-            before = counter.total
+            counter.end_stage("login")
             write_minutes(director)
             lock_minutes(director)
-            minutes = counter.total - before
+            minutes = counter.end_stage("minutes")
             for name in ("Bengt Alvik", "Kjell Asp"):
                 assert sign_from_email(house.visitor(), klubba, name).pages <= 4
             sign(director, klubba)
-            announce_and_publish(director)
-            send_letter_and_agreement(director)
+            announce_and_send(director)
+            after_lock = counter.end_stage("notices, letter and agreement")
+            assert klubba.find_link(build_email_address(APPLICANT), "/ansokningar/1/overenskommelse/las")
+            publish(director)
+            counter.end_stage("publication")
             total = counter.total
 
-    record_property("effort", f"summons {summons}, minutes {minutes}, in all {total}")
+    report = counter.format_stages()
+    print(report)  # noqa: T201 -- shown with -s, and when a limit fails
+    record_property("effort", report)
     assert 13 < summons.clicks + minutes.clicks <= 40
-    assert total.clicks <= 100
+    assert after_lock.clicks <= 8
+    assert after_lock.pages <= 5
+    assert total.clicks <= 65
     assert total.pages <= 70
 
 
@@ -114,6 +126,8 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     director.menu("Översikt")
     before = counter.total
 
+    director.menu("Möten")
+    director.link("Planera sammanträde")
     plan_meeting(director)
     add_items(director, list(ITEMS)[:3])
     for number in (5, 6, 7):
@@ -134,11 +148,11 @@ def test_a_small_association_holds_a_meeting(open_house, clock, record_property)
     with director.page.expect_download():
         director.page.get_by_role("link", name="Hämta dokumentet som Word").click()
     counter.choose_file(director.field("Skannad undertecknad sida"), "sida.pdf", one_page_pdf("1"))
-    director.press("Registrera att alla har undertecknat", "Anslag")
-    director.press("Registrera anslaget på alla tavlor")
+    director.press("Registrera att alla har undertecknat", "Efter mötet")
+    director.press("Registrera bara anslaget")
     minutes = counter.total - before
 
-    director.expect_text("Anslagen är registrerade.")
+    director.expect_text("Klart: anslag.")
     record_property("effort", f"summons {summons}, minutes to notice {minutes}")
     assert 10 < summons.clicks + minutes.clicks <= 15
 
@@ -188,13 +202,12 @@ def import_people(director, counter, board, group=()):
 
 
 def open_call(director):
-    director.place("Ansökningar", "Utlysningar")
+    director.menu("Ansökningar")
     director.link("Skapa en utlysning")
     director.fill("Rubrik", "Medel 2027")
     director.fill("Ändamål", "Insatser som ger samordnat stöd.")
     choose_radio_by_prefix(director, "Ansökan som bilaga")
-    director.press("Spara utlysningen")
-    director.press("Publicera utlysningen")
+    director.press("Spara och publicera")
 
 
 def submit_application(applicant, klubba):
@@ -238,8 +251,7 @@ def submit_application(applicant, klubba):
 def ask_for_opinions(director):
     director.menu("Översikt")
     director.link(f"Registrera ansökan {INITIATIVE}")
-    director.press("Registrera ansökan")
-    director.link("Lämna till beredning")
+    director.press("Registrera och välj beredning")
     director.fill("Gruppens möte", "2027-02-10")
     director.press("Be gruppen bereda ansökan")
 
@@ -253,17 +265,18 @@ def give_opinion(member, klubba, name):
     return counter.total
 
 
-def report_and_propose(director):
+def hold_group_meeting(director):
+    """One of the group is absent, and the others agree on an amount."""
     director.menu("Översikt")
     director.link(f"Skriv ställningstagandena från {GROUP_NAME}")
     director.expect_text("3 tillstyrker, 1 utan svar")
     director.fill(f"Belopp 2027, {INITIATIVE}", "600 000")
+    director.page.locator("summary", has_text="Närvaro och plats").click()
+    director.page.get_by_role("checkbox", name=GROUP[3][0]).uncheck()
     director.press("Skapa rapporten och förslaget")
 
 
 def plan_meeting(director):
-    director.menu("Möten")
-    director.link("Planera sammanträde")
     director.fill("Datum", "2027-02-24")
     director.fill("Börjar", "9")
     director.fill("Slutar", "12")
@@ -342,22 +355,16 @@ def sign_from_email(signer, klubba, name):
     return counter.total
 
 
-def announce_and_publish(director):
-    director.menu("Översikt")
-    director.link("Registrera medlemmarnas anslag")
-    director.press("Registrera anslaget på alla tavlor")
-    director.menu("Översikt")
-    director.link("Publicera protokollet")
-    director.link("Förhandsgranska och publicera")
-    director.press(re.compile("^Publicera"))
-
-
-def send_letter_and_agreement(director):
-    director.menu("Översikt")
-    director.link("Skicka beslutsmeddelandet")
+def announce_and_send(director):
+    director.link("Jag har sparat koderna", "Efter mötet")
+    director.choose("Anslaget är uppsatt")
+    director.page.locator("summary", has_text="Läs beslutsmeddelandet").click()
     director.expect_text(re.compile(r"med högst 500\s000\skr"))
-    director.press(re.compile("^Skicka till"))
-    director.link("Skriv överenskommelsen")
-    director.fill("Undertecknar för insatsägaren", APPLICANT)
-    director.press("Skicka för underskrift")
-    director.expect_text(re.compile(r"500\s000"))
+    director.press("Skicka och registrera det markerade")
+    director.expect_text("Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet.")
+
+
+def publish(director):
+    director.link("Granska och publicera")
+    director.press("Publicera protokollet")
+    director.expect_text("Protokollet är publicerat, version 1.")

@@ -50,6 +50,8 @@ class MemberOrganisation(Base):
     joined_on: Mapped[date | None]  # None: from the start
     left_on: Mapped[date | None]
     outside_region: Mapped[bool] = mapped_column(default=False)  # a kommun such as Gotland
+    # gets the signed minutes; if empty, the registrar of its notice board does
+    email: Mapped[str] = mapped_column(default="", info=holds.corrected("E-postadress till en medlem"))
 
 
 class Body(Base):

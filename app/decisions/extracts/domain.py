@@ -128,6 +128,17 @@ def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
     return Suggestion(DeliveryMethod.MAIL)
 
 
+def find_obstacle(suggestion: Suggestion, *, is_held: bool) -> str:
+    """Say why somebody has to choose how an extract is sent; "" if the suggestion will do."""
+    if suggestion.way is not DeliveryMethod.MAIL:
+        return ""
+    if is_held:
+        return "Något i paragrafen behöver prövas innan den skickas med e-post."
+    if not suggestion.address:
+        return "Mottagarens adress finns inte i registret."
+    return "Flera adresser i registret passar mottagaren." if suggestion.others else ""
+
+
 def _match_contacts(name: str, contacts: Sequence[Contact]) -> list[Contact]:
     if not name:
         return []

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, flash, render_template, request, url_for
+from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
+from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
 from app.decisions.extracts import domain, queries, services
 from app.decisions.extracts.domain import DeliveryFacts, DeliveryMethod, DeliveryState
 from app.decisions.extracts.forms import PostedForm, SendForm
@@ -22,7 +24,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
@@ -49,7 +51,6 @@ class RecipientLine:
     row: DispatchRecipient
     state: DeliveryState
     word: str
-    application_id: int | None
 
     @property
     def mark(self) -> str:
@@ -95,7 +96,11 @@ def get_attested_meeting(day: date, needed: Permission) -> Meeting:
 
 
 def build_sections(session: Session, meeting: Meeting) -> list[Section]:
-    """Group a meeting's recipients by §, each with its delivery state."""
+    """Group a meeting's recipients by §, each with its delivery state; memoized."""
+    return db.memoize(session, f"recipients of {meeting.id}", lambda: _load_sections(session, meeting))
+
+
+def _load_sections(session: Session, meeting: Meeting) -> list[Section]:
     rows = queries.list_recipients(session, meeting.id)
     case_ids = {recipient.paragraph.case_id for recipient in rows if recipient.paragraph.case_id is not None}
     letters = queries.list_decision_letters(session, case_ids)
@@ -110,15 +115,12 @@ def _build_line(row: DispatchRecipient, meeting: Meeting, letters: Iterable[Lett
     letter = queries.find_applicant_letter(row.name, row.paragraph.case_id, meeting.day, letters)
     facts = queries.build_delivery_facts(row.dispatch) if row.dispatch else None
     state = domain.derive_state(facts, not_needed=row.not_needed, by_letter=letter is not None)
-    return RecipientLine(row, state, _describe_state(row, state, letter), letter.application_id if letter else None)
+    return RecipientLine(row, state, _describe_state(row, state))
 
 
-def _describe_state(row: DispatchRecipient, state: DeliveryState, letter: LetterRow | None) -> str:
+def _describe_state(row: DispatchRecipient, state: DeliveryState) -> str:
     if state is DeliveryState.NOT_NEEDED:
         return f"Behövs inte: {row.not_needed}"
-    if state is DeliveryState.DECISION_LETTER and letter is not None:
-        when = f", skickat {ui.date_and_time(letter.sent_at)}" if letter.sent_at else ", inte skickat ännu"
-        return f"Får ett beslutsmeddelande{when}"
     return _describe_dispatch(row)
 
 
@@ -149,18 +151,95 @@ def list_unsent_recipients(sections: Sequence[Section]) -> list[tuple[str, list[
 @pages.get("")
 @requires(domain.READ_DISPATCHES)
 def index(day: date) -> ViewResponse:
-    """Show each § that has recipients, with their delivery states."""
-    meeting = get_attested_meeting(day, domain.READ_DISPATCHES)
-    all_sections = build_sections(db.session(), meeting)
-    lines = [line for section in all_sections for line in section.lines]
-    return render_template(
-        "decisions/extracts/index.html",
-        meeting=meeting,
-        sections=all_sections,
-        waiting=sum(line.waits for line in lines),
-        total=len(lines),
-        sends=require_actor().may(domain.SEND_EXTRACTS),
+    """Lead to the page that has replaced this one."""
+    get_attested_meeting(day, domain.READ_DISPATCHES)
+    return redirect_to("after.index", day=day)
+
+
+def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+    """Yield a row for each recipient, except applicants, who get a decision letter."""
+    if not actor.may(domain.READ_DISPATCHES, meeting):
+        return
+    may_send = actor.may(domain.SEND_EXTRACTS, meeting)
+    sections = build_sections(session, meeting)
+    open_paragraphs = [section.paragraph for section in sections if section.open and may_send]
+    contacts = queries.list_contacts(session) if open_paragraphs else []
+    findings = queries.list_sensitive_findings(session, open_paragraphs) if open_paragraphs else []
+    held_places = {finding.place for finding in screening.list_unapproved_findings(session, findings)}
+    for section in sections:
+        is_held = f"paragraph:{section.paragraph.id}" in held_places
+        for line in section.lines:
+            if line.state is DeliveryState.DECISION_LETTER:
+                continue
+            row = Row(
+                f"extract-{line.row.id}",
+                Topic.EXTRACT,
+                f"Utdrag av {section.label} till {line.row.name}",
+                note=". ".join(filter(None, (section.paragraph.heading, line.address))),
+                state=line.word,
+                mark=line.mark,
+                is_done=not line.waits,
+                actions=list(_iter_actions(meeting.day, line, may_send=may_send)),
+            )
+            if may_send and line.state is DeliveryState.OPEN:
+                suggestion = domain.suggest_delivery(line.row.name, contacts)
+                obstacle = domain.find_obstacle(suggestion, is_held=is_held)
+                row = _prepare_row(session, actor, meeting, row, line.row, suggestion, obstacle)
+            yield row
+
+
+def _prepare_row(
+    session: Session,
+    actor: Actor,
+    meeting: Meeting,
+    row: Row,
+    recipient: DispatchRecipient,
+    suggestion: domain.Suggestion,
+    obstacle: str,
+) -> Row:
+    number = db.require(recipient.paragraph.number)
+    href = url_for("dispatch.send", day=meeting.day, p=number)
+    if obstacle:
+        return replace(row, note=f"{row.note}. {obstacle}", actions=[Action("Välj leveranssätt", href)])
+    is_mail = suggestion.way is DeliveryMethod.MAIL
+    choice = services.Choice((recipient.id,), suggestion.way, suggestion.address if is_mail else suggestion.note)
+    how = f"Till {suggestion.note} ({suggestion.address})." if is_mail else f"Skickas inte. {suggestion.note}"
+    read = Action("Läs i protokollet", url_for("minutes.read", day=meeting.day))
+    return replace(
+        row,
+        note=f"{row.note}. {how}",
+        actions=[read, Action("Ändra leveranssätt", href)],
+        run=lambda _: services.send_extracts(
+            session, actor=actor, meeting_id=meeting.id, numbers=[number], choices=[choice]
+        ),
+        version=editing.content_version(choice),
     )
+
+
+def _iter_actions(day: date, line: RecipientLine, *, may_send: bool) -> Iterator[Action]:
+    reopen_url = url_for("dispatch.reopen", day=day, recipient_id=line.row.id)
+    if may_send and line.row.not_needed:
+        yield Action("Skicka ändå", reopen_url, is_post=True)
+    dispatch_id = line.row.dispatch_id
+    if dispatch_id is None:
+        return
+    if may_send and line.state is DeliveryState.PRINTED:
+        yield Action("Markera som postat", url_for("dispatch.posted", day=day, dispatch_id=dispatch_id))
+    if may_send and line.state in {DeliveryState.SENT, DeliveryState.FAILED, DeliveryState.RETRYING}:
+        yield Action("Skicka igen", url_for("dispatch.again", day=day, dispatch_id=dispatch_id))
+    yield Action("Hämta utdraget", url_for("dispatch.extract_file", day=day, dispatch_id=dispatch_id))
+    if may_send and line.state in {DeliveryState.FAILED, DeliveryState.RETRYING, DeliveryState.PRINTED}:
+        yield Action("Välj en annan adress", reopen_url, is_post=True)
+
+
+def render_section(session: Session, meeting: Meeting, actor: Actor, _forms: Mapping[str, Form]) -> str:
+    """Offer one extract of several §§, while more than one has recipients left."""
+    sections = build_sections(session, meeting) if actor.may(domain.SEND_EXTRACTS, meeting) else []
+    open_sections = [section for section in sections if section.open]
+    if len(open_sections) < 2:  # noqa: PLR2004
+        return ""
+    html = render_template("decisions/extracts/_several.html", meeting=meeting, sections=open_sections)
+    return Markup(html)  # noqa: S704 -- the template escapes
 
 
 @pages.get("/<int:dispatch_id>/utdrag.docx")
@@ -186,7 +265,7 @@ def send(day: date) -> ViewResponse:
     if not lines:
         code = "dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"
         flash(domain.SENTENCES[code], "info")
-        return redirect_to("dispatch.index", day=day)
+        return redirect_to("after.index", day=day)
     contacts = queries.list_contacts(db.session())
     suggestions = {name: domain.suggest_delivery(name, contacts) for name, _, _ in lines}
     form = SendForm.of([(name, ids, suggestions[name]) for name, ids, _ in lines])
@@ -200,7 +279,7 @@ def send(day: date) -> ViewResponse:
             release_reason=form.release_reason.data or "",
         )
     ):
-        return flash_and_redirect(_describe_outcome(outcome), "dispatch.index", day=day)
+        return flash_and_redirect(_describe_outcome(outcome), "after.index", day=day)
     rows = [
         (name, labels, suggestions[name], fields)
         for name, _, labels in lines
@@ -233,7 +312,7 @@ def again(day: date, dispatch_id: int) -> ViewResponse:
     if form.validate_on_submit():
         with db.transaction() as session:
             services.resend_extract(session, actor=require_actor(), meeting_id=meeting.id, dispatch_id=dispatch_id)
-        return flash_and_redirect("Utdraget skickas igen.", "dispatch.index", day=day)
+        return flash_and_redirect("Utdraget skickas igen.", "after.index", day=day)
     return render_template(
         "decisions/extracts/again.html",
         meeting=meeting,
@@ -253,7 +332,7 @@ def posted(day: date, dispatch_id: int) -> ViewResponse:
         raise NotFound
     form = PostedForm(data={"posted_on": clock.today()})
     if form.run_on_submit(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
-        return flash_and_redirect("Det är registrerat att brevet är postat.", "dispatch.index", day=day)
+        return flash_and_redirect("Det är registrerat att brevet är postat.", "after.index", day=day)
     return form.render("decisions/extracts/posted.html", meeting=meeting, dispatch=dispatch)
 
 
@@ -273,14 +352,14 @@ _WORDS = {DeliveryState.PRINTED: "Brev att posta", DeliveryState.POSTED: "Postat
 
 
 def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Build the meeting's panel with the extracts that remain to be sent."""
+    """Tell the meeting's page how many extracts remain to be sent."""
     if meeting.state not in ATTESTED or not actor.may(domain.READ_DISPATCHES, meeting):
         return Panel()
-    href = url_for("dispatch.index", day=meeting.day)
+    href = url_for("after.index", day=meeting.day)
     waiting = [line for line in queries.list_waiting_recipients(session) if line.meeting_id == meeting.id]
     count_text = pluralize(len(waiting), "En mottagare", "mottagare")
     lacks = (PanelLack(f"{count_text} väntar på protokollsutdrag", href, "warning"),)
-    return Panel(heading="Expediering", links=(PanelLink("Expediera beslut", href),), lacks=lacks if waiting else ())
+    return Panel(lacks=lacks if waiting else ())
 
 
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
@@ -298,7 +377,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         links.append(
             PanelLink(
                 f"{row.recipient}, {row.paragraphs}",
-                url_for("dispatch.index", day=row.held_on),
+                url_for("after.index", day=row.held_on),
                 note=f"Sammanträdet den {ui.long_date(row.held_on)}",
                 state=word,
                 kind=mark,
@@ -310,7 +389,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 def find_address_page_url(session: Session, message: OutboxMessage) -> str | None:
     """Return the page where another address for an extract is chosen."""
     day = queries.find_meeting_day(session, message.id)
-    return url_for("dispatch.index", day=day) if day else None
+    return url_for("after.index", day=day) if day else None
 
 
 def list_dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -322,4 +401,9 @@ def list_dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
         return []
     waiting = queries.list_waiting_recipients(session)
     days = dict.fromkeys(line.held_on for line in waiting if line.way is not DeliveryMethod.MAIL)
-    return [Task(f"Expediera beslut från den {ui.long_date(day)}", url_for("dispatch.index", day=day)) for day in days]
+    return [
+        build_task(
+            f"Expediera beslut från den {ui.long_date(day)}", url_for("after.index", day=day), day, Topic.EXTRACT
+        )
+        for day in days
+    ]

@@ -4,6 +4,7 @@ from flask import Flask
 
 from app.association.bounces import services as bounces
 from app.association.register.services import case_panels
+from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
 from app.kernel.core import errors, hooks
 from app.meetings.agenda.services import workspace_panels
@@ -16,6 +17,8 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.create_recipients)
     attested_immediately.subscribe(services.create_recipients)
     workspace_panels.subscribe(routes.build_meeting_panel)
+    after_meeting.rows.subscribe(routes.list_rows)
+    after_meeting.sections.subscribe(routes.render_section)
     case_panels.subscribe(routes.build_case_panel)
     hooks.tasks.subscribe(routes.list_dispatch_tasks)
     bounces.addressed_at.subscribe(routes.find_address_page_url)

@@ -403,8 +403,12 @@ def list_public_appeal_periods(session: Session, meeting_ids: Collection[int]) -
 def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
     """List a meeting's fully signed versions, in the order of freezing (rules ATT, IMM).
 
-    The whole minutes, and each § attested at once.
+    The whole minutes, and each § attested at once. Memoized.
     """
+    return db.memoize(session, f"attested of {meeting_id}", lambda: _load_attested_versions(session, meeting_id))
+
+
+def _load_attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
     rows = session.scalars(
         select(MinutesVersion)
         .where(

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from flask import Flask
 
 from app.association.organisation.services import board_used
+from app.decisions.after_meeting import services as after_meeting
 from app.decisions.notice_board import domain, queries, routes, services
 from app.decisions.notice_board.routes import public
 from app.decisions.notice_board.services import proving
@@ -32,6 +33,8 @@ def init_app(app: Flask) -> None:
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)
     workspace_panels.subscribe(routes.build_notice_panel)
+    after_meeting.rows.subscribe(routes.list_rows)
+    after_meeting.sections.subscribe(routes.render_section)
     hooks.tasks.subscribe(routes.list_notice_tasks)
     audit_chain.verifications.subscribe(services.verify_postings)
     menu.add_item(

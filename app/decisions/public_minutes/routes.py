@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
@@ -14,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.domain import format_genitive
 from app.association.register.domain import CasePanel, DecisionCited
+from app.decisions.after_meeting.domain import Action, Row, Topic, build_task
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
@@ -23,6 +25,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
+from app.kernel.core.days import date_slug
 from app.kernel.core.errors import LimitReached, NotFound, format_error
 from app.kernel.core.hooks import Task
 from app.kernel.database import audit_log, db
@@ -32,7 +35,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text import cleaning, lemmas, search_terms
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import Panel, PanelLink
+from app.meetings.agenda.domain import PanelLink
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
 
@@ -245,7 +248,7 @@ def _get_attested_meeting(day: date) -> Meeting:
 @pages.get("")
 @requires(PUBLISH_MINUTES)
 def show(day: date) -> ViewResponse:
-    """Show what was found in the minutes, what is decided, and what is published."""
+    """Show what was found in the minutes, what is decided, and the minutes as the public will read them."""
     return _render_publishing(_get_attested_meeting(day))
 
 
@@ -298,19 +301,28 @@ def undo(day: date, mark: str) -> ViewResponse:
 
 
 def _render_publishing(
-    meeting: Meeting, *, verdicts: dict[str, Form] | None = None, hand: ManualMaskForm | None = None
+    meeting: Meeting,
+    *,
+    verdicts: dict[str, Form] | None = None,
+    hand: ManualMaskForm | None = None,
+    publish: PublishForm | None = None,
 ) -> ViewResponse:
     session = db.session()
     treatment = services.load_masking_review(session, meeting.id)
     if hand is None:
         hand = ManualMaskForm(formdata=None, prefix="hand-")
         hand.offer(treatment.data)
+    if publish is None:
+        publish = PublishForm(formdata=None, unpublish_on=services.get_default_unpublish_day(session))
     forms = verdicts or {}
-    all_forms = [*forms.values(), hand]
+    all_forms = [*forms.values(), hand, publish]
     invalid_form = next((form for form in all_forms if form.summary_errors), None)
     published = queries.list_versions(session, treatment.version.id)
+    publish.sha256.data, publish.withdrawals.data = treatment.sha256, services.count_withdrawals(published)
     page = render_template(
         "decisions/public_minutes/publish.html",
+        form=publish,
+        minutes=render_minutes_html(treatment.masked),
         meeting=meeting,
         kind_words=domain.KIND_WORDS,
         left=[_build_finding_row(finding, forms) for finding in treatment.left],
@@ -371,10 +383,10 @@ def _build_decision_row(place: str, decision: Decision) -> dict[str, Any]:
 @pages.route("/forhandsgranska", methods=GET_POST)
 @requires(PUBLISH_MINUTES)
 def preview(day: date) -> ViewResponse:
-    """Show the minutes as the public will read them, and publish them."""
+    """Publish the minutes as the page showed them. The preview is no longer a page of its own."""
     meeting = _get_attested_meeting(day)
-    session = db.session()
-    treatment = services.load_masking_review(session, meeting.id)
+    if request.method != "POST":
+        return redirect_to("disclosure.show", day=day)
     form = PublishForm()
     if form.validate_on_submit() and (
         published := form.run_for_result(
@@ -382,18 +394,8 @@ def preview(day: date) -> ViewResponse:
         )
     ):
         message = f"Protokollet är publicerat, version {published.number}."
-        return flash_and_redirect(message, "disclosure.show", day=meeting.day)
-    if request.method == "GET":
-        form.unpublish_on.data = services.get_default_unpublish_day(session)
-    versions = queries.list_versions(session, treatment.version.id)
-    form.sha256.data, form.withdrawals.data = treatment.sha256, services.count_withdrawals(versions)
-    return form.render(
-        "decisions/public_minutes/preview.html",
-        meeting=meeting,
-        left=len(treatment.left),
-        minutes=render_minutes_html(treatment.masked),
-        earlier=len(versions),
-    )
+        return flash_and_redirect(message, "after.index", day=meeting.day)
+    return _render_publishing(meeting, publish=form)
 
 
 @pages.route("/avpublicera", methods=GET_POST)
@@ -411,23 +413,30 @@ _REMINDER_PERIOD = timedelta(days=60)
 """How long after the meeting the office is reminded; nothing compels anybody to publish."""
 
 
-def build_publishing_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Build the meeting's panel with links to the public minutes and to publishing."""
+def list_rows(session: Session, meeting: Meeting, actor: Actor) -> list[Row]:
+    """Return the row on publication. The press never does it: somebody has to read what is masked."""
     if meeting.state not in ATTESTED:
-        return Panel()
+        return []
     newest = queries.find_latest_version_status(session, meeting.id)
-    day = meeting.day
-    is_published = newest is not None and newest[1] is None
-    links = []
-    if is_published:
-        public_url = url_for("published.newest", year=day.year, day=day)
-        links.append(PanelLink("Protokollet på webben", public_url, state="Publicerat", kind="done"))
-    if actor.may(PUBLISH_MINUTES, meeting):
-        text = "Publicering och maskning" if newest else "Publicera protokollet"
-        state, kind = ("", "") if is_published else ("Inte publicerat", "coming")
-        href = url_for("disclosure.show", day=day)
-        links.append(PanelLink(text, href, state=state, kind=kind))
-    return Panel(heading="Publicering", links=tuple(links)) if links else Panel()
+    day, may_publish = meeting.day, actor.may(PUBLISH_MINUTES, meeting)
+    href = url_for("disclosure.show", day=day)
+    row = Row("publication", Topic.PUBLICATION, "Protokollet på webben")
+    if newest is None or newest[1] is not None:
+        note = "Det publiceras först när du har läst det och prövat vad som ska maskas."
+        state = "Avpublicerat" if newest else "Inte publicerat"
+        actions = [Action("Granska och publicera", href)]
+        return [replace(row, note=note, state=state, actions=actions)] if may_publish else []
+    if may_publish and any(
+        date_slug(waiting.held_on) == day.slug for waiting in queries.list_awaiting_publication(session, clock.today())
+    ):
+        note = "Protokollet har rättats sedan det publicerades."
+        return [
+            replace(row, note=note, state="Rättelse att publicera", actions=[Action("Granska och publicera", href)])
+        ]
+    actions = [Action("Läs det publicerade protokollet", url_for("published.newest", year=day.year, day=day))]
+    if may_publish:
+        actions.append(Action("Publicering och maskning", href))
+    return [replace(row, state="Publicerat", mark="done", is_done=True, actions=actions)]
 
 
 def map_published_urls(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
@@ -466,10 +475,12 @@ def list_publishing_tasks(session: Session, actor: Actor, today: date) -> list[T
     if not actor.may(PUBLISH_MINUTES):
         return []
     return [
-        Task(
+        build_task(
             f"Publicera {'rättelsen i protokollet' if row.published else 'protokollet'} "
             f"från den {ui.long_date(row.held_on)}",
-            url_for("disclosure.show", day=row.held_on),
+            url_for("after.index", day=row.held_on),
+            row.held_on,
+            Topic.PUBLICATION,
         )
         for row in queries.list_awaiting_publication(session, today - _REMINDER_PERIOD)
     ]

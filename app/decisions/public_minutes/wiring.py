@@ -3,13 +3,13 @@
 from flask import Flask
 
 from app.association.register.services import case_panels, decisions_published, published_minutes, unpublish_minutes
+from app.decisions.after_meeting import services as after_meeting
 from app.decisions.public_minutes import domain, routes, services
 from app.kernel.core import errors, hooks
 from app.kernel.database import audit_chain
 from app.kernel.http import menu
 from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
-from app.meetings.agenda.services import workspace_panels
 
 
 def init_app(app: Flask) -> None:
@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     worker.periodic_tasks.subscribe(services.unpublish_expired)
     worker.periodic_tasks.subscribe(services.seal_published)
     audit_chain.verifications.subscribe(services.verify_published)
-    workspace_panels.subscribe(routes.build_publishing_panel)
+    after_meeting.rows.subscribe(routes.list_rows)
     case_panels.subscribe(routes.build_marked_case_panel)
     published_minutes.subscribe(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)

@@ -63,6 +63,6 @@ def init_app(app: Flask) -> None:
         permission=policies.READ_MEETINGS,
         covers=(  # their pages are parts of a meeting
             *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
-            *("review.", "signing.", "correction.", "disclosure.", "earlier."),
+            *("review.", "signing.", "correction.", "disclosure.", "earlier.", "after."),
         ),
     )

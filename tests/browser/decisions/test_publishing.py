@@ -26,7 +26,7 @@ def test_rule_gdpr_published_minutes_show_only_masked_text(live_server, open_pag
     page.get_by_label("Bestämmelse").first.fill("26 kap. 1 § OSL")
     page.get_by_role("button", name="Maska hela paragrafen").click()
     page.get_by_role("button", name="Maska", exact=True).click()
-    page.get_by_role("link", name="Förhandsgranska och publicera").click()
+    page.get_by_role("button", name="Publicera protokollet").wait_for()
     axe(page)
     page.get_by_role("button", name="Publicera protokollet").click()
     page.get_by_text("Protokollet är publicerat, version 1.").wait_for()

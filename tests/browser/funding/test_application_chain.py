@@ -346,17 +346,17 @@ def close_and_lock(helena):
 
 def attest(house, helena):
     for key in ("ingrid", "karin"):
-        sign(house.visitor(key))
+        sign(house.visitor(key), "Protokoll från den")
     helena.log_in_by_request("helena")
-    sign(helena)
+    sign(helena, "Efter mötet")
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     helena.expect_text("Alla har justerat protokollet")
 
 
-def sign(signer):
+def sign(signer, next_page):
     signer.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     signer.confirm()
-    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den")
+    signer.press(re.compile("^Justera protokollet §"), next_page)
 
 
 def send_decision_letter(helena):

@@ -230,28 +230,29 @@ def attest(house, helena):
     for key in ("ingrid", "karin"):
         signer = house.visitor(key)
         signer.link("Läs och justera", "Justering av protokollet")
-        sign(signer)
+        sign(signer, "Protokoll från den 24 februari 2017")
     helena.log_in_by_request("helena")
     helena.link("Läs och justera", "Justering av protokollet")
-    sign(helena)
+    sign(helena, "Efter mötet")
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     helena.expect_text("Alla har justerat protokollet")
 
 
-def sign(signer):
+def sign(signer, next_page):
     signer.confirm()
-    signer.press(re.compile("^Justera protokollet §"), "Protokoll från den 24 februari 2017")
+    signer.press(re.compile("^Justera protokollet §"), next_page)
 
 
 def record_member_postings(helena):
     """The digital board has the notice already; the office records those of the three members."""
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.expect_text(re.compile("^Anslaget är inte uppsatt på"))
-    helena.link("Gå till anslagstavlan", "Anslag av protokollet")
-    helena.press("Registrera anslaget på alla tavlor", "Anslag av protokollet")
+    helena.link("Anslå och expediera", "Efter mötet")
+    helena.press("Registrera bara anslaget", "Efter mötet")
+    helena.page.get_by_text("Datum och bevis").first.click()
     helena.link("Läs beviset om anslag", "Bevis om anslag")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
-    helena.link("Visa anslaget", "Anslag av protokollet")
+    helena.link("Visa anslaget", "Efter mötet")
 
 
 def the_public_reads_the_notice(house):

@@ -88,6 +88,10 @@ class MemberEditForm(MemberForm):
         "Medlem från och med", description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan."
     )
     left_on = DateField("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
+    email = EmailField(
+        "E-postadress",
+        description="Hit skickas justerade protokoll. Om den saknas går de till anslagstavlans registrator.",
+    )
 
 
 class BoardForm(InlineConflictForm):

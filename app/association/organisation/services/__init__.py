@@ -86,6 +86,7 @@ def edit_member(
     joined_on: date | None,
     left_on: date | None,
     outside_region: bool = False,
+    email: str = "",
 ) -> None:
     """Update a member organisation; one with a last day remains in the history."""
     member = queries.get_row(session, models.MemberOrganisation, member_id)
@@ -94,7 +95,7 @@ def edit_member(
         raise DomainError("association.left_before_joining", field="left_on")
     _check_outside_region(party_type, outside_region=outside_region)
     kind = {"party_type": party_type, "outside_region": outside_region}
-    before = _apply_changes(member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on})
+    before = _apply_changes(member, {"name": name, **kind, "email": email, "joined_on": joined_on, "left_on": left_on})
     _record_audit(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
+from markupsafe import Markup
 from sqlalchemy.orm import Session
 from wtforms import RadioField
 from wtforms.validators import InputRequired
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import get_charter
+from app.decisions.after_meeting import routes as after_meeting
+from app.decisions.after_meeting.domain import Question, Row, Topic, build_task
 from app.decisions.notice_board import domain, notifications, queries, services
 from app.decisions.notice_board.models import Posting
 from app.decisions.notice_board.routes import public
@@ -23,15 +26,15 @@ from app.kernel.core.actor import Actor, Permission, has_meeting_seat, is_audito
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Task
 from app.kernel.core.settings import has_public_address, settings
-from app.kernel.database import db
+from app.kernel.database import db, editing
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import DateField, Form
-from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect
+from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import format_datetime, join_words
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
+from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
 from app.meetings.agenda.policies import in_its_body
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain import terms
@@ -79,22 +82,22 @@ _ONE = "/<int:posting_id>"
 _ALL = "alla"  # in place of a board's id
 
 
-def _get_attested_meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinutes]]:
-    """Return the meeting of a day and what is attested of it; 404 before that (rules O5, IMM)."""
+def _get_attested_meeting(day: date, needed: Permission) -> Meeting:
+    """Return the meeting of a day; 404 until something of it is attested (rules O5, IMM)."""
     session = db.session()
     meeting = agenda_queries.get_meeting_on(session, day)
     authorize(needed, meeting)
-    versions = queries.list_attested_versions(session, meeting.id)
-    if not versions:
+    if not queries.list_attested_versions(session, meeting.id):
         raise NotFound
-    return meeting, [minutes_services.build_attested_minutes(session, version) for version in versions]
+    return meeting
 
 
 @pages.get("")
 @requires(READ_POSTINGS)
 def board(day: date) -> ViewResponse:
-    """Show every board, with its notice or what is left to do."""
-    return _render_board(*_get_attested_meeting(day, READ_POSTINGS), {})
+    """Lead to the page that has replaced this one."""
+    _get_attested_meeting(day, READ_POSTINGS)
+    return redirect_to("after.index", day=day, _anchor="anslag")
 
 
 @pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>")
@@ -117,16 +120,19 @@ def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> ViewRes
 @pages.post("/alla")
 @requires(POST_NOTICES)
 def put_up_all(day: date, paragraph_id: int | None = None) -> ViewResponse:
-    """Register the same posting day for all the boards that the page listed."""
-    name = _build_form_name(_ALL, paragraph_id)
-    form = PostingForm(prefix=f"{name}-")
+    """Register the same posting day for several boards, from a page of an earlier release."""
+    form = PostingForm(prefix=f"{_build_form_name(_ALL, paragraph_id)}-")
     service = partial(
         services.register_postings,
         board_ids=db.or_404(request.form.getlist("board", type=int) or None),
         posted_on=_get_day_or_today(form.posted_on),
         paragraph_id=paragraph_id,
     )
-    return _run_action(day, form, name, service, "Anslagen är registrerade.")
+    meeting = _get_attested_meeting(day, POST_NOTICES)
+    if form.validate_on_submit() and form.run_service(service, actor=require_actor(), meeting_id=meeting.id):
+        return flash_and_redirect("Anslagen är registrerade.", "after.index", day=day)
+    form.flash_errors()
+    return redirect_to("after.index", day=day)
 
 
 @pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>/skicka")
@@ -193,10 +199,10 @@ def _get_day_or_today(field: Any) -> date:
 
 def _run_action(day: date, form: Form, form_name: str, service: Callable[..., object], message: str) -> ViewResponse:
     """Run a service for a form on the page; redirect, or show the page again with errors."""
-    meeting, attested = _get_attested_meeting(day, POST_NOTICES)
+    meeting = _get_attested_meeting(day, POST_NOTICES)
     if form.validate_on_submit() and form.run_service(service, actor=require_actor(), meeting_id=meeting.id):
-        return flash_and_redirect(message, "publication.board", day=day)
-    return _render_board(meeting, attested, {form_name: form})
+        return flash_and_redirect(message, "after.index", day=day)
+    return after_meeting.render_page(meeting, refused={form_name: form})
 
 
 @pages.get(f"{_ONE}/bevis")
@@ -234,27 +240,66 @@ def _render_proof(day: date, posting_id: int, attribute: str) -> ViewResponse:
 
 
 def _get_proof_or_404(day: date, posting_id: int, attribute: str) -> tuple[Meeting, Posting, FileVersion]:
-    meeting, _ = _get_attested_meeting(day, READ_POSTINGS)
+    meeting = _get_attested_meeting(day, READ_POSTINGS)
     posting = queries.get_posting(db.session(), meeting_id=meeting.id, posting_id=posting_id)
     return meeting, posting, db.or_404(getattr(posting, attribute))
 
 
-def _render_board(meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]) -> ViewResponse:
-    invalid_form = next((form for form in forms.values() if form.summary_errors), None)
-    page = render_template(
-        "decisions/notice_board/board.html",
+def _list_attested(session: Session, meeting: Meeting) -> list[AttestedMinutes]:
+    versions = queries.list_attested_versions(session, meeting.id)
+    return [minutes_services.build_attested_minutes(session, version) for version in versions]
+
+
+def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+    """Yield a row for each notice that is not yet on every board that people put it on."""
+    for minutes in _list_attested(session, meeting) if actor.may(POST_NOTICES, meeting) else ():
+        missing = queries.list_missing_boards(session, meeting.id, minutes.paragraph_id)
+        if boards := [notice_board for notice_board in missing if not notice_board.digital]:
+            yield _build_posting_choice(session, actor, minutes, boards)
+
+
+def _build_posting_choice(
+    session: Session, actor: Actor, minutes: AttestedMinutes, boards: Sequence[NoticeBoard]
+) -> Row:
+    board_ids = [notice_board.id for notice_board in boards]
+    subject = f"Anslaget om {minutes.paragraphs}" if minutes.paragraph_id else "Anslaget"
+    return Row(
+        f"notice-{minutes.version_id}",
+        Topic.NOTICE,
+        f"{subject} är uppsatt",
+        f"Gäller {join_words(notice_board.name for notice_board in boards)}. Markera när du vet att det sitter uppe.",
+        run=lambda posted_on: services.register_postings(
+            session,
+            actor=actor,
+            meeting_id=minutes.meeting_id,
+            board_ids=board_ids,
+            posted_on=posted_on,
+            paragraph_id=minutes.paragraph_id,
+        ),
+        version=editing.content_version(board_ids),
+        question=Question.POSTED_ON,
+        is_ticked=False,  # it starts the appeal period, and Klubba cannot see others' boards (rule K20)
+    )
+
+
+def render_section(session: Session, meeting: Meeting, actor: Actor, forms: Mapping[str, Form]) -> str:
+    """Render every board, with its notice or what is left to do."""
+    if not actor.may(READ_POSTINGS, meeting):
+        return ""
+    attested = _list_attested(session, meeting)
+    html = render_template(
+        "decisions/notice_board/_boards.html",
         meeting=meeting,
         groups=[_build_version_group(minutes, forms) for minutes in attested],
         kept_at=attested[0].kept_at,
-        invalid_form=invalid_form,
         has_public_address=has_public_address(),
         has_mail_server=bool(settings().smtp_host),
-        lacks_court=not get_charter(db.session()).appeal_court,
+        lacks_court=not get_charter(session).appeal_court,
     )
-    return page, 422 if invalid_form else 200
+    return Markup(html)  # noqa: S704 -- the template escapes
 
 
-def _build_version_group(minutes: AttestedMinutes, forms: dict[str, Form]) -> dict[str, Any]:
+def _build_version_group(minutes: AttestedMinutes, forms: Mapping[str, Form]) -> dict[str, Any]:
     """Build the page's section for one attested version: the whole minutes, or one §."""
     session, is_office_user = db.session(), require_actor().may(POST_NOTICES)
     due = domain.compute_posting_deadline(minutes.attested_on)
@@ -267,9 +312,6 @@ def _build_version_group(minutes: AttestedMinutes, forms: dict[str, Form]) -> di
         "requests": {
             address: (message.created_at, outbox.get_status(message)) for address, message in requests.items()
         },
-        "for_all": _get_or_create_form(forms, PostingForm, _build_form_name(_ALL, paragraph_id))
-        if is_office_user
-        else None,
         "minutes": minutes,
         "due": due,
         "late": clock.today() > due,
@@ -284,7 +326,7 @@ def _build_version_group(minutes: AttestedMinutes, forms: dict[str, Form]) -> di
     }
 
 
-def _build_posting_row(posting: Posting, forms: dict[str, Form], *, office: bool) -> dict[str, Any]:
+def _build_posting_row(posting: Posting, forms: Mapping[str, Form], *, office: bool) -> dict[str, Any]:
     is_down, is_broken = posting.taken_down_at is not None, posting.broken_at is not None
     is_physical = not posting.notice_board.digital
     is_over = clock.today() >= posting.take_down_on
@@ -338,13 +380,13 @@ def _describe_state(posting: Posting) -> str:
 
 
 def _build_missing_row(
-    board: NoticeBoard, paragraph_id: int | None, forms: dict[str, Form], *, office: bool
+    board: NoticeBoard, paragraph_id: int | None, forms: Mapping[str, Form], *, office: bool
 ) -> dict[str, Any]:
     name = _build_form_name(board.id, paragraph_id)
     return {"board": board, "id": name, "form": _get_or_create_form(forms, PostingForm, name) if office else None}
 
 
-def _get_or_create_form(forms: dict[str, Form], form_class: type[Form], name: str) -> Form:
+def _get_or_create_form(forms: Mapping[str, Form], form_class: type[Form], name: str) -> Form:
     """Return the form that was sent, or an empty one with today's date."""
     defaults = dict.fromkeys(("posted_on", "taken_down_on"), clock.today())
     return forms.get(name) or form_class(formdata=None, prefix=f"{name}-", data=defaults)
@@ -354,10 +396,10 @@ _UNREACHABLE_GRACE = timedelta(minutes=15)
 
 
 def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
-    """Build the meeting's panel with its notices and what remains to be posted."""
+    """Tell the meeting's page what remains to be posted."""
     if meeting.state not in terms.ATTESTED or not actor.may(READ_POSTINGS, meeting):
         return Panel()
-    href = url_for("publication.board", day=meeting.day)
+    href = url_for("after.index", day=meeting.day, _anchor="anslag")
     postings, periods = queries.load_postings_with_periods(session, meeting.id)
     waiting = _list_waiting_boards(session, meeting, postings) if actor.may(POST_NOTICES, meeting) else []
     gaps_by_posting = services.map_unanswered_gaps(session, postings)
@@ -365,13 +407,6 @@ def build_notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     no_board = PanelLack("Anslagstavla saknas, så överklagandetiden har inte börjat", href)
     lacks_board = unstarted and not waiting and actor.may(POST_NOTICES, meeting)
     return Panel(
-        heading="Anslag",
-        links=tuple(
-            _build_posting_link(
-                posting, href, periods[posting.minutes_version_id], has_gaps=posting.id in gaps_by_posting
-            )
-            for posting in postings
-        ),
         lacks=tuple(
             PanelLack(
                 f"Svara på om anslaget på {posting.notice_board.name} visades hela tiden"
@@ -419,23 +454,6 @@ def _format_paragraph_label(session: Session, row: queries.WaitingBoard) -> str:
     return terms.format_label(pattern, row.number or 0, row.held_on.year)
 
 
-def _build_posting_link(posting: Posting, href: str, period: domain.AppealPeriod, *, has_gaps: bool) -> PanelLink:
-    last_day = period.day_on_notice(posting.last_day, reachable=posting.reachable)
-    appeal = "Överklagandetiden har inte börjat"
-    if last_day is not None:
-        appeal = f"Sista dag för överklagande {ui.short_date(last_day)}"
-    is_down = posting.taken_down_at is not None
-    is_broken = posting.broken_at is not None
-    state = "Nedtaget" if is_down else "Obesvarat" if has_gaps else "Avbrutet" if is_broken else "Anslaget"
-    return PanelLink(
-        posting.notice_board.name,
-        href,
-        note=(f"{posting.paragraphs}. " if posting.minutes_version.paragraph_id else "") + appeal,
-        state=state,
-        kind="done" if is_down else "late" if is_broken or has_gaps else "current",
-    )
-
-
 def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks to post, vouch for, repost or take down notices (K19, K20)."""
     if not actor.may(POST_NOTICES):
@@ -459,19 +477,22 @@ def list_notice_tasks(session: Session, actor: Actor, today: date) -> list[Task]
 def _build_posting_task(posting: Posting, gaps: Sequence[domain.Pause], today: date) -> Task | None:
     """Build the task that an active posting needs, if any."""
     day = posting.minutes_version.meeting.day
-    href = url_for("publication.board", day=day)
+    href = url_for("after.index", day=day)
     where = f"{posting.notice_board.name} för protokollet från den {ui.long_date(day)}"
     if gaps:
         text = f"Svara på om anslaget visades på {where}"
-        return Task(text, href, clock.local_date(gaps[0].ends), f"inte sett {domain.describe_pauses(gaps)}")
+        rule = f"inte sett {domain.describe_pauses(gaps)}"
+        return build_task(text, href, day, Topic.NOTICE, clock.local_date(gaps[0].ends), rule)
     if posting.broken_at is not None:
         text = f"Anslaget måste sättas upp på nytt på {where}"
-        return Task(text, href, clock.local_date(posting.broken_at), "överklagandetiden är bruten")
+        return build_task(
+            text, href, day, Topic.NOTICE, clock.local_date(posting.broken_at), "överklagandetiden är bruten"
+        )
     if not posting.notice_board.digital and posting.take_down_on <= today:
         text = f"Ta ned anslaget på {where}"
         if posting.notice_board.member_organisation_id is not None:
             text = f"Registrera nedtagna anslag för protokollet från den {ui.long_date(day)}"
-        return Task(text, href, domain.compute_manual_take_down_day(posting.take_down_on))
+        return build_task(text, href, day, Topic.NOTICE, domain.compute_manual_take_down_day(posting.take_down_on))
     return None
 
 
@@ -490,9 +511,11 @@ def _build_put_up_task(session: Session, row: queries.WaitingBoard) -> Task:
     if row.number is not None:
         subject = f"den omedelbart justerade {_format_paragraph_label(session, row)}"
     action = "Registrera medlemmarnas anslag" if row.at_member else f"Sätt upp anslaget på {row.board_name}"
-    return Task(
+    return build_task(
         f"{action} för {subject} från den {ui.long_date(row.held_on)}",
-        url_for("publication.board", day=row.held_on),
+        url_for("after.index", day=row.held_on),
+        row.held_on,
+        Topic.NOTICE,
         due,
         "andra dagen efter justeringen",
     )

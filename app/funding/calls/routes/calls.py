@@ -2,7 +2,7 @@
 
 from urllib.parse import urlsplit
 
-from flask import Blueprint, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, request, url_for
 
 from app.funding.applications.domain import ApplicationState, tailoring
 from app.funding.applications.domain.calls import CallState
@@ -69,13 +69,15 @@ def call_new() -> ViewResponse:
     }
     if form.validate_on_submit() and (
         new_call := form.run_for_result(
-            services.create_call,
+            services.create_and_publish_call if request.form.get("do") == "publish" else services.create_call,
             actor=require_actor(),
             facts=form.to_facts(),
             start=calls_by_id.get(form.start.data) or tailoring.FormPreset(form.start.data),
         )
     ):
         message = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
+        if new_call.published_at:
+            message = "Utlysningen är publicerad."
         return flash_and_redirect(message, "applications.call", call_id=new_call.id)
     return form.render("funding/calls/call_form.html", start_help=questions.START_HELP)
 

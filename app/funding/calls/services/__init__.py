@@ -92,6 +92,12 @@ def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     return call
 
 
+def create_and_publish_call(session: Session, *, actor: Actor, facts: CallFacts, start: FormPreset | Call) -> Call:
+    call = create_call(session, actor=actor, facts=facts, start=start)
+    session.flush()
+    return publish_call(session, actor=actor, call_id=call.id)
+
+
 def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Unpublish a call; applications already begun can still be finished."""
     call = get_call(session, call_id)

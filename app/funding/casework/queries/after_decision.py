@@ -1,11 +1,12 @@
 """Applications that wait after the meeting for a stated decision, letter or agreement."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
 from sqlalchemy import ColumnElement, Select, case, exists, select
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, joinedload
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
@@ -15,11 +16,21 @@ from app.funding.rulings.models import ApplicationDecision, DecisionLetter, Reco
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.meetings.agenda.models import Meeting
+from app.meetings.minutes.models import Paragraph
 
 _IS_REVISION = ApplicationDecision.cause != ""
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 _IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
 _IS_HANDED_IN = _IS_OFFERED.where(Agreement.signed_file_version_id.is_not(None))
+_MEETING_DAY = (
+    select(Meeting.day)
+    .join(Paragraph, Paragraph.meeting_id == Meeting.id)
+    .where(Paragraph.case_id == RecordedDecision.case_id, Paragraph.record_id == RecordedDecision.record_id)
+    .correlate(RecordedDecision)
+    .limit(1)
+    .scalar_subquery()
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,12 +42,18 @@ class WaitingAfterRow:
     paragraph_label: str
     recorded_on: date
     is_handed_in: bool  # the owner has handed in its agreement
+    meeting_day: date | None  # None if it was not decided at a meeting in Klubba
 
 
 def _fetch_waiting_rows(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
     return [
         WaitingAfterRow(
-            row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at), bool(row.is_handed_in)
+            row.id,
+            row.name,
+            row.paragraph_label,
+            clock.local_date(row.recorded_at),
+            bool(row.is_handed_in),
+            row.meeting_day,
         )
         for row in db.fetch_rows(session, statement)
     ]
@@ -51,6 +68,7 @@ def _select_waiting_columns(
         RecordedDecision.paragraph_label,
         since.label("recorded_at"),
         _IS_HANDED_IN.label("is_handed_in"),
+        _MEETING_DAY.label("meeting_day"),
     ).order_by(RecordedDecision.id, Application.id)
 
 
@@ -106,6 +124,17 @@ def _select_awaiting_agreement() -> db.Statement:
             ~_IS_OFFERED | _IS_HANDED_IN,
         )
     )
+
+
+def list_decisions_of_meeting(session: Session, meeting_id: int) -> Sequence[ApplicationDecision]:
+    """List the decisions on applications that the meeting's attested §§ carry, in the order of the minutes."""
+    return session.scalars(
+        select(ApplicationDecision)
+        .join(Paragraph, Paragraph.record_id == ApplicationDecision.record_id)
+        .where(Paragraph.meeting_id == meeting_id)
+        .options(joinedload(ApplicationDecision.application))
+        .order_by(Paragraph.number, ApplicationDecision.id)
+    ).all()
 
 
 def _select_with_effective_decision() -> Select[*tuple[Any, ...]]:

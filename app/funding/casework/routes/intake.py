@@ -37,7 +37,10 @@ def register(application: Application, _: Access) -> ViewResponse:
     """Register a submitted application, so that it can be prepared."""
     registered = run_or_flash_error(intake.register_application, actor=require_actor(), application_id=application.id)
     message = "Ansökan är registrerad." if registered else ""
-    return routes.redirect_to_page("applications.workspace", application.id, message)
+    goes_on = registered and request.form.get("do") == "prepare"
+    return routes.redirect_to_page(
+        "applications.prepare" if goes_on else "applications.workspace", application.id, message
+    )
 
 
 @routes.application_view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, GET_POST)

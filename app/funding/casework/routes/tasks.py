@@ -10,6 +10,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CaseDeadline, compute_registration_deadline
+from app.decisions.after_meeting.domain import Topic, build_task
 from app.funding.applications.domain import ApplicationState, changes
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import GroupMeeting, Preparation
@@ -175,25 +176,29 @@ def list_post_decision_tasks(session: Session, actor: Actor, _today: date) -> li
             )
             for row in after_decision.list_awaiting_stated_decision(session)
         ),
-        *(
-            Task(
-                text=f"Skicka beslutsmeddelandet om {row.name}",
-                href=url_for("applications.letter", application_id=row.application_id),
-                due=next_working_day(row.recorded_on),
-                rule="sökanden ska underrättas så snart som möjligt",
-            )
-            for row in after_decision.list_awaiting_letter(session)
-        ),
+        *map(_build_letter_task, after_decision.list_awaiting_letter(session)),
         *map(_build_agreement_task, after_decision.list_awaiting_agreement(session)),
     ]
+
+
+def _build_letter_task(row: after_decision.WaitingAfterRow) -> Task:
+    text, rule = f"Skicka beslutsmeddelandet om {row.name}", "sökanden ska underrättas så snart som möjligt"
+    due = next_working_day(row.recorded_on)
+    if row.meeting_day:
+        return build_task(text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.LETTER, due, rule)
+    return Task(text, url_for("applications.letter", application_id=row.application_id), due, rule)
 
 
 def _build_agreement_task(row: after_decision.WaitingAfterRow) -> Task:
     if row.is_handed_in:
         href = url_for("applications.sign_agreement", application_id=row.application_id)
         return Task(f"Registrera underskriften av överenskommelsen om {row.name}", href, rule="den är inlämnad")
-    href = url_for("applications.agreement", application_id=row.application_id)
-    return Task(f"Skriv överenskommelsen om {row.name}", href, rule="verkställer beslutet")
+    text, rule = f"Skriv överenskommelsen om {row.name}", "verkställer beslutet"
+    if row.meeting_day:
+        return build_task(
+            text, url_for("after.index", day=row.meeting_day), row.meeting_day, Topic.AGREEMENT, rule=rule
+        )
+    return Task(text, url_for("applications.agreement", application_id=row.application_id), rule=rule)
 
 
 def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

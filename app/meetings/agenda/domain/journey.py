@@ -84,7 +84,7 @@ class NextStep:
     text: str
 
 
-_SEE_POSTING = NextStep("Visa anslaget", "publication.board", "Anslaget sitter uppe tills överklagandetiden är slut.")
+_SEE_POSTING = NextStep("Visa anslaget", "after.index", "Anslaget sitter uppe tills överklagandetiden är slut.")
 _OFFICE_NEXT = {
     _S.PLANNED: NextStep(
         "Skriv dagordningen", "meetings.agenda", "De fasta ärendena finns redan. Lägg till det som ska tas upp."
@@ -107,7 +107,7 @@ _OFFICE_NEXT = {
         "Gå till justeringen", "signing.attestation", "Protokollet är låst och väntar på underskrifter."
     ),
     _S.ATTESTED: NextStep(
-        "Gå till anslagstavlan", "publication.board", "Protokollet är justerat och ska tillkännages på anslagstavlan."
+        "Anslå och expediera", "after.index", "Protokollet är justerat och ska tillkännages på anslagstavlan."
     ),
     _S.POSTED: _SEE_POSTING,
 }

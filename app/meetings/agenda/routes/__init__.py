@@ -112,9 +112,9 @@ TABS = (
     Tab("Protokoll", (("minutes.edit", _WRITING), ("minutes.read", _AFTER)), ("minutes.", "review.", "commissions.")),
     Tab(
         "Efter mötet",
-        (("meetings.after", _AFTER),),
+        (("after.index", _AFTER),),
         (
-            *("meetings.after", "minutes.extract", "minutes.make_extract", "signing."),
+            *("after.", "minutes.extract", "minutes.make_extract", "signing."),
             *("publication.", "dispatch.", "correction.", "disclosure."),
         ),
     ),

@@ -17,7 +17,7 @@ from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
-from app.kernel.http.web import ViewResponse, redirect_to
+from app.kernel.http.web import ViewResponse
 from app.kernel.mail.statuses import UNDELIVERED_STATES
 from app.kernel.text.stepper import Step
 from app.meetings.agenda import domain, policies, queries, services
@@ -127,23 +127,6 @@ def _map_added_late_marks(items: Sequence[ItemRow]) -> dict[int, str]:
     """Return a mark for each item that no summons has, once one has been sent."""
     has_summons = any(item.sent_as for item in items)
     return {item.id: "Tillagt efter kallelsen" for item in items if has_summons and not item.sent_as}
-
-
-@pages.get("/<day:day>/efter")
-@requires(READ_MEETINGS)
-def after(day: date) -> ViewResponse:
-    """Show what is done once the meeting is over: signatures, notices, extracts, corrections."""
-    meeting = get_authorized_meeting(day, READ_MEETINGS)
-    if meeting.state in domain.NOT_OVER:
-        return redirect_to("meetings.workspace", day=day)
-    panels = services.workspace_panels(db.session(), meeting, require_actor())
-    return render_template(
-        "meetings/agenda/after.html",
-        meeting=meeting,
-        next=_build_next_step(meeting, panels, office=require_actor().may(PLAN_MEETINGS, meeting)),
-        missing=[lack for panel in panels for lack in panel.lacks],
-        panels=[panel for panel in panels if panel.links],
-    )
 
 
 @pages.get("/<day:day>/handelser")

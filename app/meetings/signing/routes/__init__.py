@@ -286,9 +286,11 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
 
 
 def _endpoint_after_signing(version: MinutesVersion) -> str:
-    """Return the endpoint of the signed text, or the signing page if the user cannot read it."""
+    """Lead the office on to what follows, and others to the signed text if they may read it."""
     if not require_actor().may(READ_MINUTES, version.meeting):
         return "signing.attestation"
+    if version.paragraph_id is None and require_actor().may(HANDLE_SIGNING, version):
+        return "after.index"
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
 
 
@@ -309,7 +311,7 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
         if not form.summary_errors:
             if not minutes.get_version(db.session(), version.id).waiting:
                 message = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
-                return flash_and_redirect(f"{message}.", "publication.board", day=day)
+                return flash_and_redirect(f"{message}.", "after.index", day=day)
             return redirect_to_signing(
                 pluralize(len(attestations), "Underskriften är registrerad.", "underskrifter är registrerade."),
                 day,

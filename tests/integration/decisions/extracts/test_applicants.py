@@ -10,10 +10,10 @@ from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.extracts.services import Choice
 from app.funding.applications.domain import DecisionKind
-from app.funding.rulings.services import letters
 from app.meetings.minutes.services import freezing, session, writing
 from tests.factories import board, cycle
 from tests.factories.people import create_world
+from tests.integration.decisions.after_meeting.page import map_rows
 
 
 @pytest.fixture
@@ -55,21 +55,18 @@ def rejected(db_session, world, clock):
 
 def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(db_session, world, rejected, as_user):
     meeting, application = rejected
-    page = f"/sammantraden/{meeting.held_on}/expediering"
+    page = f"/sammantraden/{meeting.held_on}"
     office = as_user(world.director)
 
     assert [line.name for line in queries.list_waiting_recipients(db_session)] == ["LSG"]
-    before = office.get(page).words
-    assert before.count("Får ett beslutsmeddelande, inte skickat ännu") == 2
-    assert "En mottagare av 3 väntar" in before
-    number = queries.list_recipients(db_session, meeting.id)[0].paragraph.number
-    assert "Sökanden" not in office.get(f"{page}/skicka?p={number}").words
-
-    letters.send_letter(db_session, actor=cycle.office(world), application_id=application.id)
-    after = office.get(page)
-    assert after.words.count("Får ett beslutsmeddelande, skickat ") == 2
-    hrefs = [a.get("href") for a in after.tree.iter("a")]
-    assert f"/ansokningar/{application.id}/beslutsmeddelande" in hrefs
+    recipient = queries.list_recipients(db_session, meeting.id)[-1]
+    after_meeting = office.get(f"{page}/efter")
+    keys = {*map_rows(after_meeting, "klart-att-skicka"), *map_rows(after_meeting, "aterstar")}
+    assert {key for key in keys if key.startswith(("letter", "agreement", "extract"))} == {
+        f"letter-{application.id}",
+        f"extract-{recipient.id}",
+    }
+    assert "Sökanden" not in office.get(f"{page}/expediering/skicka?p={recipient.paragraph.number}").words
 
 
 def test_rule_a5_extract_of_a_rejection_explains_how_to_appeal(db_session, world, rejected, outbox):

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
+from app.association.register import services as register
+from app.association.register.domain import Confidentiality
 from app.decisions.extracts import queries
 from app.decisions.extracts.models import Dispatch
 from app.documents.files import services as files
@@ -13,11 +15,13 @@ from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
 from tests.factories import cycle
 from tests.factories.cycle import sign_all
+from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
 from tests.integration.decisions.extracts.conftest import freeze_with_recipients
 
 DAY = "/sammantraden/2016-11-18"
-PAGE = f"{DAY}/expediering"
-SEND = f"{PAGE}/skicka?p=5"
+PAGE = f"{DAY}/efter"
+EXTRACTS = f"{DAY}/expediering"
+SEND = f"{EXTRACTS}/skicka?p=5"
 TASK_TEXT = "Expediera beslut från den 18 november 2016"
 
 
@@ -30,11 +34,34 @@ def fill_form(page, **changed):
     return form
 
 
+def list_extracts(page, section):
+    return [words for key, words in map_rows(page, section).items() if key.startswith("extract")]
+
+
+def test_the_press_sends_to_known_addresses_and_leaves_the_rest(decided, world, as_user, outbox):
+    after = press(as_user(world.director), PAGE, only="extract")
+
+    assert [message.recipient for message in outbox()] == ["asa.oberg@norrsele.example"]
+    assert len(list_extracts(after, "utfort")) == 2
+    assert ["adress finns inte i registret" in words for words in list_extracts(after, "aterstar")] == [True, True]
+
+
+def test_the_press_does_not_email_a_secret_paragraph(db_session, decided, world, as_user, outbox):
+    office = as_user(world.director)
+    form = fill_press(office.get(PAGE), only="extract")
+    case_id = queries.map_paragraphs_by_number(db_session, decided.id)[5].case_id
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", kernel_clock.today())
+    register.mark_case(db_session, actor=cycle.office(world), case_id=case_id, mark=mark)
+
+    after = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
+
+    assert outbox() == []
+    assert "behöver prövas" in list_extracts(after, "aterstar")[0]
+
+
 def test_the_office_sends_what_the_register_suggests(db_session, decided, world, as_user, outbox):
     office = as_user(world.director)
-    before = office.get(PAGE)
     page = office.get(SEND)
-    assert "4 mottagare av 4 väntar" in before.words
     assert page.value("recipients-0-address") == "asa.oberg@norrsele.example"
     assert page.value("recipients-1-address") == ""
     assert page.value("recipients-2-address") == "Utdraget finns i ärendets akt."
@@ -49,7 +76,7 @@ def test_the_office_sends_what_the_register_suggests(db_session, decided, world,
     assert "Behövs inte: Utdraget finns i ärendets akt." in after.words
     assert len(outbox()) == 1
     dispatch = db_session.scalars(select(Dispatch).order_by(Dispatch.id)).first()
-    file = office.get(f"{PAGE}/{dispatch.id}/utdrag.docx")
+    file = office.get(f"{EXTRACTS}/{dispatch.id}/utdrag.docx")
     assert file.data == files.read_content(dispatch.extract.file_version)
     again = office.get(SEND)
     assert again.location.endswith(PAGE)
@@ -75,14 +102,14 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_se
     page = office.get(SEND)
     office.post(SEND, data=fill_form(page, way_1="letter"))
     mail, letter = db_session.scalars(select(Dispatch).order_by(Dispatch.id))
-    posted_url = f"{PAGE}/{letter.id}/postat"
+    posted_url = f"{EXTRACTS}/{letter.id}/postat"
     future_response = office.post(posted_url, data={"posted_on": "2031-01-01"})
     assert (future_response.status_code, "Datumet ligger i framtiden." in future_response.words) == (422, True)
     office.post(posted_url, data=office.get(posted_url).form())
     assert "Postat mån 21 nov 2016" in office.get(PAGE).words
     assert office.get(posted_url).status_code == 404
 
-    resend_url = f"{PAGE}/{mail.id}/igen"
+    resend_url = f"{EXTRACTS}/{mail.id}/igen"
     assert "har inte gått fram" in office.get(resend_url).words
     (queued,) = outbox()
     queued.sent_at = kernel_clock.now()
@@ -91,7 +118,7 @@ def test_letter_is_marked_posted_and_resending_an_email_needs_confirmation(db_se
     assert "Skicka det en gång till bara om mottagaren har bett om det." in confirmation_page.words
     office.post(resend_url, data=confirmation_page.form())
     assert len(outbox()) == 2
-    assert office.get(f"{PAGE}/{letter.id}/igen").status_code == 404
+    assert office.get(f"{EXTRACTS}/{letter.id}/igen").status_code == 404
 
 
 def test_failed_email_shows_the_server_reply_and_can_be_reopened(db_session, decided, world, as_user, outbox):
@@ -104,7 +131,7 @@ def test_failed_email_shows_the_server_reply_and_can_be_reopened(db_session, dec
     page = office.get(PAGE)
     assert "Kom inte fram. 550 okänd mottagare" in page.words
     row = next(recipient for recipient in queries.list_recipients(db_session, decided.id) if recipient.position == 0)
-    opened = office.post(f"{PAGE}/mottagare/{row.id}/oppna")
+    opened = office.post(f"{EXTRACTS}/mottagare/{row.id}/oppna")
 
     assert opened.location.endswith(SEND)
     assert "Åsa Öberg, Norrsele kommun" in office.get(SEND).words
@@ -113,38 +140,34 @@ def test_failed_email_shows_the_server_reply_and_can_be_reopened(db_session, dec
 def test_several_paragraphs_are_chosen_together(decided, world, as_user):
     office = as_user(world.director)
 
-    page = office.get(f"{PAGE}/skicka?p=5&p=6&p=x")
+    page = office.get(f"{EXTRACTS}/skicka?p=5&p=6&p=x")
 
     assert page.heading == "Expediera § 5, § 6"
     assert "Mottagare av § 5, § 6" in page.words
-    assert office.get(f"{PAGE}/skicka").location.endswith(PAGE)
+    assert office.get(f"{EXTRACTS}/skicka").location.endswith(PAGE)
     assert "Välj minst en paragraf" in office.get(PAGE).words
 
 
 def test_rule_o5_the_page_is_not_there_before_the_attestation(db_session, world, as_user):
     meeting, version = freeze_with_recipients(db_session, world, {5: "Akten"})
     office = as_user(world.director)
-    assert office.get(PAGE).status_code == 404
+    assert office.get(EXTRACTS).status_code == office.post(f"{PAGE}/utfor").status_code == 404
+    assert list_extracts(office.get(PAGE), "klart-att-skicka") == []
     sign_all(db_session, world, meeting, version)
 
-    assert office.get(PAGE).status_code == 200
+    assert len(list_extracts(office.get(PAGE), "klart-att-skicka")) == 1
 
 
 def test_the_auditor_reads_and_only_the_office_sends(decided, world, as_user):
     auditor, member = as_user(world.auditor), as_user(world.board_users[3])
 
-    assert "Expediera § 5" not in auditor.get(PAGE).words
-    for path in (SEND, f"{PAGE}/1/igen", f"{PAGE}/1/postat"):
+    assert len(list_extracts(auditor.get(PAGE), "aterstar")) == 4
+    assert "/skicka" not in auditor.get(PAGE).text
+    for path in (SEND, f"{EXTRACTS}/1/igen", f"{EXTRACTS}/1/postat"):
         assert auditor.get(path).status_code == 403
-    assert auditor.post(f"{PAGE}/mottagare/1/oppna").status_code == 403
-    assert member.get(PAGE).status_code == 403
-
-
-def test_nothing_to_send_says_where_recipients_are_written(db_session, world, as_user):
-    meeting, version = cycle.create_frozen_minutes(db_session, world)
-    sign_all(db_session, world, meeting, version)
-
-    assert "Inget ska expedieras" in as_user(world.director).get(PAGE).words
+    assert auditor.post(f"{EXTRACTS}/mottagare/1/oppna").status_code == 403
+    assert member.get(EXTRACTS).status_code == 403
+    assert list_extracts(member.get(PAGE), "aterstar") == []
 
 
 def list_dispatch_tasks(app, session, world):
@@ -161,14 +184,14 @@ def test_dispatch_task_remains_until_every_recipient_is_handled(app, db_session,
     assert "4 mottagare väntar på protokollsutdrag" in office.get(DAY).words
 
     office.post(SEND, data=fill_form(office.get(SEND), way_1="letter"))
-    other = f"{PAGE}/skicka?p=6"
+    other = f"{EXTRACTS}/skicka?p=6"
     office.post(other, data=fill_form(office.get(other), way_0="not_needed", address_0="Har fått det."))
     assert list_dispatch_tasks(app, db_session, world) == [(TASK_TEXT, PAGE)]
     letter = db_session.scalars(select(Dispatch).where(Dispatch.way == "letter")).one()
-    office.post(f"{PAGE}/{letter.id}/postat", data={"posted_on": "2016-11-21"})
+    office.post(f"{EXTRACTS}/{letter.id}/postat", data={"posted_on": "2016-11-21"})
 
     assert list_dispatch_tasks(app, db_session, world) == []
-    assert "Alla mottagare har fått sitt protokollsutdrag" in office.get(PAGE).words
+    assert len(list_extracts(office.get(PAGE), "utfort")) == 4
     assert "väntar på protokollsutdrag" not in office.get(DAY).words
 
 
@@ -183,8 +206,8 @@ def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_us
     assert "Brev att posta" in words
 
 
-@pytest.mark.parametrize("path", [PAGE, SEND])
-def test_pages_stay_within_their_query_budget(decided, world, as_user, counting, path):
+@pytest.mark.parametrize(("path", "most"), [(PAGE, 44), (SEND, 13)])
+def test_pages_stay_within_their_query_budget(decided, world, as_user, counting, path, most):
     office = as_user(world.director)
     office.get(path)
 
@@ -192,4 +215,4 @@ def test_pages_stay_within_their_query_budget(decided, world, as_user, counting,
         office.get(path)
 
     selects = [statement for statement in statements if statement.startswith("SELECT")]
-    assert len(selects) <= 13, "\n\n".join(selects)
+    assert len(selects) <= most, "\n\n".join(selects)

@@ -869,7 +869,7 @@ class Office:
     def open_previews(self, meeting):
         address = f"/sammantraden/{meeting.day}/publicering/forhandsgranska"
         for writer in WRITERS:
-            form = self.get_writer(writer).get(address).form()
+            form = self.get_writer(writer).get(address.removesuffix("/forhandsgranska")).form(address)
             self.previews[writer] = (meeting, meeting.withdrawals, address, form)
 
     def _list_publishers(self):

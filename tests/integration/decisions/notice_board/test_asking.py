@@ -21,7 +21,8 @@ from app.kernel.mail.transport import FolderMailer
 from app.meetings.agenda.domain import MeetingState
 from tests.factories import cycle
 
-BOARD = "/sammantraden/2016-11-18/anslag"
+BOARD = "/sammantraden/2016-11-18/efter"
+NOTICES = "/sammantraden/2016-11-18/anslag"
 QUESTION = "Svara på om anslaget visades på Digital anslagstavla för protokollet från den 18 november 2016"
 FORM_LABEL = "Visades anslaget under den tiden?"
 
@@ -116,12 +117,12 @@ def test_rule_k20_vouched_notice_counts_and_its_proof_names_the_voucher(app, db_
     assert notice.taken_down_at is None  # it waits for the answer
 
     browser = as_user(world.director)
-    assert "Svara på om anslaget" in browser.post(f"{BOARD}/{notice.id}/visades", data={}).words
+    assert "Svara på om anslaget" in browser.post(f"{NOTICES}/{notice.id}/visades", data={}).words
     name = f"visades-{notice.id}-answer"
-    answered = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True)
+    answered = browser.post(f"{NOTICES}/{notice.id}/visades", data={name: "visades"}, follow_redirects=True)
     assert "Överklagandetiden gäller" in answered.words
     assert FORM_LABEL not in answered.words
-    again = browser.post(f"{BOARD}/{notice.id}/visades", data={name: "visades-inte"})
+    again = browser.post(f"{NOTICES}/{notice.id}/visades", data={name: "visades-inte"})
     assert "redan besvarad" in again.words
     run_worker_round(app, db_session)
 
@@ -139,7 +140,7 @@ def test_rule_k20_answering_not_shown_reposts_the_notice(db_session, world, post
     first = get_latest_posting(db_session, posted)
 
     page = as_user(world.director).post(
-        f"{BOARD}/{first.id}/visades", data={f"visades-{first.id}-answer": "visades-inte"}, follow_redirects=True
+        f"{NOTICES}/{first.id}/visades", data={f"visades-{first.id}-answer": "visades-inte"}, follow_redirects=True
     )
 
     assert "med en ny överklagandetid" in page.words

@@ -110,7 +110,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
     posting = get_digital_posting(db_session, meeting)
     add_watch_span(db_session, cycle.AFTERNOON, clock.stop("2016-11-22T10:00"), 240)
     add_watch_span(db_session, clock.stop("2016-11-22T12:00"), clock.stop("2016-11-22T13:00"))
-    page = as_user(world.auditor).get(f"{DAY}/anslag")
+    page = as_user(world.auditor).get(f"{DAY}/efter")
     assert "Visningstid Visad 2 dagar av 2, längsta uppehåll 2 timmar." in page.words
     assert "tis 22 nov 2016 kl. 10.00" in page.words
     assert as_user(world.auditor).get(f"{DAY}/anslag/{posting.id}/anslagstid").status_code == 404
@@ -121,7 +121,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
     db_session.flush()
 
     auditor = as_user(world.auditor)
-    assert "Läs beviset om anslagstid" in auditor.get(f"{DAY}/anslag").words
+    assert "Läs beviset om anslagstid" in auditor.get(f"{DAY}/efter").words
     read = auditor.get(f"{DAY}/anslag/{posting.id}/anslagstid")
     assert read.heading == "Bevis om anslagstid, Digital anslagstavla"
     assert "Visad 22 dagar av 22" in read.words

@@ -80,7 +80,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
 
     assert map_task_deadlines()[text] == date(2016, 11, 23)
     office = as_user(world.director)
-    page = office.get(f"{DAY}/anslag")
+    page = office.get(f"{DAY}/efter")
     assert "§ 5 justerades omedelbart, måndag 21 november 2016" in page.words
     action = f"{DAY}/anslag/tavla/{physical.id}/paragraf/{paragraph_id}"
     early_response = office.post(action, data={f"tavla-{physical.id}-paragraf-{paragraph_id}-posted_on": "2016-11-20"})
@@ -110,11 +110,10 @@ def test_rule_imm_the_meetings_page_tells_the_two_notices_apart(
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    words = as_user(world.director).get(f"{DAY}/efter").words
+    words = as_user(world.director).get(DAY).words
 
-    assert "§ 5. Sista dag för överklagande" in words
     assert "Anslaget om § 5 är inte uppsatt på Kansliets anslagstavla" in words
     assert "Anslaget är inte uppsatt på Kansliets anslagstavla" in words
-    page = as_user(world.director).get(f"{DAY}/anslag").words
+    page = as_user(world.director).get(f"{DAY}/efter").words
     assert "Digital anslagstavla: § 5" in page
     assert "Digital anslagstavla: §§ 1–8" in page

@@ -19,7 +19,8 @@ from tests.integration.after_the_meeting import world
 
 __all__ = ["world"]
 
-PAGE = "/sammantraden/2016-11-18/anslag"
+PAGE = "/sammantraden/2016-11-18/efter"
+NOTICES = "/sammantraden/2016-11-18/anslag"
 
 
 def post(session, meeting, board, day):
@@ -129,10 +130,10 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
 
     answer = {"board_id": board.id, "registrar_email": "registrator@alvby.example"}
     assert client.post(question, data=client.get(question).form() | answer).status_code == 303
-    assert client.post(f"{PAGE}/tavla/{board.id}/skicka").status_code == 303
+    assert client.post(f"{NOTICES}/tavla/{board.id}/skicka").status_code == 303
     assert "registrator@alvby.example" in client.get(PAGE).words
     day = {f"tavla-{board.id}-posted_on": "2016-11-21"}
-    assert client.post(f"{PAGE}/tavla/{board.id}", data=day).status_code == 303
+    assert client.post(f"{NOTICES}/tavla/{board.id}", data=day).status_code == 303
 
     assert [mail.recipient for mail in list_posting_requests(outbox)] == ["registrator@alvby.example"]
     assert queries.list_members_without_board(db_session, version.id) == [world.members[2], world.members[4]]
@@ -162,3 +163,15 @@ def test_the_members_boards_share_one_task(app, db_session, world):
         tasks = routes.list_notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
 
     assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
+
+
+def test_a_page_of_an_earlier_release_still_registers_all_boards(db_session, world, as_user):
+    boards = create_member_boards(db_session, world)
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    office = as_user(world.director)
+    form = {"board": [board.id for board in boards]}
+
+    early = office.post(f"{NOTICES}/alla", data=form | {"tavla-alla-posted_on": "2016-11-20"}, follow_redirects=True)
+    assert "Anslaget kan inte ha satts upp före den 2016-11-21" in early.words
+    assert office.post(f"{NOTICES}/alla", data=form | {"tavla-alla-posted_on": "2016-11-21"}).location == PAGE
+    assert meeting.state is MeetingState.POSTED

@@ -205,13 +205,13 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     office = as_user(world.administrator)
 
-    page = office.get(f"{DAY}/anslag")
+    page = office.get(f"{DAY}/efter")
     action = next(f.get("action") for f in page.tree.iter("form") if "/tavla/" in f.get("action", ""))
     done = office.post(action, data=page.form(action))
-    after = office.get(f"{DAY}/anslag")
+    after = office.get(f"{DAY}/efter")
 
     assert "Kansliets anslagstavla Inte uppsatt" in page.words
-    assert (done.status_code, done.location) == (303, f"{DAY}/anslag")
+    assert (done.status_code, done.location) == (303, f"{DAY}/efter")
     assert "Inte uppsatt" not in after.words
     physical = queries.list_meeting_postings(db_session, meeting.id)[1]
     proof = office.get(f"{DAY}/anslag/{physical.id}/bevis")
@@ -247,12 +247,12 @@ def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user,
     office = as_user(world.director)
 
     office.post(f"{DAY}/anslag/{posting.id}/brutet")
-    broken = office.get(f"{DAY}/anslag")
+    broken = office.get(f"{DAY}/efter")
     assert "Måste sättas upp på nytt" in broken.words
     assert "måste sättas upp på nytt" in office.get(DAY).words
     action = f"{DAY}/anslag/{posting.id}/pa-nytt"
     office.post(action, data=broken.form(action))
-    page = office.get(f"{DAY}/anslag")
+    page = office.get(f"{DAY}/efter")
 
     assert "Ersatt av ett nytt anslag" in page.words
     assert "Anslaget till och med ons 14 dec 2016" in page.words
@@ -267,13 +267,13 @@ def test_the_office_registers_that_a_physical_notice_is_down(db_session, world, 
     db_session.flush()
     office = as_user(world.director)
     action = f"{DAY}/anslag/{posting.id}/nedtaget"
-    assert action not in [f.get("action") for f in office.get(f"{DAY}/anslag").tree.iter("form")]
+    assert action not in [f.get("action") for f in office.get(f"{DAY}/efter").tree.iter("form")]
     clock.stop("2016-12-13T09:00")
     office = as_user(world.director)
 
-    office.post(action, data=office.get(f"{DAY}/anslag").form(action))
+    office.post(action, data=office.get(f"{DAY}/efter").form(action))
 
-    assert "Nedtaget tis 13 dec 2016" in office.get(f"{DAY}/anslag").words
+    assert "Nedtaget tis 13 dec 2016" in office.get(f"{DAY}/efter").words
 
 
 def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user, clock):
@@ -281,7 +281,7 @@ def test_rule_k19_the_page_says_when_a_board_is_late(db_session, world, as_user,
     cycle.create_attested_minutes(db_session, world)
     clock.stop("2016-11-24T09:00")
 
-    page = as_user(world.director).get(f"{DAY}/anslag")
+    page = as_user(world.director).get(f"{DAY}/efter")
 
     assert "Inte uppsatt, skulle ha varit uppe ons 23 nov 2016" in page.words
 
@@ -290,7 +290,7 @@ def test_association_without_a_notice_board_is_asked_to_add_one(db_session, worl
     world.notice_board.ended_on = date(2016, 1, 1)
     cycle.create_attested_minutes(db_session, world)
 
-    page = as_user(world.director).get(f"{DAY}/anslag")
+    page = as_user(world.director).get(f"{DAY}/efter")
 
     assert "Förbundet har ingen anslagstavla i inställningarna." in page.words
 
@@ -308,12 +308,12 @@ def test_members_and_auditors_read_the_page_and_only_the_office_acts(db_session,
 
     for user in (world.board_users[3], world.auditor):
         browser = as_user(user)
-        page = browser.get(f"{DAY}/anslag")
+        page = browser.get(f"{DAY}/efter")
         assert page.status_code == 200
         assert "Registrera" not in page.words
         for path in (f"tavla/{board.id}", f"{posting.id}/brutet", f"{posting.id}/pa-nytt", f"{posting.id}/nedtaget"):
             assert browser.post(f"{DAY}/anslag/{path}").status_code == 403
-    assert as_user(world.group_users[0]).get(f"{DAY}/anslag").status_code == 403
+    assert as_user(world.group_users[0]).get(f"{DAY}/efter").status_code == 403
 
 
 def test_another_meetings_proof_is_not_found(db_session, world, as_user):

@@ -12,6 +12,7 @@ from tests.factories import cycle
 from tests.integration.decisions.public_minutes.minutes import SECRET, SENSITIVE_TEXT
 
 PAGE = "/sammantraden/2016-11-18/publicering"
+PUBLISH = f"{PAGE}/forhandsgranska"
 PUBLIC = "/protokoll/2016/2016-11-18"
 
 
@@ -29,8 +30,7 @@ def mark_of(address):
 
 
 def publish(browser):
-    preview = browser.get(f"{PAGE}/forhandsgranska")
-    return browser.post(f"{PAGE}/forhandsgranska", data=preview.form())
+    return browser.post(PUBLISH, data=browser.get(PAGE).form(PUBLISH))
 
 
 def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(browser, client, db_session, minutes):
@@ -44,12 +44,12 @@ def test_rule_gdpr_the_office_goes_through_every_finding_and_publishes(browser, 
         address = find_form_action(browser.get(PAGE), "/fynd/")
         assert browser.post(address, data={"verdict": "mask"}).status_code == 303
     done = browser.get(PAGE)
-    assert "Steg 2 av 2" in done.words
+    assert PUBLISH in actions(done)
     assert "Alla uppgifter är prövade" in done.words
     assert "Maj Lindell maskade ett personnummer i § 5, Bakgrund" in done.words
     assert SECRET not in done.text
 
-    preview = browser.get(f"{PAGE}/forhandsgranska")
+    preview = browser.get(PAGE)
     assert "[maskat: personnummer]" in preview.words
     assert preview.value("unpublish_on") == "2021-11-21"
     assert publish(browser).status_code == 303
@@ -102,15 +102,15 @@ def test_a_passage_is_masked_by_hand(browser, minutes):
     assert "Texten finns inte på det stället" in refused.words
     assert refused.value("hand-text") == "Storgatan"
     assert browser.post(f"{PAGE}/maska", data=form | {"hand-text": "Strandvägen 4"}).status_code == 303
-    assert "[maskat: personuppgift]" in browser.get(f"{PAGE}/forhandsgranska").words
+    assert "[maskat: personuppgift]" in browser.get(PAGE).words
     front = form | {"hand-place": "front", "hand-text": "lokal Björnen"}
     assert browser.post(f"{PAGE}/maska", data=front).status_code == 303
 
 
 def test_the_preview_does_not_publish_what_is_undecided_or_changed(browser, db_session, minutes):
     meeting = minutes(SENSITIVE_TEXT)
-    preview = browser.get(f"{PAGE}/forhandsgranska")
-    assert "3 kvar att pröva" in preview.words
+    preview = browser.get(PAGE)
+    assert PUBLISH not in actions(preview)
 
     refused = browser.post(f"{PAGE}/forhandsgranska", data={"sha256": "x"})
     assert "avgör först personnummer i § 5" in refused.words
@@ -156,7 +156,7 @@ def test_meeting_page_and_tasks_link_to_publishing_and_published_minutes(
         with app.test_request_context():
             return [task.text for answer in tasks(db_session, office, today) for task in answer]
 
-    assert "Publicera protokollet" in browser.get("/sammantraden/2016-11-18/efter").words
+    assert PAGE in browser.get("/sammantraden/2016-11-18/efter").text
     assert task_text in list_task_texts(date(2016, 11, 22))
     assert task_text not in list_task_texts(date(2017, 2, 1))
     publish(browser)
@@ -180,12 +180,11 @@ def test_publishing_page_stays_within_its_query_budget(browser, minutes, countin
 
 def test_withdrawn_minutes_are_published_only_from_a_later_preview(browser, client, minutes):
     minutes("Ingenting.")
-    address = f"{PAGE}/forhandsgranska"
-    older = browser.get(address).form()
+    older = browser.get(PAGE).form(PUBLISH)
     publish(browser)
     browser.post(f"{PAGE}/avpublicera", data={"reason": "En deltagares namn"})
 
-    assert browser.post(address, data=older).status_code == 422
+    assert browser.post(PUBLISH, data=older).status_code == 422
     assert client.get(PUBLIC).status_code == 410
     publish(browser)
     assert client.get(PUBLIC).status_code == 200

@@ -16,6 +16,7 @@ from app.meetings.signing import services
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories.people import create_member_boards
+from tests.integration.decisions.after_meeting.page import fill_press
 
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 DAY = "/sammantraden/2016-11-18"
@@ -158,9 +159,9 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(db_session, 
     signing = press(lock, None, closed_at="14.00")
     scan = {"papper-file": (BytesIO(PDF), "sidor.pdf"), "do": "alla"}
     notices = press(signing, f"{DAY}/justering/papper", **scan)
-    press(notices, f"{DAY}/anslag/alla")
+    office.post(f"{DAY}/efter/utfor", data=fill_press(notices, only="notice"))
 
-    assert [page.request.path for page in (signing, notices)] == [f"{DAY}/justering", f"{DAY}/anslag"]
+    assert [page.request.path for page in (signing, notices)] == [f"{DAY}/justering", f"{DAY}/efter"]
     db_session.expire_all()
     version = minutes.find_current_version(db_session, meeting.id)
     assert version.data["plats_och_tid"].endswith("14.00")

@@ -121,7 +121,7 @@ def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
     assert [finding.text for finding in findings] == [NAME]
     review, key = "/sammantraden/2018-07-13/publicering", hash_finding_key(findings[0].key)
     assert submit(office, review, f"{review}/fynd/{key}", verdict="mask").status_code == 303
-    assert submit(office, f"{review}/forhandsgranska").status_code == 303
+    assert submit(office, review, f"{review}/forhandsgranska").status_code == 303
     minutes = visitor.get("/protokoll/2018/2018-07-13")
     assert (minutes.status_code, NAME in minutes.text) == (200, False)
     for address in [*to_publish, "/budget/2019/1/budget.docx"]:

@@ -264,6 +264,7 @@ BY_ENDPOINT = {
     "applications.withdraw_invitation": query("SELECT application_id, id AS invitation_id FROM application_invitation"),
     "audit.workbook": _YEARS,
     "statements.workbook": _YEARS,
+    "after.carry_out": _DAYS,
     "applications.agreement_step": _APPLICATIONS,
     "applications.offered_agreement": _APPLICATIONS,
     "applications.remove_comment": query("SELECT application_id, id AS comment_id FROM section_comment"),

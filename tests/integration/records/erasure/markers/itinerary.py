@@ -170,7 +170,7 @@ FIRST = [
     Visit(CHAIR, meeting("frozen", "/granskning")),
     Visit(OFFICE, meeting("frozen", "/justering"), press="Lås upp protokollet"),
     Visit(OFFICE, CORRECTION, values={"was": "hälsar välkommen"}),
-    Visit(OFFICE, meeting("attested", "/anslag")),
+    Visit(OFFICE, meeting("attested", "/efter")),
     Visit(OFFICE, meeting("posted", "/publicering"), values={"hand-text": "Sammanträdet", "hand-place": "0"}),
     Visit(OFFICE, meeting("posted", "/publicering")),
     Visit(OFFICE, "/budget/2027/1/andra", values={"new-0-name": "{}", "new-0-0": "1000"}),

@@ -1,0 +1,157 @@
+"""The rows of the page after a meeting, and which of them a press carries out. Pure."""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import Any
+
+from app.kernel.core.actor import is_office, permission
+from app.kernel.core.hooks import Task
+from app.kernel.mail.statuses import UNDELIVERED_STATES, DeliveryStatus, MailState
+from app.kernel.text.swedish import format_day
+
+
+class Topic(StrEnum):
+    """What a row is about. Rows are shown and carried out in this order.
+
+    Notices come first, since a decision letter states the last day to appeal once it is known.
+    """
+
+    NOTICE = "anslag"
+    LETTER = "beslutsmeddelanden"
+    AGREEMENT = "överenskommelser"
+    EXTRACT = "protokollsutdrag"
+    MINUTES = "utskick av protokollet"
+    PUBLICATION = "publicering"
+
+
+class Stage(StrEnum):
+    READY = "ready"  # the press can do it
+    WAITING = "waiting"  # somebody has to choose, look or mend; the note says what
+    DONE = "done"
+
+
+class Question(StrEnum):
+    """The field that a ready row has."""
+
+    POSTED_ON = "posted_on"
+    OWN_LINES = "own_lines"
+
+
+@dataclass(frozen=True, slots=True)
+class Action:
+    """A link of a row, or a button that posts to ``href``."""
+
+    label: str
+    href: str
+    is_post: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """A document to read in the row: a template, and the data that it gets as ``d``."""
+
+    label: str
+    template: str
+    data: Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One thing that follows from the minutes. Its ``key`` is the same at every stage.
+
+    A row is ready if it has ``run``, which is given the answer to ``question``. ``version`` covers all that the row
+    shows. ``needs`` is the key of a row that has to be done first.
+    """
+
+    key: str
+    topic: Topic
+    title: str
+    note: str = ""
+    state: str = ""  # the word and the icon of status_tag
+    mark: str = "missing"
+    is_done: bool = False
+    actions: Sequence[Action] = ()
+    preview: Preview | None = None
+    run: Callable[[Any], object] | None = None
+    version: int = 0
+    question: Question | None = None
+    is_ticked: bool = True
+    needs: str = ""
+
+    @property
+    def stage(self) -> Stage:
+        if self.is_done:
+            return Stage.DONE
+        return Stage.READY if self.run else Stage.WAITING
+
+    @property
+    def choice(self) -> str:
+        """The value of the row's checkbox."""
+        return f"{self.key}:{self.version}"
+
+    @property
+    def field_name(self) -> str:
+        return f"{self.key}-{self.question}"
+
+
+def sort_rows(rows: Iterable[Row]) -> list[Row]:
+    order = list(Topic)
+    return sorted(rows, key=lambda row: order.index(row.topic))
+
+
+def describe_mail(statuses: Sequence[DeliveryStatus]) -> tuple[str, str, bool]:
+    """Return the icon and word of the e-mail that has fared worst, and whether the office is done with them all."""
+    failed = [status for status in statuses if status.state in UNDELIVERED_STATES]
+    unsent = [status for status in statuses if status.state is not MailState.SENT]
+    worst = next(iter(failed + unsent), DeliveryStatus(MailState.SENT))
+    return worst.mark, worst.word, not failed
+
+
+ALREADY_DONE = "Det var redan gjort."
+CHANGED = "Uppgifterna har ändrats sedan du öppnade sidan. Läs raden igen."
+NEEDS_EARLIER = "Beslutsmeddelandet måste skickas först."
+NEEDS_CHOICE = "Det behöver prövas först. Skälet står på raden."
+NOT_TICKED = "Raden var inte markerad."
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """What a press does, and the rows that it leaves, each with the reason."""
+
+    to_run: list[Row]
+    left: list[tuple[Row, str]]
+
+
+def plan_press(rows: Sequence[Row], choices: Iterable[str]) -> Plan:
+    """Choose among the rows as they are now. ``choices`` were ticked on a page that may be old."""
+    ticked = set(choices)
+    ticked_keys = {choice.partition(":")[0] for choice in ticked}
+    undone_keys = {row.key for row in rows if not row.is_done}
+    plan = Plan([], [])
+    for row in sort_rows(rows):
+        if row.key not in ticked_keys:
+            reason = NOT_TICKED if row.stage is Stage.READY else ""
+        elif row.stage is not Stage.READY:
+            reason = ALREADY_DONE if row.is_done else NEEDS_CHOICE
+        elif row.choice not in ticked:
+            reason = CHANGED
+        elif row.needs in undone_keys:
+            reason = NEEDS_EARLIER
+        else:
+            plan.to_run.append(row)
+            undone_keys.remove(row.key)
+            continue
+        if reason:
+            plan.left.append((row, reason))
+    return plan
+
+
+def build_task(text: str, href: str, day: date, topic: Topic, due: date | None = None, rule: str = "") -> Task:
+    """Build a task that leads to a meeting's page. Several of them are listed as one."""
+    return Task(text, href, due, rule, whole=f"Slutför sammanträdet den {format_day(day)}", part=topic)
+
+
+# Press the page's button. Each row also needs its own permission.
+CARRY_OUT = permission("after.carry_out", is_office)

@@ -1,0 +1,103 @@
+"""The rows that send the signed minutes, on the page after the meeting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.decisions.after_meeting.domain import Action, Row, Topic, describe_mail
+from app.decisions.circulation import domain, queries, services
+from app.decisions.circulation.domain import Audience, Delivery, Recipient
+from app.decisions.circulation.services import SignedMinutes
+from app.kernel.core.actor import Actor
+from app.kernel.database import editing
+from app.kernel.http import ui
+from app.kernel.mail import outbox
+from app.kernel.text.swedish import join_words, pluralize
+from app.meetings.agenda.domain import MeetingState
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
+
+_HOW = {
+    Delivery.ATTACHED: "",
+    Delivery.AFTER_LOGIN: " Det innehåller känsliga uppgifter och bifogas inte, utan läses efter inloggning.",
+    Delivery.PUBLISHED: " De får en länk till det publicerade, maskade protokollet.",
+}
+
+
+def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+    minutes = services.find_signed_minutes(session, meeting) if actor.may(domain.CIRCULATE_MINUTES, meeting) else None
+    if minutes is None:
+        return
+    messages = queries.list_messages(session, minutes.circulations)
+    for audience in minutes.recipients:
+        unsent = minutes.list_unsent(audience)
+        reachable = [recipient for recipient in unsent if recipient.email]
+        if reachable:
+            yield _build_unsent_row(session, actor, minutes, audience, reachable)
+        sent = [circulation for circulation in minutes.circulations if circulation.audience is audience]
+        if sent:
+            sent_ids = {circulation.id for circulation in sent}
+            own_messages = [message for message in messages if message.subject_id in sent_ids]
+            mark, word, is_done = describe_mail([outbox.get_status(message) for message in own_messages])
+            count = pluralize(len(own_messages), "en mottagare", "mottagare") if own_messages else ""
+            yield Row(
+                f"minutes-{audience}{'-sent' if reachable else ''}",
+                Topic.MINUTES,
+                _build_title(minutes, audience),
+                note=f"{ui.date_and_time(sent[-1].sent_at)}: {count}".removesuffix(": "),
+                state=word,
+                mark=mark,
+                is_done=is_done,
+                actions=() if is_done else [Action("Visa e-post som inte kom fram", url_for("letters.index"))],
+            )
+    if meeting.state is not MeetingState.FINAL:
+        yield from _list_unreachable_members(minutes)
+
+
+def _build_title(minutes: SignedMinutes, audience: Audience) -> str:
+    return f"Protokollet till {minutes.name_audience(audience)}"
+
+
+def _build_unsent_row(
+    session: Session, actor: Actor, minutes: SignedMinutes, audience: Audience, recipients: Sequence[Recipient]
+) -> Row:
+    meeting, delivery = minutes.meeting, minutes.get_delivery(audience)
+    key, title = f"minutes-{audience}", _build_title(minutes, audience)
+    if delivery is Delivery.PUBLISHED and not minutes.is_published:
+        return Row(key, Topic.MINUTES, title, domain.SENTENCES["circulation.unpublished"], "Inte skickat")
+    names = (f"{row.name} ({row.email})" if row.member_id else row.name for row in recipients)
+    note = f"Till {join_words(names)}.{_HOW[delivery]}"
+    on_paper = [row.name for row in minutes.list_unsent(audience) if not row.email and not row.member_id]
+    if on_paper:
+        note += f" {join_words(on_paper)} saknar e-postadress och behöver få det på papper."
+    return Row(
+        key,
+        Topic.MINUTES,
+        title,
+        note,
+        actions=[Action("Läs protokollet", url_for("minutes.read", day=meeting.day))],
+        run=lambda _: services.send_minutes(session, actor=actor, meeting_id=meeting.id, audience=audience),
+        version=editing.content_version([recipients, delivery]),
+        is_ticked=meeting.state is not MeetingState.FINAL,  # old minutes have probably gone another way
+    )
+
+
+def _list_unreachable_members(minutes: SignedMinutes) -> Iterator[Row]:
+    members = [member for member in minutes.list_unsent(Audience.MEMBERS) if not member.email]
+    if members:
+        yield Row(
+            "minutes-no-address",
+            Topic.MINUTES,
+            f"Protokollet till {join_words(member.name for member in members)}",
+            "E-postadress saknas.",
+            "Inte skickat",
+            actions=[
+                Action(f"Ange adress till {row.name}", url_for("association.edit_member", member_id=row.member_id))
+                for row in members
+            ],
+        )

@@ -1,0 +1,12 @@
+"""Registers the circulation package with the application."""
+
+from flask import Flask
+
+from app.decisions.after_meeting import services as after_meeting
+from app.decisions.circulation import domain, routes
+from app.kernel.core import errors
+
+
+def init_app(_app: Flask) -> None:
+    errors.register_messages(domain.SENTENCES)
+    after_meeting.rows.subscribe(routes.list_rows)

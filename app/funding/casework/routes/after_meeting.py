@@ -1,0 +1,150 @@
+"""The decision letters and agreements on the page after a meeting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.association.organisation.queries import get_charter
+from app.decisions.after_meeting.domain import Action, Preview, Question, Row, Stage, Topic, describe_mail
+from app.documents.screening import queries as screening
+from app.funding.agreements import queries as agreement_queries
+from app.funding.agreements import services as agreements
+from app.funding.agreements.documents import get_agreement_context
+from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.queries import drafts
+from app.funding.applications import domain, notifications
+from app.funding.applications import queries as application_queries
+from app.funding.applications.documents import Context
+from app.funding.applications.models import Application
+from app.funding.applications.policies import HANDLE_APPLICATION
+from app.funding.casework.queries import after_decision
+from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.services import letters
+from app.kernel.core.actor import Actor
+from app.kernel.core.errors import format_error
+from app.kernel.database import editing
+from app.kernel.http import ui
+from app.kernel.mail import outbox
+from app.kernel.text.sensitive import scan_data
+from app.kernel.text.swedish import join_words
+
+if TYPE_CHECKING:
+    from app.funding.rulings.models import ApplicationDecision, DecisionLetter
+    from app.meetings.agenda.models import Meeting
+
+
+def list_rows(session: Session, meeting: Meeting, actor: Actor) -> Iterator[Row]:
+    """Yield the rows of each application whose decision in effect was made at the meeting."""
+    if not actor.may(HANDLE_APPLICATION):
+        return
+    for decision in after_decision.list_decisions_of_meeting(session, meeting.id):
+        application = decision.application
+        if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
+            continue  # a later meeting has decided
+        letter = _build_letter_row(session, actor, decision)
+        yield from filter(None, (letter, _build_agreement_row(session, actor, application, letter)))
+
+
+def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecision) -> Row | None:
+    application = decision.application
+    href = url_for("applications.letter", application_id=application.id)
+    row = Row(f"letter-{application.id}", Topic.LETTER, f"Beslutsmeddelande om {application.title}")
+    if sent := ruling_queries.find_letter(session, decision.id):
+        return _describe_sent_letter(session, replace(row, actions=[Action("Läs beslutsmeddelandet", href)]), sent)
+    is_only_tabled = decision.kind is domain.DecisionKind.TABLE and not decision.cause
+    if is_only_tabled or application.declined_on:
+        return None
+    _, context = letters.get_decision_and_letter(session, application)
+    if obstacle := _find_letter_obstacle(session, decision, context) or _find_obstacle(session, application, context):
+        return replace(row, note=obstacle, state="Inte skickat", actions=[Action("Öppna beslutsmeddelandet", href)])
+
+    def send(own_lines: str | None) -> None:
+        application_queries.get_application_for_update(session, application.id)
+        letters.send_letter(session, actor=actor, application_id=application.id, own_lines=own_lines or "")
+
+    note = _describe_recipients(session, application)
+    return replace(
+        row,
+        note=note,
+        preview=Preview("Läs beslutsmeddelandet", "funding/casework/_letter_preview.html", context),
+        run=send,
+        question=Question.OWN_LINES,
+        version=editing.content_version([context, note]),
+    )
+
+
+def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) -> Row:
+    since = letter.file_version.created_at
+    until = letter.sent_at or since
+    if not letter.sent_to:
+        return replace(row, note=ui.date_and_time(until), state="Skickas på papper", mark="done", is_done=True)
+    messages = outbox.messages_about(
+        session, subject_type=notifications.SUBJECT_TYPE, subject_id=letter.decision.application_id
+    )
+    statuses = [outbox.get_status(message) for message in messages if since <= message.created_at <= until]
+    mark, word, is_done = describe_mail(statuses)
+    return replace(row, note=f"{ui.date_and_time(until)}: {letter.sent_to}", state=word, mark=mark, is_done=is_done)
+
+
+def _find_letter_obstacle(session: Session, decision: ApplicationDecision, context: Context) -> str:
+    if context["overklagande"] and not get_charter(session).appeal_court:
+        return "Brevet anger ingen domstol för överklagande."
+    if decision.kind is domain.DecisionKind.REJECT and not context["skal"]:
+        return "Avslaget saknar skäl."
+    return ""
+
+
+def _find_obstacle(session: Session, application: Application, context: Context) -> str:
+    """Say why a document cannot simply be e-mailed to the applicant; "" if it can."""
+    findings = scan_data(context, place=notifications.get_screening_place(application), where="Dokumentet")
+    if screening.list_unapproved_findings(session, findings):
+        return "Dokumentet innehåller en uppgift som behöver prövas innan det skickas med e-post."
+    is_secret = notifications.is_secret(session, application)
+    recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_secret)
+    if by_post:
+        names = join_words(row.name or row.email for row in by_post)
+        return f"Ärendet har en sekretessmarkering, och {names} behöver få dokumentet på papper."
+    return "" if recipients else "Den sökande saknar e-postadress och behöver få dokumentet på papper."
+
+
+def _describe_recipients(session: Session, application: Application) -> str:
+    recipients, _ = notifications.split_by_delivery(session, application, is_withheld=False)
+    sentence = f"Till {join_words(f'{row.name} ({row.email})' for row in recipients)}."
+    if notifications.is_secret(session, application):
+        return f"{sentence} Ärendet har en sekretessmarkering, så dokumentet läses efter inloggning."
+    return sentence
+
+
+def _build_agreement_row(session: Session, actor: Actor, application: Application, letter: Row | None) -> Row | None:
+    readiness = drafts.find_readiness(session, application)
+    if readiness is None:
+        return None
+    href = url_for("applications.agreement", application_id=application.id)
+    title = f"Överenskommelse om {application.title}"
+    row = Row(f"agreement-{application.id}", Topic.AGREEMENT, title, actions=[Action("Läs överenskommelsen", href)])
+    if readiness.state is not AgreementState.DRAFT:
+        is_signed = readiness.state is AgreementState.SIGNED
+        state, mark = ("Undertecknad", "done") if is_signed else ("Väntar på underskrift", "current")
+        return replace(row, state=state, mark=mark, is_done=True)
+    waiting = replace(row, state="Inte skickad", actions=[Action("Öppna överenskommelsen", href)])
+    if readiness.open_points:
+        return replace(waiting, note=" ".join(map(format_error, readiness.open_points)))
+    if letter and letter.stage is Stage.WAITING:
+        return replace(waiting, note="Den skickas när den sökande har fått beslutsmeddelandet.")
+    context = get_agreement_context(session, application, agreement_queries.find_agreement(session, application.id))
+    if obstacle := _find_obstacle(session, application, context):
+        return replace(waiting, note=obstacle)
+
+    def offer(_answer: object) -> None:
+        application_queries.get_application_for_update(session, application.id)
+        agreements.prepare_and_offer(session, actor=actor, application_id=application.id)
+
+    note = f"Skickas för underskrift. {_describe_recipients(session, application)}"
+    return replace(
+        row, note=note, run=offer, version=editing.content_version([context, note]), needs=letter.key if letter else ""
+    )

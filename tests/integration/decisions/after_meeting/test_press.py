@@ -1,0 +1,224 @@
+"""The page after a meeting: its rows, and the one press."""
+
+from __future__ import annotations
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from datetime import date
+from threading import Barrier
+
+import pytest
+from sqlalchemy import func, select
+
+from app.association.organisation import services as organisation
+from app.association.organisation.queries import get_charter
+from app.association.register.models import Record
+from app.decisions.circulation.models import Circulation
+from app.decisions.notice_board import queries as notice_board
+from app.decisions.public_minutes import queries as published
+from app.funding.agreements import services as agreements
+from app.funding.agreements.models import Agreement
+from app.funding.agreements.queries import drafts
+from app.funding.rulings.models import DecisionLetter
+from app.kernel.core import clock as kernel_clock
+from app.kernel.mail import outbox as mail
+from app.meetings.agenda import queries as agenda_queries
+from app.meetings.agenda.domain import MeetingState
+from tests.factories import board, cycle
+from tests.factories.people import create_applicant, create_member_boards, create_world
+from tests.integration.decisions.after_meeting.page import fill_press, map_rows, press
+from tests.integration.decisions.public_minutes.minutes import SECRET, attest_with_background
+
+DAY = "/sammantraden/2017-02-24"
+PAGE = f"{DAY}/efter"
+READY, WAITING, DONE = "klart-att-skicka", "aterstar", "utfort"
+
+
+@pytest.fixture
+def world(db_session, clock):
+    clock.stop("2017-02-24T16:00")
+    association = create_world(db_session)
+    create_member_boards(db_session, association)
+    set_court(db_session, "Förvaltningsrätten i Umeå")
+    return association
+
+
+def set_court(session, court):
+    organisation.change_settings(session, actor=None, charter=replace(get_charter(session), appeal_court=court))
+
+
+@pytest.fixture
+def granted(db_session, world):
+    application = board.create_ready_application(db_session, world, applicant=create_applicant(db_session))
+    application = board.create_decided_application(db_session, world, application=application)
+    name_signatory(db_session, world, application)
+    return application
+
+
+def name_signatory(session, world, application):
+    terms = replace(drafts.build_default_terms(session, application), owner_signatory="Gunvor Hedlund")
+    agreements.save_agreement(session, actor=cycle.office(world), application_id=application.id, version=0, terms=terms)
+
+
+def count(session, model):
+    return session.scalar(select(func.count()).select_from(model))
+
+
+def test_one_press_does_all_that_needs_no_choice_and_a_second_does_nothing(db_session, world, granted, as_user, outbox):
+    office, meeting = as_user(world.director), agenda_queries.get_meeting_on(db_session, date(2017, 2, 24))
+    letter, agreement = f"letter-{granted.id}", f"agreement-{granted.id}"
+    minutes = ["minutes-body", "minutes-auditors", "minutes-members"]
+    page = office.get(PAGE)
+    notice, *others = map_rows(page, READY)
+    assert (notice.partition("-")[0], others) == ("notice", [letter, agreement, *minutes])
+    assert "600 000 kr" in map_rows(page, READY)[letter]
+    form = fill_press(page, tick="notice", **{f"{letter}-own_lines": "Välkomna till uppstarten."})
+    earlier = len(outbox())
+
+    after = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
+
+    assert "Klart: anslag, beslutsmeddelanden, överenskommelser och utskick av protokollet." in after.words
+    assert list(map_rows(after, DONE)) == [letter, agreement, *minutes]
+    assert list(map_rows(after, WAITING)) == ["minutes-no-address", "publication"]
+    assert meeting.state is MeetingState.POSTED
+    assert db_session.scalars(select(Agreement.state)).all() == ["offered"]
+    assert published.list_all_versions(db_session) == []
+    sent = outbox()[earlier:]
+    assert "Välkomna till uppstarten." in sent[0].body
+    copies = [message for message in sent if message.subject_type == "circulation"]
+    assert Counter(message.recipient for message in copies) == Counter(
+        [user.person.email for user in (*world.board_users, world.auditor)]
+        + [f"registrator{number}@alvbygden.example" for number in (1, 2, 3)]
+    )
+    assert {len(message.attachments) for message in copies} == {1}
+    registered = select(Record.counterpart).filter_by(
+        case_id=meeting.case_id, content="Justerat protokoll, expedierat med e-post", direction="out"
+    )
+    assert db_session.scalars(registered.order_by(Record.id)).all() == [
+        "Styrelsen",
+        "Revisorerna",
+        "; ".join(member.name for member in world.members[2:]),
+    ]
+
+    records = count(db_session, Record)
+    again = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
+    assert "lämnades utan åtgärd. Det var redan gjort." in again.words
+    assert (len(outbox()), count(db_session, Record)) == (earlier + len(sent), records)
+
+    mail.mark_refused(outbox()[earlier], "550 okänd mottagare")
+    assert "Kom inte fram" in map_rows(office.get(PAGE), WAITING)[letter]
+
+
+@pytest.mark.both_databases
+def test_two_people_who_press_at_once_send_everything_once(db_session, world, granted, as_user):
+    browsers = [as_user(world.director), as_user(world.administrator)]
+    forms = [fill_press(browser.get(PAGE)) for browser in browsers]
+    barrier = Barrier(2)
+    db_session.commit()
+
+    def send(browser, form):
+        barrier.wait()
+        return browser.post(f"{PAGE}/utfor", data=form).status_code
+
+    with ThreadPoolExecutor(2) as threads:
+        assert list(threads.map(send, browsers, forms)) == [303, 303]
+
+    assert [count(db_session, model) for model in (DecisionLetter, Agreement, Circulation)] == [1, 1, 5]
+
+
+def test_a_notice_is_registered_only_when_somebody_says_that_it_is_up(db_session, world, granted, as_user):
+    after = press(as_user(world.director), PAGE)
+
+    assert "Anslag lämnades utan åtgärd. Raden var inte markerad." in after.words
+    assert len(notice_board.list_waiting_boards(db_session, kernel_clock.today())) == 3
+
+
+def test_a_refused_answer_keeps_what_was_typed_and_nothing_is_done(db_session, world, granted, as_user):
+    office = as_user(world.director)
+    notice = next(iter(map_rows(office.get(PAGE), READY)))
+    lines = f"letter-{granted.id}-own_lines"
+
+    for values in ({f"{notice}-posted_on": "2017-02-23"}, {f"{notice}-posted_on": ""}, {lines: f"Om {SECRET}"}):
+        refused = press(office, PAGE, tick="notice", **values)
+
+        ((name, typed),) = values.items()
+        assert (refused.status_code, refused.value(name)) == (422, typed)
+        assert refused.tree.find(f".//a[@href='#{name}']") is not None
+        assert len(fill_press(refused)["row"]) == 6
+    assert count(db_session, DecisionLetter) == count(db_session, Circulation) == 0
+    assert len(notice_board.list_waiting_boards(db_session, kernel_clock.today())) == 3
+
+
+def test_what_has_changed_or_needs_a_choice_is_left_with_its_reason(db_session, world, as_user):
+    application = board.create_decided_application(db_session, world)
+    office = as_user(world.director)
+    form = fill_press(office.get(PAGE))
+    set_court(db_session, "")
+    world.members[0].email = "kontor@myndighet.example"
+
+    after = office.post(f"{PAGE}/utfor", data=form, follow_redirects=True)
+
+    waiting = map_rows(after, WAITING)
+    assert "Brevet anger ingen domstol" in waiting[f"letter-{application.id}"]
+    assert f"agreement-{application.id}" in waiting
+    assert "Utskick av protokollet lämnades utan åtgärd. Uppgifterna har ändrats" in after.words
+    assert "kontor@myndighet.example" in map_rows(after, READY)["minutes-members"]
+    assert db_session.scalars(select(Circulation.audience).order_by(Circulation.id)).all() == ["body", "auditors"]
+    assert count(db_session, DecisionLetter) == count(db_session, Agreement) == 0
+
+
+def test_others_read_the_page_and_cannot_press(db_session, world, granted, as_user):
+    form = fill_press(as_user(world.director).get(PAGE))
+
+    for user in (world.chair, world.auditor):
+        browser = as_user(user)
+        page = browser.get(PAGE)
+        assert (map_rows(page, READY), map_rows(page, WAITING), len(map_rows(page, "anslag"))) == ({}, {}, 4)
+        assert browser.post(f"{PAGE}/utfor", data=form).status_code == 403
+
+
+@pytest.mark.parametrize("marks", [{"background": SECRET}, {"background": "Rör en enskild.", "doors": True}])
+def test_rule_o3_sensitive_minutes_are_linked_to_and_members_wait_for_the_masked_ones(
+    db_session, world, as_user, outbox, marks
+):
+    attest_with_background(db_session, world, held_on=date(2017, 2, 24), **marks)
+    office = as_user(world.director)
+
+    assert "Publicera det maskat först" in map_rows(press(office, PAGE), WAITING)["minutes-members"]
+    review = office.get(f"{DAY}/publicering")
+    for action in (form.get("action") for form in review.tree.iter("form") if "/fynd/" in form.get("action", "")):
+        office.post(action, data={"verdict": "mask", f"f{action[-12:]}-provision": "26 kap. 1 § OSL"})
+    publish = f"{DAY}/publicering/forhandsgranska"
+    office.post(publish, data=office.get(f"{DAY}/publicering").form(publish))
+    press(office, PAGE)
+
+    copies = [message for message in outbox() if message.subject_type == "circulation"]
+    assert [message for message in copies if message.attachments or SECRET in message.body] == []
+    to_members = {message.recipient for message in copies if "/protokoll/2017/2017-02-24" in message.body}
+    assert to_members == {f"registrator{number}@alvbygden.example" for number in (1, 2, 3)}
+    assert sum(f"{DAY}/protokoll" in message.body for message in copies) == len(world.board_users) + 1
+
+
+def test_a_member_whose_address_comes_later_gets_the_minutes_alone(db_session, world, as_user, outbox):
+    cycle.create_attested_minutes(db_session, world, date(2017, 2, 24))
+    office, member_page = as_user(world.director), f"/forbundet/medlemmar/{world.members[0].id}"
+    assert member_page in press(office, PAGE).text
+    earlier = len(outbox())
+
+    office.post(member_page, data=office.get(member_page).form() | {"email": "kontor@myndighet.example"})
+    press(office, PAGE)
+
+    assert [message.recipient for message in outbox()[earlier:]] == ["kontor@myndighet.example"]
+
+
+def test_the_replaced_pages_and_the_one_task_lead_here(world, granted, as_user):
+    office = as_user(world.director)
+
+    moved = [office.get(DAY + path).location for path in ("/anslag", "/expediering", "/publicering/forhandsgranska")]
+    links = [link for link in office.get("/oversikt").tree.iter("a") if link.get("href", "").startswith(PAGE)]
+
+    assert moved == [f"{PAGE}#anslag", PAGE, f"{DAY}/publicering"]
+    assert ["".join(link.itertext()).strip() for link in links] == [
+        "Slutför sammanträdet den 24 februari 2017: anslag, beslutsmeddelanden, publicering, överenskommelser"
+    ]
