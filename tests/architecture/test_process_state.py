@@ -38,8 +38,7 @@ SHARED = {
         documents/word/prose:merge_run_props documents/word/renderer:_compile_template
         funding/applications/domain/tailoring:list_sections
         funding/applications/forms/section:_get_cached_form_class kernel/ops/startup:_find_misspelt
-        kernel/text/lemmas:_word_forms kernel/text/lemmas:_last_part_forms
-        kernel/text/lemmas:_is_first_part kernel/text/number_formats:_parse_format
+        kernel/text/lemmas:_word_forms kernel/text/lemmas:_inner_forms kernel/text/number_formats:_parse_format
         kernel/text/swedish:format_day kernel/text/word_styles:_qualify
         reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states

@@ -32,7 +32,8 @@ def scan(*pages: str, stamp: str = "") -> bytes:
     for page in original:
         image = page.render(scale=2, grayscale=True).to_pil()
         canvas.drawImage(ImageReader(image), 0, 0, *page.get_size())
-        canvas.drawString(60, 20, stamp)
+        for number, line in enumerate(stamp.splitlines()):
+            canvas.drawString(60, 20 + 14 * number, line)
         canvas.showPage()
     original.close()
     canvas.save()

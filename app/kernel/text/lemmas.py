@@ -1,13 +1,14 @@
 """Tokenize Swedish text into search keys: words, amounts, dates, §§ and case numbers. Pure.
 
 A word is indexed as written, as its dictionary lemma, and as a stem, because the dictionary lacks
-many compounds and takes "beslutet" for an adjective. The last part of a compound is indexed too.
+many compounds and takes "beslutet" for an adjective. Compounds are not divided: a search looks
+for its words inside the indexed ones (``find_inside``).
 Accents are dropped from all keys, but å, ä and ö are letters of their own.
 """
 
 import re
 import unicodedata
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple
 
@@ -31,6 +32,7 @@ _TOKEN = re.compile(
     rf"|(?P<sum>(?<![\d.,/-])(?:{AMOUNT_WITH_UNIT_PATTERN}|\d{{1,3}}(?:[ .]\d{{3}})+(?!\.?\d)))"
     r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # but not a range of years
     r"|(?P<paragraph>§ ?\d+)"
+    r"|(?P<decimal>(?<!\d,)\d{1,3},\d\d?(?!,?\d))"
     r"|(?P<number>\d+)"
     r"|(?P<word>[^\W\d_]+)",
     re.IGNORECASE,
@@ -38,10 +40,12 @@ _TOKEN = re.compile(
 _ENDING = re.compile(r"(?:[aeo]r(?:na)?|na|en|et|ade|ad|at|a|e)$")
 _GENITIVE = re.compile(r"(?<=[^s])s$")
 _LETTERS = re.compile(r"[^\W\d_]+")
-_MIN_STEM_LENGTH, _MIN_FIRST_PART_LENGTH, _MIN_PART_LENGTH = 4, 2, 4
-# With these a word means something else than its last part: "beslut" is no kind of "slut".
+_MIN_STEM_LENGTH = 4
+MIN_PART_LENGTH = 3
+_DISTINCTIVE_LENGTH = 6  # so many letters are seldom in another word by chance
+# After these a short word means something else: "beslut" is no kind of "slut".
 _PREFIXES = re.compile("an|av|be|bi|de|en|er|för|ge|in|med|mot|om|på|re|sam|upp|ur|ut|van|vid|åt")
-_MAX_TOKEN_LENGTH = 60  # characters; anything longer is not a word
+MAX_TOKEN_LENGTH = 60  # characters; anything longer is not a word
 # Letters that Unicode does not decompose, as they are typed on a Swedish keyboard.
 _RESPELLINGS = (
     str.maketrans({"ø": "o", "æ": "ae", "ł": "l", "đ": "d", "ß": "ss"}),
@@ -54,6 +58,7 @@ _SYNONYMS = {  # different lemmas that mean the same to a user who searches
     "återremissa": "återremittera",
     "överklagan": "överklaga",
 }
+CONJUNCTIONS = ("och", "eller", "samt")  # "hälso- och sjukvård" has no divided word
 _STOP_WORDS = re.compile(
     "att|av|de[nmt]?|denna|dessa|detta|där|då|efter|eller|en|ett|från|för|ha[rd]?e?|i|inom|inte|kan|"
     "man|med|mellan|men|mot|när|och|om|på|samt|sig|sina?|ska|skall|som|till|under|upp|ut|var|vara|"
@@ -67,18 +72,24 @@ class WordToken(NamedTuple):
     start: int
     end: int
     keys: tuple[str, ...]
-    parts: tuple[str, ...] = ()  # weaker keys, such as the last part of a compound
-    begins: bool = False  # whether it may also match as a prefix
+    parts: tuple[str, ...] = ()  # weaker keys, such as a date's year, or "etjänst" for "e-tjänst"
+    begins: bool = False  # whether it may also match a part of a longer word
+    phrase: str = ""  # in a search: the quotation that it stands in
 
 
 def tokenize(text: str) -> Iterator[WordToken]:
     """Yield the tokens of a text in order, without stop words."""
     # The translation is one to one, so the spans are valid in the original text.
-    for match in _TOKEN.finditer(text.translate(SEARCH_FOLDING)):
+    text = text.translate(SEARCH_FOLDING)
+    previous, previous_end = "", 0
+    for match in _TOKEN.finditer(text):
         kind, token = str(match.lastgroup), match[0].lower()
         if kind == "word":
-            if len(token) > 1 and not _STOP_WORDS.fullmatch(token) and len(token) <= _MAX_TOKEN_LENGTH:
-                yield WordToken(*match.span(), _word_forms(token), _last_part_forms(token), begins=True)
+            if len(token) > 1 and not _STOP_WORDS.fullmatch(token) and len(token) <= MAX_TOKEN_LENGTH:
+                is_joined = previous and text[previous_end : match.start()] in {"-", "-\n"}
+                joined = _word_forms((previous + token)[:MAX_TOKEN_LENGTH]) if is_joined else ()
+                yield WordToken(*match.span(), _word_forms(token), joined, begins=True)
+            previous, previous_end = token, match.end()
         else:
             keys = _numeric_keys(kind, token)
             months = _LETTERS.findall(token) if kind in {"day", "month", "yearly"} else ()
@@ -103,7 +114,13 @@ def _numeric_keys(kind: str, token: str) -> tuple[str, ...]:
         case "paragraph":
             number = str(int(token.lstrip("§ ")))
             return f"§{number}", number
-    return (str(int(token)) if len(token) <= _MAX_TOKEN_LENGTH else token[:_MAX_TOKEN_LENGTH],)
+    return _number_keys(token)
+
+
+def _number_keys(token: str) -> tuple[str, ...]:
+    if "," in token:  # "9,90", which may also be two numbers of a list
+        return token, *(str(int(number)) for number in token.split(","))
+    return (str(int(token)) if len(token) <= MAX_TOKEN_LENGTH else token[:MAX_TOKEN_LENGTH],)
 
 
 def _day_keys(token: str) -> tuple[str, ...]:
@@ -123,10 +140,14 @@ def _month_keys(token: str) -> tuple[str, ...]:
 @lru_cache(maxsize=1 << 16)
 def _word_forms(word: str) -> tuple[str, ...]:
     """The word, its lemma, stem and respellings, without accents or duplicates."""
-    lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
     plain = _drop_accents(word)
-    forms = plain, _drop_accents(_SYNONYMS.get(lemma, lemma)), _strip_ending(plain)
+    forms = plain, _find_lemma(word), _strip_ending(plain)
     return tuple(dict.fromkeys((*forms, *map(plain.translate, _RESPELLINGS))))
+
+
+def _find_lemma(word: str) -> str:
+    lemma = (_dictionary().get_lemma(word, "sv") or word).lower()
+    return _drop_accents(_SYNONYMS.get(lemma, lemma))
 
 
 def _drop_accents(word: str) -> str:
@@ -145,35 +166,64 @@ def _strip_ending(word: str) -> str:
     return root if len(root) >= _MIN_STEM_LENGTH else bare
 
 
-@lru_cache(maxsize=1 << 16)
-def _last_part_forms(word: str) -> tuple[str, ...]:
-    """The forms of the last part of a compound: for "ungdomsinsatser", those of "insats".
+def list_inner_forms(word: WordToken) -> tuple[str, ...]:
+    """The forms of a search word to look for inside other words."""
+    return _inner_forms(word.keys[0]) if word.begins else ()
 
-    Every possible division counts, since the dictionary cannot tell which one is meant.
-    """
-    forms = (
-        form
-        for start in range(_MIN_FIRST_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1)
-        if _is_first_part(word[:start]) and _is_word(word[start:])
-        for form in _word_forms(word[start:])
+
+@lru_cache(maxsize=256)
+def _inner_forms(typed: str) -> tuple[str, ...]:
+    lemma, root = _find_lemma(typed), _strip_ending(typed)
+    forms = {typed, lemma, *(synonym for synonym, meaning in _SYNONYMS.items() if meaning == lemma)}
+    if len(root) > _MIN_STEM_LENGTH:  # a shorter one is found everywhere
+        forms.add(root)
+    return tuple(sorted(form for form in forms if len(form) >= MIN_PART_LENGTH and form.isalpha()))
+
+
+def find_inside(key: str, forms: Iterable[str]) -> int | None:
+    """Return where the first of the forms ends in an indexed word, or None if none is a part of it."""
+    ends = (
+        match.end()
+        for form in forms
+        if form in key
+        for match in re.finditer(re.escape(form), key)
+        if _is_part(key[: match.start()], form, key[match.end() :])
     )
-    return tuple(dict.fromkeys(forms))
+    return min(ends, default=None)
 
 
-@lru_cache(maxsize=1 << 16)
-def _is_first_part(part: str) -> bool:
-    """Whether a compound can begin so: "tid", "års" of "år", or "skol" of "skola"."""
-    if _PREFIXES.fullmatch(part):
+def _is_part(before: str, form: str, after: str) -> bool:
+    if len(form) >= _DISTINCTIVE_LENGTH:
+        return True
+    if len(before) == 1 or _PREFIXES.fullmatch(before):
         return False
-    words = [part, *([f"{part}a"] if len(part) >= _MIN_PART_LENGTH else [])]
-    bare = part.removesuffix("s")
-    if bare != part and len(bare) >= _MIN_FIRST_PART_LENGTH and not _PREFIXES.fullmatch(bare):
-        words.append(bare)
-    return any(map(_is_word, words))
+    if len(form) > MIN_PART_LENGTH:
+        return True
+    # "mål" in "effektmål", but not "Per" in "grupper".
+    return bool(before) and not after and any(map(_is_word, (before, before.removesuffix("s"))))
 
 
 def _is_word(text: str) -> bool:
     return _dictionary().is_dictionary_member(text, "sv")
+
+
+def find_matches(text: str, words: Iterable[WordToken]) -> list[tuple[int, int]]:
+    """Return the spans of the tokens in a text that any of the search words finds."""
+    keys, prefixes, forms = set[str](), list[str](), list[str]()
+    for word in words:
+        keys.update(word.keys)
+        forms += list_inner_forms(word)
+        if word.begins and len(word.keys[0]) >= MIN_PART_LENGTH:
+            prefixes.append(word.keys[0])
+    may_match = re.compile("|".join(map(re.escape, sorted({*keys, *forms})))).search  # rules out most tokens quickly
+    return [
+        (token.start, token.end)
+        for token in tokenize(text)
+        if any(
+            key in keys or key.startswith(tuple(prefixes)) or find_inside(key, forms)
+            for key in filter(may_match, token.keys + token.parts)
+        )
+    ]
 
 
 class _SwedishDictionary:

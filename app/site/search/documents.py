@@ -14,7 +14,7 @@ from lxml import etree
 from app.documents.files import domain as files
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import PDFIUM_LOCK
-from app.documents.pdf.scans import is_scan
+from app.documents.pdf.scans import is_picture, is_scan
 from app.kernel.text import emails, word_reader
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.parsing import ParseError
@@ -26,6 +26,8 @@ MAX_PAGES, MAX_SCANNED_PAGES, MAX_CHARACTERS = 1000, 300, 2_000_000
 _MAX_XML_SIZE = 50 * 1024 * 1024  # bytes, unpacked
 _SCAN_DPI, _MAX_SCAN_PIXELS = 300, 5000  # on the longer side
 _RELATIONSHIP_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
+# PDFium puts one of the first two in the place of the hyphen and the line break.
+_HYPHEN_AT_LINE_END = re.compile("[\x02\ufffe]|\u00ad\r?\n")
 _UNREADABLE = "Filen är skadad eller låst med lösenord."
 
 
@@ -94,9 +96,8 @@ def _read_pdf(content: bytes) -> Iterator[Page]:
 
 def _read_pdf_page(pdf: Any, index: int) -> Page:
     with closing(pdf[index]) as page:
-        # PDFium puts these in the place of a hyphen that divides a word at the end of a line.
-        text = re.sub("[\x02\ufffe]", "", page.get_textpage().get_text_range())
-        return Page(f"sidan {index + 1}", text, is_scan(page, text.strip()))
+        text = _HYPHEN_AT_LINE_END.sub("-\n", page.get_textpage().get_text_range())
+        return Page(f"sidan {index + 1}", text, is_scan(page, text.strip()) or is_picture(page))
 
 
 def render_scan(content: bytes, number: int) -> bytes:

@@ -6,7 +6,8 @@ from datetime import date
 from enum import IntEnum, StrEnum
 from typing import Any, NamedTuple
 
-from app.kernel.text.cleaning import clean_text, remove_unprintable
+from app.kernel.text.cleaning import SEARCH_FOLDING, clean_text, remove_unprintable
+from app.kernel.text.lemmas import CONJUNCTIONS, WordToken, find_matches, tokenize
 from app.kernel.text.sensitive import MASKED, mask_personal_numbers, personal_number_spans
 
 
@@ -118,6 +119,40 @@ class TextPiece(NamedTuple):
 
 Span = tuple[int, int]
 _BEFORE, _LONGEST = 20, 140  # letters before the first hit, and in all
+_QUOTATION = re.compile('["”“„]([^"”“„]*)["”“]')
+
+
+def tokenize_query(text: str) -> Iterator[WordToken]:
+    """Yield the words of a search. Those in quotation marks belong to a phrase."""
+    quotations = list(_QUOTATION.finditer(text))
+    for word in tokenize(text):
+        phrase = next((match[1] for match in quotations if match.start() < word.start < match.end()), "")
+        yield word._replace(begins=False, phrase=phrase.strip(" .,;:!?")) if phrase else word
+
+
+def list_phrases(words: Iterable[WordToken]) -> list[str]:
+    return list(dict.fromkeys(word.phrase for word in words if word.phrase))
+
+
+def find_phrase(text: str, phrase: str) -> list[Span]:
+    """Return where a text has the phrase as whole words, whatever the case, spaces and line breaks."""
+    pattern = r"\s+".join(map(re.escape, phrase.translate(SEARCH_FOLDING).split()))
+    matches = re.finditer(rf"(?<!\w){pattern}(?!\w)", text.translate(SEARCH_FOLDING), re.IGNORECASE)
+    return [match.span() for match in matches]
+
+
+def find_match_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
+    """Return the spans of a text that match any of the words or their phrases, in order and apart."""
+    spans = find_matches(text, [word for word in words if not word.phrase])
+    for phrase in list_phrases(words):
+        spans += find_phrase(text, phrase)
+    merged: list[Span] = []
+    for start, end in sorted(spans):
+        if merged and start < merged[-1][1]:
+            merged[-1] = merged[-1][0], max(end, merged[-1][1])
+        else:
+            merged.append((start, end))
+    return merged
 
 
 def highlight_hits(text: str, hits: Iterable[Span]) -> list[TextPiece]:
@@ -143,7 +178,7 @@ def build_excerpt(text: str, hits: Sequence[Span]) -> list[TextPiece]:
 
 
 _PASSAGE_LENGTH = 500  # characters
-_PASSAGE_ENDS = tuple(map(re.compile, (r"(?s).*\n(?!\d{3}\b)", r"(?s).*[^\d§] (?!\d)", r"(?s).*\s")))
+_PASSAGE_ENDS = tuple(map(re.compile, (r"(?s).*(?<!-)\n(?!\d{3}\b)", r"(?s).*[^\d§] (?!\d)", r"(?s).*\s")))
 
 
 def split_passages(text: str) -> Iterator[str]:
@@ -161,3 +196,16 @@ def split_passages(text: str) -> Iterator[str]:
         if part := text[position:end].strip():
             yield part
         position = end
+
+
+_DIVIDED_WORD = re.compile(rf"([^\W\d_]+)[-‐]\n(?!(?:{'|'.join(CONJUNCTIONS)})\b)(?=([^\W\d_]))")
+
+
+def join_divided_words(passage: str) -> str:
+    """Put words that are divided at a line's end on one line: "hälsopedagog", but "ESF-projekt" and "e-post"."""
+
+    def join(match: re.Match[str]) -> str:
+        first, next_letter = match.groups()
+        return first if first[1:].islower() and next_letter.islower() else f"{first}-"
+
+    return _DIVIDED_WORD.sub(join, passage) if "-\n" in passage or "‐\n" in passage else passage

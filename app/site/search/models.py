@@ -48,6 +48,18 @@ class SearchWord(Base):
     weight: Mapped[int] = mapped_column(primary_key=True)
 
 
+class SearchTerm(Base):
+    """Each word of letters in the index, once: the list to look through for parts of words and for near ones.
+
+    It holds everybody's words, so nothing from it is shown before it has been found in a readable entry.
+    """
+
+    __tablename__ = "search_term"
+    __table_args__ = ({"sqlite_with_rowid": False},)
+
+    word: Mapped[str] = mapped_column(_PLAIN, primary_key=True, info=holds.derived("Ord i sökregistret"))
+
+
 class SearchFilling(Base):
     """The backfill progress for one kind of rows that predate the index."""
 

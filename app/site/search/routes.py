@@ -30,9 +30,10 @@ from app.site.search.domain import (
     SearchDocument,
     TextPiece,
     build_excerpt,
+    find_match_spans,
     highlight_hits,
 )
-from app.site.search.queries import files
+from app.site.search.queries import files, phrases, suggestions
 
 log = logging.getLogger(__name__)
 
@@ -76,13 +77,19 @@ def index() -> ViewResponse:
     counts_by_group = {kind_group: sum(results.numbers[kind] for kind in kind_group.kinds) for kind_group in GROUPS}
     total = counts_by_group[group] if group else results.numbers.total()
     progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
+    announced = _search_announced_grants(words) if words and not actor and page == 1 else []
+    is_empty = words and not results.numbers and not announced
     url_args: dict[str, Any] = {"q": text, "visa": group.key if group else None}
     return render_template(
         _TEMPLATE,
         text=text,
         has_query=bool(words),
         hits=[_build_hit(kind, document, words) for kind, document in results.hits],
-        announced=_search_announced_grants(words) if words and not actor and page == 1 else [],
+        announced=announced,
+        suggestion=suggestions.suggest_query(session, actor, text) if is_empty else None,
+        has_several_words=len(words) > 1,
+        has_phrase=any(word.phrase for word in words),
+        hits_read=phrases.MAX_READ if results.is_partial else None,
         total=total,
         everywhere=results.numbers.total(),
         choices=list(_list_filter_choices(text, group, counts_by_group)),
@@ -114,7 +121,7 @@ def _search_announced_grants(words: list[WordToken]) -> list[DecisionLine]:
     return [
         line
         for line in list_announced_grants(db.session())
-        if all(queries.find_match_spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
+        if all(find_match_spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
     ]
 
 
@@ -138,16 +145,18 @@ def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> 
     body = " · ".join(" ".join(line.split()) for line in document.text.splitlines() if line.strip())
     if kind is Kind.FILE:  # its lines are those of the page, and often end within a sentence
         body = document.text.replace("\n", " ")
-        spans = queries.find_match_spans(document.text, words) or queries.find_match_spans(body, words)
+        spans = find_match_spans(document.text, words) or find_match_spans(body, words)
+        # A phrase may end in the next passage.
+        spans = spans or find_match_spans(body, [word._replace(phrase="") for word in words])[-1:]
     else:
-        spans = queries.find_match_spans(body, words)
+        spans = find_match_spans(body, words)
     excerpt_text = body if spans or not document.note else document.note
     return Hit(
         "Utkast" if document.draft else document.label or GROUP_OF[kind].singular,
         _URL_BUILDERS[kind](document),
         document.name,
-        highlight_hits(document.heading, queries.find_match_spans(document.heading, words)),
-        build_excerpt(excerpt_text, spans if excerpt_text is body else queries.find_match_spans(excerpt_text, words)),
+        highlight_hits(document.heading, find_match_spans(document.heading, words)),
+        build_excerpt(excerpt_text, spans if excerpt_text is body else find_match_spans(excerpt_text, words)),
         document,
     )
 

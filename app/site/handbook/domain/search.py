@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from app.kernel.text.lemmas import WordToken, tokenize
+from app.kernel.text.lemmas import WordToken, find_inside, list_inner_forms, tokenize
 from app.site.handbook.domain.chapters import Section
 from app.site.search.domain import Span, TextPiece, build_excerpt
 
@@ -77,6 +77,7 @@ def _collect_keys(text: str) -> frozenset[str]:
 
 
 def _expand_word(word: WordToken, vocabulary: set[str]) -> set[str]:
-    """Return the word's own keys and all that begin with one: "justera" finds "justering"."""
+    """Return the word's own keys, its compounds, and all that begin with a key: "justera" finds "justering"."""
+    forms = list_inner_forms(word)
     prefixes = tuple(key for key in word.keys if word.begins and len(key) >= _MIN_PREFIX_LENGTH)
-    return {*word.keys, *(key for key in vocabulary if key.startswith(prefixes))}
+    return {*word.keys, *(key for key in vocabulary if key.startswith(prefixes) or find_inside(key, forms))}

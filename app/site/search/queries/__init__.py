@@ -10,10 +10,9 @@ from operator import add
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
-from sqlalchemy import ColumnElement, Subquery, and_, case, func, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, Subquery, and_, case, func, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from app.association.organisation.models import Body
 from app.association.register import queries as register
 from app.funding.applications.policies import MANAGE_CALLS
 from app.funding.figures.domain.secrecy import mask_names
@@ -22,19 +21,18 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.db import Statement, prepared
-from app.kernel.text.lemmas import WordToken, tokenize
-from app.site.search.domain import Kind, SearchDocument, Span
+from app.kernel.text.lemmas import MIN_PART_LENGTH, WordToken, list_inner_forms
+from app.site.search.domain import Kind, SearchDocument, find_match_spans, list_phrases, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchFilling, SearchWord
-from app.site.search.queries import sources
-from app.site.search.queries.file_hits import describe_files
-from app.site.search.queries.readable import map_readable_ids
+from app.site.search.queries import phrases, sources, terms
+from app.site.search.queries.file_hits import WordPatterns, describe_files
+from app.site.search.queries.readable import build_readable_condition, list_body_ids
 
 PAGE_SIZE = 30
-_MAX_WORDS = 8
+MAX_WORDS = 8
 _MAX_CALLS = 10_000  # rows of the index; far more than all public calls have
-_MIN_PREFIX_LENGTH = 3
 _FORMS = 4  # An entry seldom has more forms than this of one word
-_FILE_RANK = 1  # below every word of other text
+_FILE_RANK, _FILE_COMPOUND_RANK = -1, -2  # below every word of other text
 
 
 class SearchResults(NamedTuple):
@@ -42,11 +40,12 @@ class SearchResults(NamedTuple):
 
     hits: list[tuple[Kind, SearchDocument]]
     numbers: Counter[Kind]
+    is_partial: bool = False  # a phrase was looked for only in the best hits on its words
 
 
 def parse_query(session: Session, text: str) -> list[WordToken]:
     """Split a search text into words, normalizing a case number to the register's form."""
-    return list(islice(tokenize(register.resolve_search_text(session, text)), _MAX_WORDS))
+    return list(islice(tokenize_query(register.resolve_search_text(session, text)), MAX_WORDS))
 
 
 def list_stale(session: Session) -> list[tuple[Kind, int]]:
@@ -56,67 +55,126 @@ def list_stale(session: Session) -> list[tuple[Kind, int]]:
     return [(row.kind, row.subject_id) for row in rows]
 
 
+HitKey = tuple[Kind, int]
+
+
 def search_index(
     session: Session, actor: Actor | None, words: Sequence[WordToken], kinds: Collection[Kind] = (), *, page: int = 1
 ) -> SearchResults:
-    """Return a page of readable hits that contain every word, best match first.
+    """Return a page of readable hits that contain every word and phrase, best match first.
 
     Equal matches are ordered by latest date. ``kinds`` narrows the hits but not the counts.
     """
     if not words:
         return SearchResults([], Counter())
-    bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
-    shape, today = (actor, bodies, tuple(map(_choose_match_mode, words))), clock.today()
-    word_params = {name: value for place, word in enumerate(words) for name, value in _list_word_params(place, word)}
-    ((kinds_text,),) = db.fetch_rows(session, _select_hit_kinds(*shape, today=today, **word_params))
-    counts = Counter({Kind(kind): n for kind, n in Counter((kinds_text or "").split()).items()})
-    masked_calls: dict[int, SearchDocument | None] = {}
-    if counts[Kind.CALL] and not MANAGE_CALLS.allows(actor) and list_secret_names(session):
-        calls = _select_best_hits(*shape, (Kind.CALL,), today=today, limit=_MAX_CALLS, **word_params)
-        ids = {row.subject_id for row in db.fetch_rows(session, calls)}
-        masked_calls = _mask_calls(session, ids, words)
-    hidden = {(Kind.CALL, call_id) for call_id, call in masked_calls.items() if call is None}
-    counts -= Counter({Kind.CALL: len(hidden)})
-    end = limit = page * PAGE_SIZE
-    while True:
-        limit *= _FORMS
-        rows = list(
-            db.fetch_rows(session, _select_best_hits(*shape, tuple(kinds), today=today, limit=limit, **word_params))
-        )
-        hit_keys = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
-        hit_keys = [hit_key for hit_key in hit_keys if hit_key not in hidden]
-        if len(hit_keys) >= end or len(rows) < limit:
-            hits = [
-                (kind, (masked_calls.get(hit.id) or hit) if kind == Kind.CALL else hit)
-                for kind, hit in _load_hit_documents(session, actor, words, hit_keys[end - PAGE_SIZE : end])
-            ]
-            return SearchResults(hits, counts)
+    search, end = _Search(session, actor, words), page * PAGE_SIZE
+    counts, is_partial, passage_ids = search.counts, False, dict[int, int | None]()
+    if quoted := list_phrases(words):
+        is_partial = counts.total() > phrases.MAX_READ
+        hit_keys, passage_ids = _filter_by_phrases(session, search.list_best((), phrases.MAX_READ), quoted)
+        counts = Counter(kind for kind, _ in hit_keys)
+        hit_keys = [(kind, subject_id) for kind, subject_id in hit_keys if kind in kinds or not kinds]
+    else:
+        hit_keys = search.list_best(kinds, end)
+    documents = _load_hit_documents(session, actor, words, hit_keys[end - PAGE_SIZE : end], passage_ids)
+    hits = [(kind, search.masked_calls.get(hit.id, hit) if kind == Kind.CALL else hit) for kind, hit in documents]
+    return SearchResults(hits, counts, is_partial)
 
 
-def _mask_calls(session: Session, ids: Collection[int], words: Sequence[WordToken]) -> dict[int, SearchDocument | None]:
-    """Mask secret initiative names in calls; None if it then stops matching (rule O3)."""
-    names, masked_calls = list_secret_names(session), dict[int, SearchDocument | None]()
-    for call in sources.load_documents(session, Kind.CALL, list(ids)).values():
-        heading, text = mask_names(call.heading, names), mask_names(call.text, names)
-        if (heading, text) != (call.heading, call.text):
-            is_hit = all(find_match_spans(f"{heading}\n{text}", [word]) for word in words)
-            masked_calls[call.id] = call._replace(heading=heading, text=text) if is_hit else None
+def has_hits(session: Session, actor: Actor | None, words: Sequence[WordToken]) -> bool:
+    if not words or list_phrases(words):
+        return bool(search_index(session, actor, words).numbers)
+    return bool(_Search(session, actor, words).counts)
+
+
+class _Search:
+    """The readable entries that have every word: how many there are of each kind, and the best of them."""
+
+    def __init__(self, session: Session, actor: Actor | None, words: Sequence[WordToken]) -> None:
+        self._session = session
+        self._shape = actor, list_body_ids(session), tuple(map(_choose_match_mode, words))
+        self._params = {"today": clock.today(), **_map_params(session, actor, words)}
+        self._hidden: set[HitKey] = set()
+        self.masked_calls: dict[int, SearchDocument] = {}
+        ((kinds_text,),) = db.fetch_rows(session, _select_hit_kinds(*self._shape, **self._params))
+        self.counts = Counter({Kind(kind): n for kind, n in Counter((kinds_text or "").split()).items()})
+        if self.counts[Kind.CALL] and not MANAGE_CALLS.allows(actor) and list_secret_names(session):
+            call_ids = [call_id for _, call_id in self.list_best((Kind.CALL,), _MAX_CALLS)]
+            self.masked_calls = mask_calls(session, actor, call_ids)
+            for call in self.masked_calls.values():
+                if not all(find_match_spans(f"{call.heading}\n{call.text}", [word]) for word in words):
+                    self._hidden.add((Kind.CALL, call.id))
+            self.counts -= Counter({Kind.CALL: len(self._hidden)})
+
+    def list_best(self, kinds: Collection[Kind], count: int) -> list[HitKey]:
+        limit = count
+        while True:
+            limit *= _FORMS
+            statement = _select_best_hits(*self._shape, tuple(kinds), limit=limit, **self._params)
+            rows = list(db.fetch_rows(self._session, statement))
+            hit_keys = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
+            hit_keys = [hit_key for hit_key in hit_keys if hit_key not in self._hidden]
+            if len(hit_keys) >= count or len(rows) < limit:
+                return hit_keys[:count]
+
+
+def mask_calls(session: Session, actor: Actor | None, ids: Collection[int]) -> dict[int, SearchDocument]:
+    """Return those of the calls that name a secret initiative, as the actor reads them (rule O3)."""
+    masked_calls: dict[int, SearchDocument] = {}
+    if ids and not MANAGE_CALLS.allows(actor) and (names := list_secret_names(session)):
+        for call in sources.load_documents(session, Kind.CALL, list(ids)).values():
+            heading, text = mask_names(call.heading, names), mask_names(call.text, names)
+            if (heading, text) != (call.heading, call.text):
+                masked_calls[call.id] = call._replace(heading=heading, text=text)
     return masked_calls
+
+
+def _filter_by_phrases(
+    session: Session, hit_keys: Sequence[HitKey], quoted: Sequence[str]
+) -> tuple[list[HitKey], dict[int, int | None]]:
+    """Return the hits that have every phrase, and the passage to show of each file."""
+    ids_by_kind = _group_by_kind(hit_keys)
+    file_ids = ids_by_kind.pop(Kind.FILE, None)
+    passage_ids = phrases.map_passages(session, file_ids, quoted) if file_ids else {}
+    kept = {kind: set(phrases.filter_documents(session, kind, ids, quoted)) for kind, ids in ids_by_kind.items()}
+    kept[Kind.FILE] = set(passage_ids)
+    return [(kind, subject_id) for kind, subject_id in hit_keys if subject_id in kept[kind]], passage_ids
+
+
+def _group_by_kind(hit_keys: Iterable[HitKey]) -> dict[Kind, list[int]]:
+    ids_by_kind: dict[Kind, list[int]] = defaultdict(list)
+    for kind, subject_id in hit_keys:
+        ids_by_kind[kind].append(subject_id)
+    return ids_by_kind
 
 
 class _MatchMode(Enum):
     """How a word is matched."""
 
     SAME = auto()  # in any of its forms
-    BEGINS = auto()  # and in what begins with it, as all of its forms do
+    BEGINS = auto()  # and in compounds and what begins with it, as all of its forms do
     EITHER = auto()  # the same, when some form does not
 
 
 def _choose_match_mode(word: WordToken) -> _MatchMode:
     first = word.keys[0]
-    if not word.begins or len(first) < _MIN_PREFIX_LENGTH:
+    if not word.begins or len(first) < MIN_PART_LENGTH:
         return _MatchMode.SAME
     return _MatchMode.BEGINS if all(key.startswith(first) for key in word.keys) else _MatchMode.EITHER
+
+
+def _map_params(session: Session, actor: Actor | None, words: Sequence[WordToken]) -> dict[str, Any]:
+    """Return the statements' bind parameters. The files with a compound are looked up here, once for both."""
+    params: dict[str, Any] = {}
+    for position, (word, compounds) in enumerate(zip(words, terms.map_compounds(session, words), strict=True)):
+        params.update(_list_word_params(position, word))
+        if (mode := _choose_match_mode(word)) is not _MatchMode.SAME:
+            params[f"compounds_{position}"] = terms.build_parameter(compounds)
+            ranges = _list_file_ranges(mode, position, params)
+            having_word = union_all(*map(select(SearchFileWord.entry_id).correlate(None).where, ranges))
+            entry_ids = terms.list_compound_files(session, compounds, having_word) if actor else []
+            params[f"compound_files_{position}"] = terms.build_parameter(entry_ids)
+    return params
 
 
 def _list_word_params(position: int, word: WordToken) -> Iterator[tuple[str, Any]]:
@@ -136,7 +194,7 @@ def _select_hit_kinds(
 ) -> Statement:
     """Select the kind of every hit as one string; GROUP BY would sort them all."""
     kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
-    return kinds.where(*_contains_all(ways, word_params), _build_readable_condition(actor, bodies, today))
+    return kinds.where(*_contains_all(ways, word_params), build_readable_condition(actor, bodies, today))
 
 
 @prepared
@@ -156,7 +214,7 @@ def _select_best_hits(
     would sort all matches, which takes longer than the rest of the search.
     """
     entry = SearchEntry
-    statement = select(entry.kind, entry.subject_id).where(_build_readable_condition(actor, bodies, today, kinds))
+    statement = select(entry.kind, entry.subject_id).where(build_readable_condition(actor, bodies, today, kinds))
     forms = [_build_word_match(mode, place, word_params) for place, mode in enumerate(ways)]
     rank: ColumnElement[int]
     if len(forms) == 1:
@@ -171,35 +229,33 @@ def _select_best_hits(
     return statement.order_by(*order).limit(limit)
 
 
-def _build_readable_condition(
-    actor: Actor | None, bodies: tuple[int, ...], today: date, kinds: Collection[Kind] = ()
-) -> ColumnElement[bool]:
-    """Build the condition that an entry is readable by the actor and of these kinds."""
-    # As an OR, SQLite could look up all that may be read instead of checking what is found.
-    branches = [
-        (SearchEntry.kind == kind, sa.true() if ids is None else SearchEntry.subject_id.in_(ids))
-        for kind, ids in map_readable_ids(actor, bodies, today).items()
-        if kind in kinds or not kinds
-    ]
-    return case(*branches, else_=sa.false()) if branches else sa.false()
-
-
 class _WordMatch(NamedTuple):
     """The index ranges that match a word, and the rank of a row in them."""
 
     stretches: list[ColumnElement[bool]]
     rank: ColumnElement[int]
     in_files: list[ColumnElement[bool]]
+    compounds: Sequence[Select[Any]] = ()  # the terms that have it inside
+    compound_files: Sequence[Select[Any]] = ()  # the entries of the files that have only such terms
+
+    def list_ranges(self) -> list[ColumnElement[bool]]:
+        return [*self.stretches, *map(SearchWord.word.in_, self.compounds)]
 
 
 def _build_word_match(mode: _MatchMode, position: int, word_params: Mapping[str, Any]) -> _WordMatch:
     word, weight = SearchWord.word, SearchWord.weight
     is_exact = word.in_(word_params[f"keys_{position}"])
-    ranges: list[ColumnElement[bool]] = [] if mode is _MatchMode.BEGINS else [is_exact]
-    if mode is not _MatchMode.SAME:
-        ranges.append(and_(word >= word_params[f"from_{position}"], word < word_params[f"to_{position}"]))
-    rank = case((is_exact, weight), else_=weight - 1)  # a beginning tells less
-    return _WordMatch(ranges, rank, list(_list_file_ranges(mode, position, word_params)))
+    in_files = list(_list_file_ranges(mode, position, word_params))
+    if mode is _MatchMode.SAME:
+        return _WordMatch([is_exact], weight.expression, in_files)
+    begins = and_(word >= word_params[f"from_{position}"], word < word_params[f"to_{position}"])
+    return _WordMatch(
+        [begins] if mode is _MatchMode.BEGINS else [is_exact, begins],
+        case((is_exact, weight), (begins, weight - 1), else_=weight - 2),  # a beginning tells less, a middle least
+        in_files,
+        [terms.select_keys(word_params[f"compounds_{position}"])],
+        [terms.select_keys(word_params[f"compound_files_{position}"], as_numbers=True)],
+    )
 
 
 def _list_file_ranges(mode: _MatchMode, position: int, word_params: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
@@ -215,16 +271,19 @@ def _contains_all(modes: Iterable[_MatchMode], word_params: Mapping[str, Any]) -
     """Yield one condition per search word: the entry or its file contains that word."""
     for place, mode in enumerate(modes):
         forms = _build_word_match(mode, place, word_params)
-        ids = map(select(SearchWord.entry_id).where, forms.stretches)
+        ids = map(select(SearchWord.entry_id).where, forms.list_ranges())
         file_ids = map(select(SearchFileWord.entry_id).where, forms.in_files)
-        yield SearchEntry.id.in_(union_all(*ids, *file_ids))
+        yield SearchEntry.id.in_(union_all(*ids, *file_ids, *forms.compound_files))
 
 
 def _select_best_rank(forms: _WordMatch) -> ColumnElement[int]:
     """Select a word's best rank within an entry; a lookup is cheaper than grouping."""
     is_same_entry = SearchWord.entry_id == SearchEntry.id
-    best = select(func.max(forms.rank)).where(is_same_entry, or_(*forms.stretches)).scalar_subquery()
-    return case((SearchEntry.kind == Kind.FILE, _FILE_RANK), else_=best)
+    # Appending nothing makes a database test the entry's few words, and not look up each of the many compounds.
+    matches = or_(*forms.stretches, *map(SearchWord.word.concat("").in_, forms.compounds))
+    best = select(func.max(forms.rank)).where(is_same_entry, matches).scalar_subquery()
+    in_compounds = [(SearchEntry.id.in_(ids), _FILE_COMPOUND_RANK) for ids in forms.compound_files]
+    return case((SearchEntry.kind != Kind.FILE, best), *in_compounds, else_=_FILE_RANK)
 
 
 def _select_matches_newest_first(forms: _WordMatch) -> Subquery:
@@ -235,45 +294,38 @@ def _select_matches_newest_first(forms: _WordMatch) -> Subquery:
     """
     order = SearchWord.word.desc(), SearchWord.entry_id.desc()
     rows = select(SearchWord.entry_id, forms.rank.label("rank")).order_by(*order).offset(0)
-    subqueries = (rows.where(index_range).subquery() for index_range in forms.stretches)
+    subqueries = (rows.where(index_range).subquery() for index_range in forms.list_ranges())
     files = select(SearchFileWord.entry_id, sa.literal(_FILE_RANK))
-    return union_all(*map(select, subqueries), *map(files.where, forms.in_files)).subquery()
+    compound_files = (ids.add_columns(sa.literal(_FILE_COMPOUND_RANK)) for ids in forms.compound_files)
+    return union_all(*map(select, subqueries), *map(files.where, forms.in_files), *compound_files).subquery()
 
 
 def _load_hit_documents(
-    session: Session, actor: Actor | None, words: Sequence[WordToken], hit_keys: Sequence[tuple[Kind, int]]
+    session: Session,
+    actor: Actor | None,
+    words: Sequence[WordToken],
+    hit_keys: Sequence[HitKey],
+    passage_ids: Mapping[int, int | None],
 ) -> Iterator[tuple[Kind, SearchDocument]]:
-    ids: dict[Kind, list[int]] = defaultdict(list)
-    for kind, subject_id in hit_keys:
-        ids[kind].append(subject_id)
+    ids = _group_by_kind(hit_keys)
     file_ids = ids.pop(Kind.FILE, None)
     documents_by_kind = {kind: sources.load_documents(session, kind, kind_ids) for kind, kind_ids in ids.items()}
     if file_ids and actor:
-        documents_by_kind[Kind.FILE] = describe_files(
-            session, actor, file_ids, list(map(_list_passage_patterns, words))
-        )
+        patterns = list(map(_list_passage_patterns, words))
+        with_phrase = list(filter(None, map(passage_ids.get, file_ids)))
+        documents_by_kind[Kind.FILE] = describe_files(session, actor, file_ids, patterns, with_phrase)
     for kind, subject_id in hit_keys:
         if document := documents_by_kind[kind].get(subject_id):
             yield kind, document
 
 
-def _list_passage_patterns(word: WordToken) -> list[str]:
-    """List the substrings of a passage's ``words``, any of which matches the word."""
+def _list_passage_patterns(word: WordToken) -> WordPatterns:
     first = word.keys[0]
     if _choose_match_mode(word) is _MatchMode.SAME:
-        return [f" {key} " for key in word.keys]
-    return [f" {first}", *(f" {key} " for key in word.keys if not key.startswith(first))]
-
-
-def find_match_spans(text: str, words: Sequence[WordToken]) -> list[Span]:
-    """Return the spans of a text that match any of the words."""
-    keys = {key for word in words for key in word.keys}
-    prefixes = tuple(word.keys[0] for word in words if word.begins and len(word.keys[0]) >= _MIN_PREFIX_LENGTH)
-    return [
-        (token.start, token.end)
-        for token in tokenize(text)
-        if keys.intersection(token.keys + token.parts) or token.keys[0].startswith(prefixes)
-    ]
+        return WordPatterns([f" {key} " for key in word.keys], [])
+    whole = [f" {first}", *(f" {key} " for key in word.keys if not key.startswith(first))]
+    inside = [f"{form} " if len(form) == MIN_PART_LENGTH else form for form in list_inner_forms(word)]
+    return WordPatterns(whole, inside)
 
 
 def is_backfill_complete(session: Session) -> bool:

@@ -3,8 +3,9 @@
 from collections.abc import Collection, Iterator, Sequence
 from functools import reduce
 from operator import add
+from typing import NamedTuple
 
-from sqlalchemy import case, or_, select
+from sqlalchemy import ColumnElement, case, false, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.domain import READ_REGISTER
@@ -23,20 +24,28 @@ from app.site.search.domain import Holder, SearchDocument
 from app.site.search.models import SearchPassage
 
 
+class WordPatterns(NamedTuple):
+    """The substrings of a passage's ``words`` that match a search word: by itself, and inside another."""
+
+    whole: list[str]
+    inside: list[str]
+
+
 def describe_files(
-    session: Session, actor: Actor, ids: Collection[int], patterns: Sequence[Sequence[str]]
+    session: Session, actor: Actor, ids: Collection[int], patterns: Sequence[WordPatterns], with_phrase: Collection[int]
 ) -> dict[int, SearchDocument]:
     """Build a hit for each file that the actor may find, with its best matching passage.
 
-    ``patterns`` has, for each search word, the substrings to look for in ``words``.
+    ``with_phrase`` are the ids of passages that go before all others.
     """
     hits: dict[int, SearchDocument] = {}
     for list_holders in (_list_records, _list_earlier_minutes, _list_annexes):
         if remaining := set(ids) - hits.keys():
             for hit in list_holders(session, actor, remaining):
                 hits.setdefault(hit.id, hit)
-    score = reduce(add, (case((or_(*map(SearchPassage.words.contains, choices)), 1), else_=0) for choices in patterns))
-    order = score.desc(), SearchPassage.id
+    order = [reduce(add, map(_score_passage, patterns)).desc(), SearchPassage.id.asc()]
+    if with_phrase:
+        order.insert(0, case((SearchPassage.id.in_(with_phrase), 0), else_=1).asc())
     best = (
         select(SearchPassage.id)
         .where(SearchPassage.file_id == FileVersion.id)
@@ -57,6 +66,11 @@ def describe_files(
         )
         for row in rows
     }
+
+
+def _score_passage(patterns: WordPatterns) -> ColumnElement[int]:
+    whole, inside = (or_(false(), *map(SearchPassage.words.contains, choices)) for choices in patterns)
+    return case((whole, 3), (inside, 2), else_=0)
 
 
 def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:

@@ -5,15 +5,17 @@ combination, and the results become the SQL condition, so the policy is not dupl
 """
 
 from collections import defaultdict
+from collections.abc import Collection
 from datetime import date, datetime
 from functools import lru_cache
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, false, func, not_, or_, select, true, union_all
-from sqlalchemy.orm import aliased
+from sqlalchemy import ColumnElement, Select, and_, case, false, func, not_, or_, select, true, union_all
+from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.accounts.models import Person
+from app.association.organisation.models import Body
 from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated.domain import READ_DELEGATED
@@ -44,9 +46,27 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.policies import READ_MINUTES, select_meetings_minuted_by
 from app.meetings.signing.models import AttestedDocument
 from app.site.search.domain import Kind
+from app.site.search.models import SearchEntry
 from app.site.search.queries.files import select_registered_file_ids
 
 Ids = Select[int]
+
+
+def list_body_ids(session: Session) -> tuple[int, ...]:
+    return tuple(session.scalars(select(Body.id).order_by(Body.id)))
+
+
+def build_readable_condition(
+    actor: Actor | None, bodies: tuple[int, ...], today: date, kinds: Collection[Kind] = ()
+) -> ColumnElement[bool]:
+    """Build the condition that an entry is readable by the actor and of these kinds."""
+    # As an OR, SQLite could look up all that may be read instead of checking what is found.
+    branches = [
+        (SearchEntry.kind == kind, true() if ids is None else SearchEntry.subject_id.in_(ids))
+        for kind, ids in map_readable_ids(actor, bodies, today).items()
+        if kind in kinds or not kinds
+    ]
+    return case(*branches, else_=false()) if branches else false()
 
 
 def map_readable_ids(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[Kind, Ids | None]:

@@ -20,6 +20,7 @@ from app.site.search import queries
 from app.site.search.domain import Kind, SearchDocument, Weight
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
 from app.site.search.queries import sources
+from app.site.search.services import terms
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
 # Seconds; a writer waiting for SQLite polls ten times a second and is not queued
@@ -56,7 +57,8 @@ def reindex(session: Session, kind: Kind, ids: Collection[int]) -> None:
     documents = sources.load_documents(session, kind, ids)
     removed_entry_ids = [entry.id for subject_id, entry in entries.items() if subject_id not in documents]
     if removed_entry_ids:
-        session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(removed_entry_ids)))
+        removal = delete(SearchWord).where(SearchWord.entry_id.in_(removed_entry_ids))
+        terms.note_changes(session, removed_words=session.scalars(removal.returning(SearchWord.word)))
         session.execute(delete(SearchEntry).where(SearchEntry.id.in_(removed_entry_ids)))
     for subject_id, document in documents.items():
         if subject_id not in entries:
@@ -104,6 +106,7 @@ def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, in
         names = ("entry_id", "word", "weight")
         rows = [dict(zip(names, row, strict=True)) for row in new]
         session.execute(insert(db.get_table(SearchWord)), rows)
+    terms.note_changes(session, entry_ids=(key for key, _, _ in new), removed_words=(word for _, word, _ in old))
 
 
 def backfill(*, limit: int | None = None) -> int:
@@ -190,6 +193,8 @@ def _index_touched(session: Session) -> None:
         for ids in _split_batches(subjects):
             reindex(session, kind, ids)
     session.info.pop(_TOUCHED, None)
+    if not session.in_nested_transaction():
+        terms.write_changes(session)
 
 
 def _resolve_subject_ids(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:

@@ -15,10 +15,10 @@ from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.text.sensitive import mask_personal_numbers
-from app.site.search.domain import Kind, SearchDocument, split_passages
+from app.site.search.domain import Kind, SearchDocument, join_divided_words, split_passages
 from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
 from app.site.search.queries import files as queries
-from app.site.search.services import compute_word_weights
+from app.site.search.services import compute_word_weights, terms
 
 _DIGIT_AT_A_BREAK = re.compile(r"[\d§]\n|\n\d")
 
@@ -37,10 +37,14 @@ def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> Indexe
     for label, text in pages:
         page = mask_personal_numbers(label)
         for passage in split_passages(text):
-            words = compute_word_weights(SearchDocument(0, "", text=passage))
+            joined = join_divided_words(passage)
+            readings = [passage, joined]  # a divided word in parts, and whole
             if _DIGIT_AT_A_BREAK.search(passage):  # two numbers, or one amount or date
-                words |= compute_word_weights(SearchDocument(0, "", text=passage.replace("\n", " ")))
-            indexed.passages.append({"page": page, "words": f" {' '.join(words)} ", "text": passage})
+                readings.append(passage.replace("\n", " "))
+            words: dict[str, int] = {}
+            for reading in dict.fromkeys(readings):
+                words |= compute_word_weights(SearchDocument(0, "", text=reading))
+            indexed.passages.append({"page": page, "words": f" {' '.join(words)} ", "text": joined})
             indexed.words.update(words)
     return indexed
 
@@ -62,6 +66,7 @@ def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
     ]
     if words:
         session.execute(insert(db.get_table(SearchFileWord)), words)
+        terms.note_changes(session, entry_ids=[entry.id])
     if passages := [{"file_id": file_id, **passage} for passage in indexed.passages]:
         session.execute(insert(db.get_table(SearchPassage)), passages)
 
@@ -73,11 +78,17 @@ def _count_shared(first: str, second: str) -> int:
 def remove_text(session: Session, file_id: int) -> None:
     """Remove a file from the index, so that the worker reads its current bytes again."""
     session.execute(select(SearchFile.id).filter_by(id=file_id).with_for_update())
+    clear_text(session, file_id)
+    session.execute(delete(SearchFile).filter_by(id=file_id))
+
+
+def clear_text(session: Session, file_id: int) -> None:
+    """Remove a file's passages and words. The caller has locked its row."""
     entry = select(SearchEntry.id).filter_by(kind=Kind.FILE, subject_id=file_id)
-    session.execute(delete(SearchFileWord).where(SearchFileWord.entry_id.in_(entry)))
+    removal = delete(db.get_table(SearchFileWord)).where(SearchFileWord.entry_id.in_(entry))
+    terms.note_changes(session, removed_words=session.scalars(removal.returning(SearchFileWord.word)))
     session.execute(delete(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))
     session.execute(delete(SearchPassage).filter_by(file_id=file_id))
-    session.execute(delete(SearchFile).filter_by(id=file_id))
 
 
 def retry_failed(session: Session) -> None:

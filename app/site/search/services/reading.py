@@ -22,7 +22,7 @@ from app.site.search import documents
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile
 from app.site.search.queries import files as queries
-from app.site.search.services.files import add_text, prepare_text
+from app.site.search.services.files import add_text, clear_text, prepare_text
 
 _LEASE = timedelta(minutes=10)
 _MAX_ATTEMPTS = 3
@@ -65,6 +65,7 @@ def read_next_file() -> bool:
     pages = ((page.label, page.text) for page in text.pages)
     indexed = prepare_text(pages, "" if claim.is_skipped else claim.filename)
     with suppress(_SupersededError), _lock_for_writing(claim) as (session, row):
+        clear_text(session, row.id)  # what an earlier release read has been searchable until now
         add_text(session, row.id, indexed)
         row.problem, row.scans_left, row.due_at = text.problem, text.scans, clock.now()
         row.state = FileState.SCANNING if text.scans else FileState.DONE

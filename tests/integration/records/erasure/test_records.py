@@ -36,9 +36,9 @@ def erase(session, actor, record):
 
 @pytest.mark.both_databases
 def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(db_session, office, world, letter, outbox):
-    places = {"record.content", "file_version.filename", "search_word.word", "files"}
+    places = {"record.content", "file_version.filename", "search_word.word", "search_term.word", "files"}
     assert places <= traces.find_traces(NAME, DIAGNOSIS)
-    assert {"search_passage.text", "search_file_word.word"} <= traces.find_traces(DIAGNOSIS)
+    assert {"search_passage.text", "search_file_word.word", "search_term.word"} <= traces.find_traces(DIAGNOSIS)
     head = audit_chain.get_head(db_session)
     url = f"/diarium/{letter.case_id}/handling/1/gallra"
     answers = {"kind": "decision", "reference": "styrelsen 2017-01-20, § 4"}
@@ -76,7 +76,7 @@ def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session
     assert entry.details == {"serial": 1, "changes": {"dated": ["2017-02-14", "2017-02-13"]}}
     db_session.commit()
     columns = {place for place in traces.find_traces(NAME) if "." in place}
-    assert columns == {"file_version.filename", "search_file_word.word"}  # the file's own name
+    assert columns == {"file_version.filename", "search_file_word.word", "search_term.word"}  # the file's own name
 
 
 @pytest.mark.both_databases

@@ -260,16 +260,22 @@ def test_surveys_and_calls_stop_naming_a_confidential_initiative(office, new_cli
     def list_naming():
         return [path for who, path in requests if "stegen" in read_text(who.get(path)).lower()]
 
+    def list_suggestions(word):
+        return visitor.get(f"/sok?q={word}").tree.xpath('//a[@id="forslag"]/text()')
+
     def count_hits(browser, word):
         return len(browser.get(f"/sok?q={word}").tree.xpath('//ol//a[contains(., "Efter")]'))
 
     assert list_naming() == [path for _, path in requests]
     assert count_hits(visitor, "stegen") == 1
+    assert (count_hits(visitor, "egen"), list_suggestions("stegem")) == (1, ["stegen"])
 
     submit(office, f"/diarium/{initiative.case_id}/sekretess", provision="26 kap. 1 § OSL")
 
     assert list_naming() == []
     assert [count_hits(visitor, word) for word in ("stegen", "efterfrågar")] == [0, 1]
+    assert [count_hits(visitor, word) for word in ("egen", '"som stegen"', "frågar")] == [0, 0, 1]
+    assert [list_suggestions(word) for word in ("stegem", "efterfrogar")] == [[], ["efterfrågar"]]
     assert count_hits(office, "stegen") == 1
 
 

@@ -12,6 +12,7 @@ from app.association.register.domain import Confidentiality, RecordDirection
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.pdf import ocr
+from app.kernel.core import clock as kernel_clock
 from app.kernel.health.conditions import HealthState
 from app.meetings.agenda.services import agenda, annexes
 from app.meetings.legacy_minutes import services as legacy_minutes
@@ -19,7 +20,9 @@ from app.meetings.legacy_minutes.domain import EarlierFacts
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
 from app.site.search import documents, wiring
-from app.site.search.models import SearchPassage
+from app.site.search.domain import FileState, split_passages
+from app.site.search.models import SearchFile, SearchPassage
+from app.site.search.queries import terms
 from app.site.search.queries.files import get_progress, list_incomplete
 from app.site.search.services import files as search_files
 from app.site.search.services import reading
@@ -96,6 +99,60 @@ def test_a_file_is_found_once_by_any_beginning_or_form_of_its_words(db_session, 
     for query in ("brev.pdf", "brev bok", "654 000", "654", "1150", "1150000", "soren", "sören"):
         assert len(search(office, query)) == 1, query
     assert search(office, "samtal") == search(office, "sam hus") == []
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("few_files", [0, 20], ids=["by word", "by file"])
+def test_files_with_a_word_inside_compounds_follow_those_that_have_it_alone(db_session, office, monkeypatch, few_files):
+    monkeypatch.setattr(terms, "_FEW_FILES", few_files)
+    register_file(db_session, office_files.pdf("Ingress", "En ledare för personalen"))
+    register_file(db_session, office_files.pdf("Ingress", "Gruppledarrollen, gruppledarna och långtidssjukskrivna"))
+    run_worker(db_session)
+
+    alone, inside = search(office, "ledare")
+    assert (alone[2][:9], inside[2][:11]) == ("En ledare", "Gruppledarr")
+    assert [address for address, _, _ in search(office, "ledare ingress")] == [alone[0], inside[0]]
+    for query in ("gruppledare", "sjukskriven", "sjukskrivna roll"):
+        assert [link[-7:] for _, link, _ in search(office, query)] == ["sidan 2"], query
+    assert "Allt (2)" in office.get("/sok?q=ledare&visa=filer").words
+
+
+def test_a_word_divided_at_the_end_of_a_line_is_found_whole_and_in_parts(db_session, office):
+    register_file(db_session, office_files.pdf("En hälso-\npedagog i ESF-\nprojektet för Norsjö-\nMalå, is-\nhall"))
+    run_worker(db_session)
+
+    for query in ("hälsopedagogen", "pedagog", "ESF-projektet", "Norsjö-Malå", "Malå", "is", '"i ESF-projektet"'):
+        assert len(search(office, query)) == 1, query
+    assert search(office, "hälsopedagog")[0][2] == "En hälsopedagog i ESF-projektet för Norsjö-Malå, ishall"
+
+
+@pytest.mark.both_databases
+def test_a_phrase_is_found_over_lines_and_passages_and_shown_where_it_stands(db_session, office):
+    long_page = "ord ord ord ord ord ord ord ord\n" * 15 + "vår ÖPPNA\nmottagning i länets alla kommuner"
+    assert next(split_passages(long_page)).endswith("ÖPPNA")
+    for pages in (["Mottagning, öppna dörrar"], ["Öppna en mottagning", "Den öppna\nmottagning vi har"], [long_page]):
+        register_file(db_session, office_files.pdf(*pages))
+    run_worker(db_session)
+
+    assert len(search(office, "öppna mottagning")) == 3
+    [divided, whole] = search(office, '"öppna mottagning"')
+    assert divided[2].endswith("vår ÖPPNA")
+    assert (whole[1][-7:], whole[2]) == ("sidan 2", "Den öppna mottagning vi har")
+    assert len(search(office, '"öppna mottagning" länet')) == len(search(office, '"brev.pdf" "en mottagning"')) == 1
+    assert search(office, '"öppna mottagning" "öppna dörrar"') == []
+
+
+@pytest.mark.both_databases
+def test_a_file_that_is_read_again_keeps_only_its_new_text(db_session, office):
+    file_id = register_file(db_session, REPORT).files[0].file_version_id
+    db_session.add(SearchFile(id=file_id, state=FileState.WAITING, due_at=kernel_clock.now()))
+    search_files.add_text(db_session, file_id, search_files.prepare_text([("sidan 1", "Felläsning")]))
+    assert len(search(office, "läsning")) == 1
+
+    run_worker(db_session)
+
+    assert (len(search(office, "budget")), search(office, "läsning")) == (1, [])
+    assert not {place for place in traces.find_traces("Felläsning") if place.startswith("search_")}
 
 
 @pytest.mark.both_databases
@@ -240,3 +297,13 @@ def test_tesseract_reads_a_swedish_scan_and_the_file_is_unchanged(db_session, of
         "Styrelsen beslutar att hyra växthuset.\nGäller [maskat: personnummer]"
     ]
     assert [result.state for result in search_files.check_scans()] == [HealthState.OK]
+
+
+@pytest.mark.tesseract
+def test_a_scan_with_a_poor_text_layer_is_read_from_its_picture(db_session, office):
+    content = office_files.scan("Vi anställer en hälso-\npedagog i höst.", stamp="halso pedagog\n" * 40)
+    register_file(db_session, content)
+    run_worker(db_session)
+
+    [(_, _, passage)] = search(office, "hälsopedagogen")
+    assert passage.startswith("Vi anställer en hälsopedagog i höst.")

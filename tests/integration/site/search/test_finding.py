@@ -94,6 +94,26 @@ def test_the_same_thing_is_found_however_it_is_written(db_session, find, heading
     assert hits_by_text == {text: [(Kind.CASE, heading)] for text in search_texts}
 
 
+def test_a_word_ranks_above_its_beginning_and_that_above_a_compound(db_session, find):
+    for heading in ("Ledare", "Ledareutbildning", "Gruppledarrollen"):
+        open_case(db_session, f"{heading} 2031")
+
+    for query in ("ledare", "2031 ledare"):
+        assert [heading.split()[0] for _, heading in find(query)] == ["Ledare", "Ledareutbildning", "Gruppledarrollen"]
+    assert find("gruppledare") == [(Kind.CASE, "Gruppledarrollen 2031")]
+
+
+def test_words_in_quotation_marks_must_stand_as_they_are_written(db_session, find):
+    for heading in ("Stöd till unga", "Unga till stöd", "Stöd till ungas föräldrar", "Bostadsstöd till unga"):
+        open_case(db_session, heading)
+
+    assert len(find("stöd till unga")) == 4
+    for query in ('"stöd till unga"', "”STÖD  till unga”", '"till unga" "stöd"'):
+        assert find(query) == [(Kind.CASE, "Stöd till unga")], query
+    assert find('"stöd till unga"', Kind.RECORD) == find('"stöd för unga"') == []
+    assert len(find('"stöd till unga')) == 4
+
+
 def test_letters_with_and_without_marks_are_different_ones(db_session, find):
     open_case(db_session, "Måla lokalen")
     open_case(db_session, "Mala kaffe")
@@ -152,7 +172,7 @@ def test_pagination_and_counts_cover_all_hits(db_session, world, find):
     assert len(set(pages[0]) | set(pages[1])) == 36
     assert results.numbers == {Kind.RECORD: 35, Kind.CASE: 1}
     assert [kind for kind, _ in results.hits] == [Kind.CASE]
-    assert queries.search_index(db_session, None, words, [Kind.CASE]) == ([], {})
+    assert queries.search_index(db_session, None, words, [Kind.CASE]) == ([], {}, False)
 
 
 def test_entries_with_many_word_forms_do_not_shorten_the_page(db_session, find):

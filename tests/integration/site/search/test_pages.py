@@ -7,6 +7,7 @@ import pytest
 from app.association.register import services as register
 from app.kernel.core.actor import Role
 from app.site.search import services
+from app.site.search.queries import phrases
 from tests.factories import people
 
 
@@ -54,16 +55,31 @@ def test_kinds_are_links_with_their_numbers(office, db_session):
 
 def test_an_empty_result_says_what_to_try(office, client, new_client):
     assert "Inget hittades för ”hittepå”" in office.get("/sok?q=hittepå").words
-    assert "Ta bort något av orden" in office.get("/sok?q=hittepå").words
+    assert "Ta bort något av orden" not in office.get("/sok?q=hittepå").words
+    assert "Ta bort något av orden" in office.get("/sok?q=hittepå ord").words
+    assert "Ta bort citattecknen" in office.get('/sok?q="hittepå ord"').words
     assert "begära ut" in new_client().get("/sok?q=hittepå").words
 
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize(
-    "typed", ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99]
+    "typed", ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99, '""a(*"[b"']
 )
 def test_any_query_returns_a_page(office, typed):
     assert office.get(f"/sok?q={typed}&visa=inget&sida=-3").status_code == 200
+
+
+def test_the_page_says_when_a_phrase_was_not_looked_for_in_every_hit(office, db_session, monkeypatch):
+    monkeypatch.setattr(phrases, "MAX_READ", 2)
+    for _ in range(2):
+        open_case(db_session, "Nya lokaler")
+    page = office.get('/sok?q="nya lokaler"')
+    assert [mark.text for mark in page.tree.iter("mark")] == ["Nya lokaler"] * 2
+    assert "fler träffar" not in page.words
+
+    open_case(db_session, "Nya lokaler")
+
+    assert "bara i de 2 första träffarna" in office.get('/sok?q="nya lokaler"').words
 
 
 def test_the_public_finds_nothing_that_is_not_published(new_client, sign_in, db_session, world):

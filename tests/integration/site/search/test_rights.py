@@ -15,7 +15,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
 from app.site.search import routes, services
 from app.site.search.domain import Kind, SearchDocument
-from app.site.search.models import SearchEntry, SearchWord
+from app.site.search.models import SearchEntry, SearchFileWord, SearchTerm, SearchWord
 from app.site.search.queries import sources
 from app.site.search.queries.readable import map_readable_ids
 from tests.support import people
@@ -94,6 +94,9 @@ def test_index_matches_the_source_rows(demonstrated):
             (kind, document.id): services.compute_word_weights(document)
             for kind, document in list_all_documents(session)
         }
+        words = {*session.scalars(select(SearchWord.word)), *session.scalars(select(SearchFileWord.word))}
+        terms = set(session.scalars(select(SearchTerm.word)))
 
     assert stored == expected
+    assert terms == {word for word in words if word[0].isalpha()}
     assert len(stored) > 300

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from app.kernel.text.lemmas import tokenize
+from app.kernel.text.lemmas import find_matches, tokenize
 from app.kernel.text.search_terms import split_query
 
 
 def finds(query: str, text: str) -> bool:
-    keys = {key for token in tokenize(text) for key in (*token.keys, *token.parts)}
-    return all(keys.intersection(token.keys) for token in tokenize(query))
+    return all(find_matches(text, [word]) for word in tokenize(query))
 
 
 @pytest.mark.parametrize(
@@ -24,6 +23,9 @@ def finds(query: str, text: str) -> bool:
         ("Summa 1.487.000. Klart", ["1 487 000"]),
         ("årsbudgeten, årsredovisningen", ["budget", "redovisning"]),
         ("tidplanen, elavtal, skolmiljön", ["plan", "avtal", "miljö"]),
+        ("Gruppledarrollen, långtidssjukskrivna", ["gruppledare", "ledare", "sjukskrivna", "sjukskriven", "roll"]),
+        ("effektmålen, projektansökningarna, omorganisationen", ["mål", "ansökan", "organisation"]),
+        ("E-tjänsten, ESF-\nmedel, 9,90", ["etjänst", "e-tjänst", "esfmedel", "medel", "9,90", "90"]),
         ("Nyhlén, Lindhé, idéseminarium", ["Nyhlen", "lindhe", "ideseminarium", "seminarium"]),
         ("kommittén, Müller, Linden", ["kommitten", "kommitte", "muller", "Lindén"]),
     ],
@@ -39,6 +41,10 @@ def test_text_is_found_by_its_words_and_their_variants(text, queries):
         ("4 separata grupper", "4 september"),
         ("beslut", "slut"),
         ("förslag", "slag"),
+        ("grupper", "Per"),
+        ("kring", "ring"),
+        ("19,90 och 9", "9,90"),
+        ("hälso- och sjukvård", "hälsosjukvård"),
         ("måla", "mala"),
         ("räka", "raka"),
     ],

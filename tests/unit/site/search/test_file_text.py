@@ -10,7 +10,7 @@ import pytest
 from app.documents.files.domain import DOCX, ODT, PDF, PPTX, XLSX
 from app.kernel.text.sensitive import MASKED
 from app.site.search import documents
-from app.site.search.domain import split_passages
+from app.site.search.domain import join_divided_words, split_passages
 from tests.factories import office_files
 
 
@@ -52,6 +52,31 @@ def test_a_page_break_in_a_table_row_counts_once():
 def test_a_picture_of_a_page_is_a_scan_also_under_a_stamp_and_an_empty_page_is_not():
     assert documents.extract_text(office_files.scan("Ett", stamp="Signerat"), PDF).scans == [1]
     assert documents.extract_text(office_files.pdf("Ett", ""), PDF).scans == []
+
+
+def test_a_picture_of_a_page_is_a_scan_also_with_a_whole_text_layer():
+    layer = "Fragan har beretts av f6rbundets kansli under h6sten.\n" * 20
+
+    assert documents.extract_text(office_files.scan("Ett", stamp=layer), PDF).scans == [1]
+    assert documents.extract_text(office_files.pdf(layer), PDF).scans == []
+
+
+@pytest.mark.parametrize(
+    ("lines", "joined"),
+    [
+        ("en hälso-\npedagog", "en hälsopedagog"),
+        ("ESF-\nprojekt i Norsjö-\nMalå, e-\npost", "ESF-projekt i Norsjö-Malå, e-post"),
+        ("hälso-\noch sjukvård 2017-\n2019 -\nklart", "hälso-\noch sjukvård 2017-\n2019 -\nklart"),
+    ],
+)
+def test_a_divided_word_keeps_only_a_real_hyphen(lines, joined):
+    assert join_divided_words(lines) == joined
+
+
+def test_a_divided_word_stays_in_one_passage():
+    passages = split_passages(f"Inledning\n{'ord ' * 119}hälso-\npedagogen {'ord ' * 20}")
+
+    assert any("hälso-\npedagogen" in passage for passage in passages)
 
 
 @pytest.mark.parametrize("media_type", [PDF, DOCX, XLSX, PPTX, ODT, "application/msword"])
