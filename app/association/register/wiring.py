@@ -13,7 +13,7 @@ _TABS = (
     ("Avslutade", "registry.closed", ()),
     ("Mötesärenden", "registry.of_meetings", ()),
     ("Att diarieföra", "registry.unregistered", ()),
-    ("Alla ärenden", "registry.index", ("registry.",)),
+    ("Alla ärenden", "registry.index", ("registry.", "saved_mail.")),
 )
 
 

@@ -121,13 +121,13 @@ def send_attachment(
 ) -> domain.Destination:
     """Make an attachment an annex or an application's file, after the checks of an upload. Twice changes nothing."""
     record = register_queries.get_record(session, case_id=case_id, serial=serial)
+    destination = next((place for place in list_destinations(session, actor, case_id) if place.key == key), None)
+    if destination is None:
+        raise DomainError("saved_mail.no_destination")
     file = register_queries.get_record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     session.refresh(file, with_for_update=True)
     if file.is_erased or file.document.kind != EMAIL_ATTACHMENT_KIND:
         raise NotFound
-    destination = next((place for place in list_destinations(session, actor, case_id) if place.key == key), None)
-    if destination is None:
-        raise DomainError("saved_mail.no_destination")
     files.validate_upload(file.filename, files.read_content(file))
     if file.id not in destination.file_ids:
         attachment_sent(session, actor, key, record, file)

@@ -9,7 +9,7 @@ from app.kernel.database import db
 from app.meetings.agenda.models import Annex
 from app.meetings.agenda.services import agenda
 from tests.browser.counting import Counter
-from tests.factories import meetings
+from tests.factories import meetings, saved_mail
 from tests.factories.people import create_world
 from tests.support.emails import build_eml
 
@@ -50,3 +50,21 @@ def test_a_drop_and_one_press_register_a_message_and_one_more_makes_an_annex(app
         filenames = [link.file_version.filename for link in session.scalars(select(Record)).one().files]
         assert filenames == ["Yttrande.eml", "Yttrande.txt", "Kalkyl.csv"]
         assert session.scalars(select(Annex.title)).all() == ["Kalkyl"]
+
+
+def test_a_record_is_moved_and_the_cases_are_linked(app, open_house, enter, clock):
+    office = open_house(load_remiss, scripts=False).visitor()
+    actor = enter(office.page, Role.DIRECTOR)
+    with app.app_context(), db.new_transaction() as session:
+        case_id = saved_mail.register(session, actor, MESSAGE).case_id
+    office.goto(f"/diarium/{case_id}")
+
+    office.link("Hänvisa till ett annat ärende")
+    office.select("Ärende", "2017/0002 Remiss om en ny plan")
+    office.press("Lägg till hänvisningen")
+    office.link("Flytta handling 1")
+    office.select("Ärende", "2017/0002 Remiss om en ny plan")
+    office.press("Flytta handlingen", "2017/0002 Remiss om en ny plan")
+    office.link("handling 2017/0003-1", "2017/0003 Yttrande över förslaget")
+
+    office.expect_text("1. Flyttad 2017-02-15 till handling 2017/0002-1")

@@ -7,7 +7,10 @@ from dataclasses import dataclass, replace
 from lxml import etree
 
 from app.kernel.text.emails.decoding import decode
+from app.kernel.text.emails.message import Cause, UnreadableMessage
 
+_MAX_DEPTH = 1000  # open elements; the parser searches them all for each stray end tag
+_CHUNK_SIZE = 32 * 1024  # bytes; the parser is stopped only between chunks
 _UNSEEN_TAGS = {"script", "style", "title", "template", "xml"}
 _LINE_TAGS = {"div", "li", "tr", "dt", "dd", "hr", "section", "article", "header", "footer", "address", "caption"}
 _PARAGRAPH_TAGS = {"p", "table", "ul", "ol", "blockquote", "pre", "h1", "h2", "h3", "h4", "h5", "h6"}
@@ -15,17 +18,21 @@ _SPACES = re.compile(r"[ \t\r\n\f]+")
 
 
 class _HtmlText:
-    """A parser target: no tree is built, so the depth of the markup does not matter."""
+    """A parser target that builds no tree."""
 
     def __init__(self) -> None:
         self._pieces: list[str] = []
         self._breaks = 0  # line breaks that are due before the next text
+        self._depth = 0
         self._unseen = 0
         self._preformatted = 0
         self._link = ("", 0)  # its address, and the index of its first piece
         self._paragraph_breaks = 2
 
     def start(self, tag: str, attributes: Mapping[str, str]) -> None:
+        self._depth += 1
+        if self._depth > _MAX_DEPTH:
+            raise UnreadableMessage(Cause.TOO_DEEP)
         self._unseen += tag in _UNSEEN_TAGS
         self._preformatted += tag == "pre"
         if tag == "p":  # Outlook makes a paragraph without margins of every line
@@ -41,6 +48,7 @@ class _HtmlText:
             self._link = (attributes.get("href", ""), len(self._pieces))
 
     def end(self, tag: str) -> None:
+        self._depth -= 1
         self._unseen -= tag in _UNSEEN_TAGS
         self._preformatted -= tag == "pre"
         self._break_at(tag)
@@ -76,7 +84,10 @@ def html_to_text(html: str) -> str:
     target = _HtmlText()
     if html.strip():
         parser = etree.HTMLParser(target=target, encoding="utf-8", no_network=True, huge_tree=True)  # type: ignore[arg-type]
-        etree.fromstring(html.encode("utf-8", "replace"), parser)
+        content = html.encode("utf-8", "replace")
+        for start in range(0, len(content), _CHUNK_SIZE):
+            parser.feed(content[start : start + _CHUNK_SIZE])
+        parser.close()
     return target.close()
 
 

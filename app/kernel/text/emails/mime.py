@@ -16,7 +16,7 @@ from app.kernel.text.emails.markup import html_to_text
 from app.kernel.text.emails.message import MAX_DEPTH, Address, Attachment, Budget, Cause, Message, UnreadableMessage
 
 _MAX_HEADER_LENGTH = 50_000
-_MAX_CONTENT_HEADER_LENGTH = 2000  # the standard library's time for parameters is quadratic
+_MAX_CONTENT_HEADER_LENGTH, _MAX_PARAMETERS = 2000, 40  # the standard library's time for them is quadratic
 _ATTACHED_MESSAGE = "application/x-attached-message"
 _PKCS7 = {"application/pkcs7-mime", "application/x-pkcs7-mime"}
 _SIGNATURES = {"application/pkcs7-signature", "application/x-pkcs7-signature", "application/pgp-signature"}
@@ -37,10 +37,11 @@ class Part(email.message.Message):
         super().attach(payload)
 
     def set_raw(self, name: str, value: str) -> None:
-        limit = _MAX_CONTENT_HEADER_LENGTH if name.lower().startswith("content-") else _MAX_HEADER_LENGTH
+        if name.lower().startswith("content-"):
+            value = ";".join(value[:_MAX_CONTENT_HEADER_LENGTH].split(";")[:_MAX_PARAMETERS])
         if name.lower() in _HEADERS and name not in self:
             # As Latin-1, raw bytes pass the standard library's functions unchanged.
-            super().set_raw(name, value[:limit].encode("ascii", "surrogateescape").decode("latin-1"))
+            super().set_raw(name, value[:_MAX_HEADER_LENGTH].encode("ascii", "surrogateescape").decode("latin-1"))
 
     def get_content_type(self) -> str:
         content_type = super().get_content_type()

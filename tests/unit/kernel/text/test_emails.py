@@ -86,6 +86,14 @@ def test_html_becomes_text_with_its_lines_and_links():
     assert message.text == "Hej Åsa,\nse planen <https://x.example/a>.\n\n– ett\n– två\n\nHyra 1 200\n\n<b>djupt"
 
 
+def test_long_html_is_read_whole():
+    html = "<p title='a>b'>R&auml;ka på<!-- x --></p><style>p {}</style>\n" * 5000
+
+    assert read_message(HEAD + b"Content-Type: text/html\r\n\r\n" + html.encode()).text == "\n\n".join(
+        ["Räka på"] * 5000
+    )
+
+
 @pytest.mark.parametrize(("plain", "text"), [(b"Hela texten", "Hela texten"), (b"", "Hela HTML-texten")])
 def test_one_of_the_alternatives_is_the_text_and_a_logotype_is_no_file(plain, text):
     html = b"Content-Type: text/html\r\n\r\n<p>Hela HTML-texten"
@@ -247,6 +255,7 @@ def test_a_message_at_the_limits_is_read():
         (lambda: HEAD + multipart("mixed", *[b"\r\n"] * 5000), Cause.TOO_MANY_ATTACHMENTS),
         (lambda: forward(6), Cause.TOO_DEEP),
         (lambda: HEAD + nest(21), Cause.TOO_DEEP),
+        (lambda: HEAD + b"Content-Type: text/html\r\n\r\n" + b"<b>" * 1001, Cause.TOO_DEEP),
     ],
 )
 def test_a_refusal_names_its_cause(build, cause):
