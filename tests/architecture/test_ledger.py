@@ -15,7 +15,7 @@ SOURCES = {
         "funding/casework/exchange.py",
         "funding/payments/queries.py",  # finds the decisions that lower a grant
     ),
-    r"\b(PaymentPart|LineChange)\b": ("funding/payments/",),
+    r"\b(PaymentPart|LineChange|ClaimYear)\b": ("funding/payments/",),
     r"\b(BudgetLine|OwnForecast)\b": ("finance/budget/", "finance/books/queries.py"),
     r"\.posts\b": (
         "finance/books/",

@@ -161,7 +161,7 @@ def list_possible_duplicates(
 
 
 def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
-    return list(year_end.list_accruals(year, funding.read_entries(session, [year])))
+    return list(year_end.list_accruals(year, funding.read_entries(session)))
 
 
 def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:

@@ -1,6 +1,6 @@
-"""Entries from grants, returns, payments and reports. ``finance.ledger`` adds budget and books."""
+"""Entries from grants, returns, requests, payments, claims and reports. ``finance.ledger`` adds budget and books."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from datetime import date
 from enum import Enum, auto
 from typing import Any
@@ -16,6 +16,7 @@ from sqlalchemy import (
     cast,
     func,
     literal,
+    literal_column,
     null,
     or_,
     select,
@@ -30,10 +31,18 @@ from app.funding.applications.models import Application
 from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
+from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity, build_funded_activity
-from app.funding.payments.domain import KIND_WORDS, PaymentKind
-from app.funding.payments.models import LineChange, Payment, PaymentPart, PaymentRequest
+from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
+from app.funding.payments.models import (
+    ClaimYear,
+    LineChange,
+    Payment,
+    PaymentPart,
+    PaymentRequest,
+    RepaymentClaim,
+    RequestLine,
+)
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.models import ApplicationDecision, GrantLine
@@ -135,6 +144,7 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
             decision.id.label("source_id"),
             cast(null(), Text).label("payment_kind"),
             cast(null(), Integer).label("request_number"),
+            cast(null(), Integer).label("claim_id"),
         )
         .join_from(GrantLine, decision, decision.id == GrantLine.decision_id)
         .join(Application, Application.id == decision.application_id)
@@ -145,20 +155,22 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
 
 
 def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
-    """Select the office's releases to the frame that are not voided."""
+    """Select the office's releases to the frame, except those that it has voided."""
     change, application_id = LineChange, Initiative.application_id
     return (
         select(
             *_build_entry_columns(Stage.RETURNED, application_id, change.year, change.ore, change.made_on),
-            cast(null(), Date),
+            change.overruled_on,
             change.id,
             cast(null(), Text),
             cast(null(), Integer),
+            Payment.claim_id,
         )
         .join_from(change, Initiative, Initiative.id == change.initiative_id)
-        .where(change.target.is_(None), change.struck_on.is_(None))
+        .outerjoin(Payment, Payment.id == change.payment_id)
+        .where(change.target.is_(None), change.struck_on.is_(None) | change.overruled_on.is_not(None))
         .where(_build_scope_filter(scope, keys, change.year, application_id))
-        .group_by(change.id, application_id)
+        .group_by(change.id, application_id, Payment.claim_id)
     )
 
 
@@ -173,6 +185,7 @@ def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tupl
             Payment.id,
             cast(Payment.kind, Text),
             PaymentRequest.number,
+            Payment.claim_id,
         )
         .join_from(Payment, part, part.payment_id == Payment.id)
         .outerjoin(PaymentRequest, PaymentRequest.id == Payment.request_id)
@@ -182,13 +195,80 @@ def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tupl
     )
 
 
+def _select_requested(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    """Select the requests that wait for the association, one row per request and year."""
+    request, line, application_id = PaymentRequest, RequestLine, Initiative.application_id
+    return (
+        select(
+            *_build_entry_columns(Stage.REQUESTED, application_id, line.year, line.ore, request.sent_on),
+            cast(null(), Date),
+            request.id,
+            cast(null(), Text),
+            request.number,
+            cast(null(), Integer),
+        )
+        .join_from(request, line, line.request_id == request.id)
+        .join(Initiative, Initiative.id == request.initiative_id)
+        .where(or_(*(request.state == state for state in sorted(WITH_ASSOCIATION))))
+        .where(_build_scope_filter(scope, keys, line.year, application_id))
+        .group_by(request.id, application_id, line.year)
+    )
+
+
+def _select_approved(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    """Select approved requests, each until it was paid or stopped."""
+    part = PaymentPart
+    return (
+        select(
+            *_build_entry_columns(Stage.APPROVED, part.application_id, part.year, part.ore, Payment.made_on),
+            func.coalesce(Payment.paid_on, Payment.struck_on),
+            Payment.id,
+            cast(null(), Text),
+            PaymentRequest.number,
+            cast(null(), Integer),
+        )
+        .join_from(Payment, part, part.payment_id == Payment.id)
+        .join(PaymentRequest, PaymentRequest.id == Payment.request_id)
+        .where(_build_scope_filter(scope, keys, part.year, part.application_id))
+        .group_by(Payment.id, PaymentRequest.number, part.application_id, part.year)
+    )
+
+
+def _select_claims(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
+    """Select claims by the year that they concern, each until it was withdrawn."""
+    claim, application_id = RepaymentClaim, Initiative.application_id
+    year = func.coalesce(ClaimYear.year, literal_column(str(UNKNOWN_YEAR), Integer))
+    ore = func.coalesce(ClaimYear.ore, claim.ore)
+    return (
+        select(
+            *_build_entry_columns(Stage.CLAIMED, application_id, year, ore, claim.made_on),
+            claim.struck_on,
+            claim.id,
+            cast(null(), Text),
+            cast(null(), Integer),
+            claim.id.label("claim_id"),
+        )
+        .join_from(claim, Initiative, Initiative.id == claim.initiative_id)
+        .outerjoin(ClaimYear, ClaimYear.claim_id == claim.id)
+        .where(_build_scope_filter(scope, keys, ClaimYear.year, application_id))
+        .group_by(claim.id, application_id, ClaimYear.year)
+    )
+
+
+_Selector = Callable[[_Scope, Any], Select[*tuple[Any, ...]]]
+_DEBTS: tuple[_Selector, ...] = (_select_requested, _select_approved, _select_claims)
+
+
 @db.prepared
-def _select_money(scope: _Scope, *, keys: Sequence[int], first: date, last: date) -> db.Statement:
-    """Select the non-zero grant, return and payment rows in a scope, by date."""
+def _select_money(
+    scope: _Scope, more: tuple[_Selector, ...], *, keys: Sequence[int], first: date, last: date
+) -> db.Statement:
+    """Select the non-zero grant, return and payment rows in a scope by date, and those of ``more``."""
     rows = union_all(
         _select_grants(scope, keys),
         _select_returns(scope, keys),
         _select_payments(scope, keys, Payment.paid_on.between(first, last)),
+        *(select_more(scope, keys) for select_more in more),
     ).subquery()
     statement = select(rows, Application.paragraph_label).join_from(
         rows, Application, Application.id == rows.c.application_id
@@ -202,6 +282,8 @@ def _to_entry(row: Any) -> Entry:
         text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.application_id}"
     elif stage is Stage.RETURNED:
         text = "Återföring till ramen"
+    elif stage is Stage.CLAIMED:
+        text = RepaymentClaim.name
     elif row.request_number:
         text = f"Rekvisition {row.request_number}"
     else:
@@ -216,6 +298,8 @@ def _to_entry(row: Any) -> Entry:
         href,
         until=row.until,
         application_id=row.application_id,
+        claim_id=row.claim_id,
+        request_number=row.request_number,
     )
 
 
@@ -233,6 +317,7 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
             _select_case_number(initiative.case_id),
             (report.final & (report.ends_on >= initiative.ends_on)).label("is_last"),
             report.number,
+            report.starts_on,
             report.ends_on,
             version.accepted_at,
             FigureBatch.source,
@@ -273,13 +358,16 @@ def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
 
 def _to_reported_entry(row: Any, stage: Stage, ore: int) -> Entry:
     sent_on = clock.local_date(row.given_at)
+    day = min(row.ends_on, row.year_end, sent_on)
+    if row.starts_on > row.year_end:  # it restates an earlier year, whose amounts at the time stay as they were
+        day = clock.local_date(row.accepted_at) if stage is Stage.USED else sent_on
     return Entry(
         stage,
         to_activity(row),
         row.year_end.year,
         ore,
         f"{row.source}, inskickad {sent_on}",
-        min(row.ends_on, row.year_end, sent_on),
+        day,
         f"/insatser/{row.initiative_id}/rapporter/{row.number}",
         covers_to=date.max if row.is_last else row.ends_on,
     )
@@ -288,7 +376,8 @@ def _to_reported_entry(row: Any, stage: Stage, ore: int) -> Entry:
 def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool) -> list[Entry]:
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
-    entries = [_to_entry(row) for row in db.fetch_rows(session, _select_money(scope, keys=keys, **days))]
+    statement = _select_money(scope, _DEBTS if reports else (), keys=keys, **days)
+    entries = [_to_entry(row) for row in db.fetch_rows(session, statement)]
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
         rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
@@ -297,7 +386,10 @@ def _load_entries(session: Session, scope: _Scope, keys: Sequence[int], *, repor
 
 
 def read_entries(session: Session, years: Collection[int] | None = None, *, reports: bool = True) -> list[Entry]:
-    """Load the entries of some years or all, whatever their dates, in two queries at most."""
+    """Load the entries of some years or all, whatever their dates, in two queries at most.
+
+    Without ``reports``, unpaid requests and claims are left out too.
+    """
     scope, keys = (_Scope.ALL, []) if years is None else (_Scope.YEARS, sorted(years))
     return db.memoize(
         session, f"entries {scope} {keys} {reports}", lambda: _load_entries(session, scope, keys, reports=reports)

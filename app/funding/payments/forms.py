@@ -23,6 +23,7 @@ from app.kernel.http.forms import (
     ValidationError,
     VersionForm,
 )
+from app.kernel.text.swedish import join_words
 
 _NOTE = 1000  # characters
 _MAILED = "Insatsägaren får läsa det du skriver."
@@ -225,8 +226,30 @@ class MoveForm(NoteForm):
     amount = MoneyField("Belopp", [InputRequired("Skriv beloppet.")])
 
 
+_AS_OWED = "owed"
+
+
 class ClaimForm(NoteForm, _GiroForm):
     """A claim for repayment from the owner."""
 
     amount = MoneyField("Belopp att återbetala", [InputRequired("Skriv beloppet.")])
+    year = SelectField("År som återkravet gäller", description="Kravet minskar det årets kostnad.")
     day = DateField("Betalas senast", "Ange sista dag att betala.")
+
+    def offer_years(self, paid: Sequence[int], owed: Sequence[int]) -> None:
+        """Ask for the year only when several are paid. What is owed suggests the answer."""
+        if not paid[1:]:
+            del self.year
+            return
+        first = {_AS_OWED: join_words(map(str, owed))} if owed[1:] else {"": "Välj år"}
+        self.year.choices = first | {str(year): str(year) for year in paid}
+        if not self.year.raw_data:
+            self.year.data = _AS_OWED if owed[1:] else "".join(map(str, owed))
+
+    def validate_year(self, field: SelectField) -> None:
+        if not field.data:
+            raise ValidationError("Välj året som återkravet gäller.")
+
+    @property
+    def chosen_year(self) -> int | None:
+        return int(self.year.data) if self.year and self.year.data != _AS_OWED else None

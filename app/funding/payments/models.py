@@ -270,6 +270,8 @@ class LineChange(_LineAmountMixin, Base):
     made_on: Mapped[date]
     made_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
     struck_on: Mapped[date | None]
+    # The day of the ruling that struck it. It was no mistake, and so it counts until then.
+    overruled_on: Mapped[date | None]
 
     @property
     def name(self) -> str:
@@ -295,6 +297,8 @@ class RepaymentClaim(Base):
 
     initiative: Mapped[Initiative] = relationship()
     payments: Mapped[list[Payment]] = relationship(viewonly=True, lazy="selectin")
+    # Empty for a claim of an earlier release whose year could not be told.
+    years: Mapped[list[ClaimYear]] = relationship(order_by="ClaimYear.year")
 
     name = "Återkrav"
 
@@ -308,6 +312,17 @@ class RepaymentClaim(Base):
         """The öre still to be repaid."""
         repaid_ore = sum(payment.ore for payment in self.payments if not payment.struck_on)
         return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
+
+
+class ClaimYear(Base):
+    """The part of a claim that concerns one year's grant."""
+
+    __tablename__ = "claim_year"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    claim_id: Mapped[int] = mapped_column(ForeignKey("repayment_claim.id"), primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    ore: Mapped[int] = mapped_column(BigInteger)
 
 
 VoidableEntry = Payment | LineChange | RepaymentClaim  # what the office enters itself
@@ -330,5 +345,6 @@ append_only(
 freeze_once_set(Payment, "list_id")
 append_only(PaymentPart)
 append_only(PaymentList)
-append_only(LineChange, mutable=("struck_on",), erasable={"note": ERASED_TEXT})
+append_only(ClaimYear)
+append_only(LineChange, mutable=("struck_on", "overruled_on"), erasable={"note": ERASED_TEXT})
 append_only(RepaymentClaim, mutable=("struck_on",), erasable={"note": ERASED_TEXT})

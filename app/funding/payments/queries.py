@@ -206,6 +206,13 @@ def _select_doubted() -> db.Statement:
     return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
+def find_last_ruling_day(session: Session, initiative: Initiative) -> date | None:
+    """Return the day of the latest ruling on an initiative, also on a change that is not yet signed."""
+    ids = initiatives.list_application_ids(initiative)
+    last_day = select(func.max(Application.decided_on))
+    return session.scalar(last_day.where(Application.id.in_(ids) | Application.extends_id.in_(ids)))
+
+
 def list_lowered_initiatives(session: Session, case_id: int | None = None) -> list[Initiative]:
     """List the initiatives with a decided cut whose agreement is not yet signed."""
     cuts = _select_cuts()

@@ -8,7 +8,7 @@ from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
 from app.finance.ledger.domain import accounts_path, book_entries, is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
-from app.funding.ledger.domain import Entry, Ledger, Measure
+from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day
@@ -17,15 +17,33 @@ _TOLERANCE_ORE = 100  # a smaller difference is rounding
 _UNKNOWN = Cell("Okänt")
 
 
-def _compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> int | None:
-    """Return what the association owes for a year, once accepted reports cover all of it.
+def _sum_on_claims_after(ledger: Ledger, stage: Stage, year: int, activity: Activity) -> int:
+    """Sum the repayments on a year's claims, or the returns that followed them, after its end."""
+    entries = ledger.list_at(stage, activity, year)
+    return abs(sum(entry.ore for entry in entries if entry.claim_id and entry.day and entry.day.year > year))
 
-    That is what was used, but never more than the grant that remains.
-    """
+
+def _compute_covered(ledger: Ledger, year: int, activity: Activity) -> int | None:
+    """Return what was used within the grant, once accepted reports cover the whole year."""
     reported_to = ledger.reported_to(year, activity)
     if reported_to is None or reported_to < date(year, 12, 31):
         return None
-    return min(ledger.total(Measure.USED, year, activity), ledger.committed(year, activity))
+    # Money that has come back on a claim is counted by the claim, and must not lower the cap as well.
+    came_back = min(_sum_on_claims_after(ledger, stage, year, activity) for stage in (Stage.RETURNED, Stage.PAID))
+    return min(ledger.total(Measure.USED, year, activity), ledger.committed(year, activity) + came_back)
+
+
+def _compute_disallowed(ledger: Ledger, year: int, activity: Activity, covered: int) -> int:
+    """Return how much of a year's claims is for costs, and not for money that was never used."""
+    repaid_later = _sum_on_claims_after(ledger, Stage.PAID, year, activity)
+    unused = max(ledger.total(Measure.PAID_FOR_YEAR, year, activity) + repaid_later - covered, 0)
+    return max(ledger.receivable(year, activity, date(year, 12, 31)) - unused, 0)
+
+
+def _compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> int | None:
+    """Return a year's cost: what was used within the grant, less costs that are claimed back."""
+    covered = _compute_covered(ledger, year, activity)
+    return None if covered is None else covered - _compute_disallowed(ledger, year, activity, covered)
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,18 +55,33 @@ class Comparison:
     used: int | None
     paid: int | None
     cost: int | None  # known only for a whole year that is wholly reported
+    claimed: int = 0  # and not repaid when the books end
+    outstanding: int = 0  # of that, what is still not repaid
+    unpaid: int = 0
 
     @property
     def expected(self) -> int | None:
-        """The amount that should be booked: the reported cost if known, else paid."""
-        return self.paid if self.cost is None else self.cost
+        """The amount that should be booked: the reported cost if known, else paid less claimed."""
+        if self.cost is not None or self.paid is None:
+            return self.cost
+        return self.paid - self.outstanding + (self.unpaid if self._has_accrued_requests else 0)
+
+    @property
+    def _has_accrued_requests(self) -> bool:
+        """Whether the books count the unpaid requests, as they may while the report is missing."""
+        if not self.unpaid or self.paid is None or self.booked is None:
+            return False
+        return abs(self.booked - (self.paid - self.outstanding + self.unpaid)) <= _TOLERANCE_ORE
 
     @property
     def basis(self) -> str:
         """The Swedish term for the amount that the books are compared with."""
         if self.cost is None:
-            return "utbetalt"
-        return "förbrukat" if self.cost == self.used else "förbrukat inom det beviljade"
+            paid = "utbetalt och rekvirerat" if self._has_accrued_requests else "utbetalt"
+            return f"{paid} efter återkrav" if self.outstanding else paid
+        if self.cost == self.used:
+            return "förbrukat"
+        return "förbrukat efter återkrav" if self.claimed else "förbrukat inom det beviljade"
 
     @property
     def difference(self) -> int:
@@ -130,6 +163,9 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
             ledger.amount(Measure.USED, year, activity),
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
             _compute_year_cost(ledger, year, activity) if books.whole_year else None,
+            claimed=ledger.receivable(year, activity, books.ends_on),
+            outstanding=ledger.receivable(year, activity),
+            unpaid=ledger.unpaid(year, activity),
         )
         for activity in ledger.list_activities(year, [Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR])
         if activity.is_named
@@ -148,42 +184,81 @@ class Accrual:
     paid_ahead: int  # Paid for later years, by 31 December.
     cost: int | None
     reported_to: date | None
+    overspent: int = 0  # used beyond the grant
+    claimed: int = 0  # for the year, whenever, and not repaid by 31 December
+    claimed_earlier: int = 0  # the same for earlier years, claimed by 31 December
+    claimed_for_no_year: int = 0
+    requested: int = 0  # for the year, whenever, and not paid by 31 December
+    estimate: int | None = None  # the owner's, while the cost is unknown
 
     @property
     def accrued(self) -> int | None:
-        """The unpaid cost; negative when more has been paid than used."""
-        return None if self.cost is None or self.paid is None else self.cost - self.paid
+        """The unpaid cost; negative when more has been paid than is used or claimed back."""
+        return None if self.cost is None or self.paid is None else self.cost - self.paid + self.claimed
 
     @property
     def remark(self) -> str:
-        """A Swedish note on a missing report, unknown payments or overspending, or ""."""
+        """Swedish notes on what is missing or preliminary, and on what is not reimbursed."""
+        return " ".join(self._list_remarks())
+
+    def _list_remarks(self) -> Iterator[str]:
         if self.cost is None:
-            reported_text = f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""
-            return f"Godkänd rapport för hela året saknas.{reported_text}"
-        if self.paid is None:
-            return "Tidigare utbetalningar är inte registrerade."
-        excess = (self.used or 0) - self.cost
-        return f"{format_whole_kronor(excess)} är förbrukat utöver det beviljade och ersätts inte." if excess else ""
+            yield "Preliminärt: godkänd rapport för hela året saknas."
+            if self.reported_to:
+                yield f"Rapporterat till och med {self.reported_to}."
+            if self.estimate is not None:
+                yield f"Insatsägarens prognos för året är {format_whole_kronor(self.estimate)}."
+        elif self.paid is None:
+            yield "Tidigare utbetalningar är inte registrerade."
+        elif self.overspent:
+            yield f"{format_whole_kronor(self.overspent)} är förbrukat utöver det beviljade och ersätts inte."
+        if self.claimed and self.cost is not None:
+            yield f"Årets kostnad efter återkrav är {format_whole_kronor(self.cost)}."
+        if self.claimed_earlier:
+            yield f"{format_whole_kronor(self.claimed_earlier)} av fordran gäller tidigare år."
+        if self.claimed_for_no_year:
+            amount = format_whole_kronor(self.claimed_for_no_year)
+            yield f"Ett återkrav på {amount} saknar år och är inte medräknat."
+
+
+def _sum_claims_without_year(ledger: Ledger, activity: Activity, year: int) -> int:
+    """Sum what is outstanding on claims that have no year and may concern this one."""
+    payments = ledger.list_at(Stage.PAID, activity)
+    return sum(
+        max(claim.ore + sum(payment.ore for payment in payments if payment.claim_id == claim.claim_id), 0)
+        for claim in ledger.list_at(Stage.CLAIMED, activity, UNKNOWN_YEAR)
+        if any(payment.year == year for payment in payments)
+    )
 
 
 def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
-    """Yield each initiative that has money for a year, or was paid in advance during it."""
-    current_ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, date(year, 12, 31))
-    for activity in current_ledger.list_activities(year):
+    """Yield each initiative that has money for a year, an advance or a claim. ``entries`` are of all years."""
+    last_day = date(year, 12, 31)
+    ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, last_day)
+    activities = {*ledger.list_activities(year), *at_year_end.list_activities_at(Stage.CLAIMED)}
+    for activity in sorted(activities, key=lambda activity: activity.sort_key):
         paid_by_year = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
         paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
-        used, has_grant = (
-            current_ledger.amount(Measure.USED, year, activity),
-            current_ledger.committed(year, activity),
-        )
-        if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead):
+        used = ledger.amount(Measure.USED, year, activity)
+        claimed = ledger.receivable(year, activity, last_day)
+        has_grant = ledger.committed(year, activity) or _sum_on_claims_after(ledger, Stage.RETURNED, year, activity)
+        earlier_years = {entry.year for entry in at_year_end.list_at(Stage.CLAIMED, activity)} - {UNKNOWN_YEAR}
+        claimed_earlier = sum(at_year_end.receivable(other, activity) for other in earlier_years if other < year)
+        if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead or claimed_earlier):
+            covered = _compute_covered(ledger, year, activity) if has_grant else 0
             yield Accrual(
                 activity,
                 used,
                 at_year_end.amount(Measure.PAID_FOR_YEAR, year, activity),
                 paid_ahead,
-                _compute_year_cost(current_ledger, year, activity) if has_grant else 0,
-                current_ledger.reported_to(year, activity),
+                _compute_year_cost(ledger, year, activity) if has_grant else 0,
+                ledger.reported_to(year, activity),
+                overspent=0 if covered is None else (used or 0) - covered,
+                claimed=claimed,
+                claimed_earlier=claimed_earlier,
+                claimed_for_no_year=_sum_claims_without_year(ledger, activity, year),
+                requested=ledger.unpaid(year, activity, last_day),
+                estimate=ledger.owner_estimate(year, activity),
             )
 
 
@@ -193,7 +268,8 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     def list_amounts(accrual: Accrual) -> tuple[int | None, ...]:
         accrued = accrual.accrued
         owed = (None, None) if accrued is None else (max(accrued, 0), max(-accrued, 0))
-        return accrual.used, accrual.paid, *owed, accrual.paid_ahead
+        receivable = accrual.claimed + accrual.claimed_earlier
+        return accrual.used, accrual.paid, *owed, accrual.paid_ahead, accrual.requested, receivable
 
     amounts = [list_amounts(accrual) for accrual in accruals]
     rows = [
@@ -217,10 +293,15 @@ def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
         "Upplupen kostnad",
         "Utbetalt men inte förbrukat",
         "Förskott för senare år",
+        "Obetalda rekvisitioner",
+        "Fordran enligt återkrav",
         "Anmärkning",
     )
     explanation = (
         "Belopp i kronor. Upplupen kostnad är det som har förbrukats enligt godkända rapporter, "
-        "högst det beviljade, minus det som var utbetalt för året vid dess slut."
+        "högst det beviljade, minus det som var utbetalt för året vid dess slut. Obetalda rekvisitioner "
+        "gäller året och var inte betalda den 31 december. De är ett underlag tills rapporten är godkänd "
+        "och läggs inte till den upplupna kostnaden. Fordran är det som har återkrävts och inte var "
+        "återbetalt den 31 december. Den ingår inte i det som är utbetalt men inte förbrukat."
     )
     return Table("accruals", f"Upplupna kostnader {year}", columns, tuple(rows), explanation)

@@ -1,6 +1,6 @@
 """The ledger: every amount is an entry, and every measure is a sum of entries (ADR 54). In öre."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -19,7 +19,10 @@ class Stage(StrEnum):
     PROPOSED = "proposed"  # in a budget that is not adopted
     GRANTED = "granted"
     RETURNED = "returned"
+    REQUESTED = "requested"  # sent and not yet approved; known only for the present
+    APPROVED = "approved"  # until it is paid or stopped
     PAID = "paid"
+    CLAIMED = "claimed"  # the whole claim, also after it is repaid
     USED = "used"
     BOOKED = "booked"
     OWNER_ESTIMATE = "owner_estimate"  # of the whole year; only the latest counts
@@ -52,6 +55,8 @@ class Measure(StrEnum):
         return entry.day.year if self is Measure.PAID_IN_YEAR and entry.day else entry.year
 
 
+UNKNOWN_YEAR = 0  # of a claim from before claims had a year
+
 _PAID = frozenset({Measure.PAID_FOR_YEAR, Measure.PAID_IN_YEAR})
 _OF_GRANTS = frozenset({Measure.GRANTED, Measure.RETURNED, *_PAID})
 _HEADINGS = {
@@ -81,14 +86,18 @@ class Entry:
     day: date | None = None  # when it happened
     href: str = ""
     line: str = ""  # the kind of cost or income, where the source has one
-    until: date | None = None  # when a later decision replaced it
+    until: date | None = None  # when it was replaced, withdrawn or reached the next stage
     application_id: int | None = None  # whose § granted it
     covers_to: date | None = None  # the last day that a report accounts for
+    claim_id: int | None = None  # of a claim, of what is repaid on it, and of the return that followed
+    request_number: int | None = None
 
     def counts_on(self, as_of: date | None) -> bool:
         """Return whether it had happened and was not replaced on a date; None means now."""
         if as_of is None:
             return self.until is None
+        if self.stage is Stage.REQUESTED:  # a request that is returned or refused keeps no history
+            return False
         return (self.day or as_of) <= as_of and (self.until is None or as_of < self.until)
 
 
@@ -131,6 +140,34 @@ class Ledger:
         return [
             entry for entries in groups for entry in entries if year is None or measure.get_entry_year(entry) == year
         ]
+
+    def list_at(self, stage: Stage, activity: Activity, year: int | None = None) -> list[Entry]:
+        """List an activity's entries at a stage, optionally for one year."""
+        return [entry for entry in self._index[stage].get(activity, ()) if year in {None, entry.year}]
+
+    def list_activities_at(self, *stages: Stage) -> set[Activity]:
+        return {activity for stage in stages for activity in self._index[stage]}
+
+    def receivable(self, year: int, activity: Activity, repaid_by: date = date.max) -> int:
+        """Return the öre claimed back for a year, less what had been repaid by a day.
+
+        What is repaid later stays in the sum, even if the rest of its claim has been withdrawn.
+        """
+        claimed = sum_by_key((entry.claim_id, entry.ore) for entry in self.list_at(Stage.CLAIMED, activity, year))
+        repaid_later: Counter[int] = Counter()
+        for entry in self.list_at(Stage.PAID, activity, year):
+            if entry.claim_id and entry.day and entry.day > repaid_by:
+                repaid_later[entry.claim_id] -= entry.ore
+            elif entry.claim_id in claimed:
+                claimed[entry.claim_id] += entry.ore
+        withdrawn = sum(ore for claim_id, ore in repaid_later.items() if claim_id not in claimed)
+        return withdrawn + sum(max(ore, 0) for ore in claimed.values())
+
+    def unpaid(self, year: int, activity: Activity, paid_by: date = date.max) -> int:
+        """Return the öre of a year's requests that stand and had not been paid by a day."""
+        paid = (entry for entry in self.list_at(Stage.PAID, activity, year) if entry.request_number)
+        waiting = [*self.list_at(Stage.REQUESTED, activity, year), *self.list_at(Stage.APPROVED, activity, year)]
+        return sum(entry.ore for entry in waiting) + sum(e.ore for e in paid if e.day and e.day > paid_by)
 
     def total(self, measure: Measure, year: int | None = None, activity: Activity | None = None) -> int:
         """Sum a measure in öre, optionally for one year or activity; 0 without entries."""

@@ -147,6 +147,18 @@ class Account:
         """The requestable öre after setting off what is owed (rule BACK)."""
         return max(self.left - self.owed, 0)
 
+    @property
+    def paid_by_year(self) -> dict[int, int]:
+        """The öre paid for each year that has any, net of repayments."""
+        sums = sum_by_key((line.key.year, line.paid) for line in self.lines)
+        return {year: ore for year, ore in sorted(sums.items()) if ore > 0}
+
+    @property
+    def owed_by_year(self) -> dict[int, int]:
+        """The öre to pay back for each year that has any."""
+        sums = sum_by_key((line.key.year, line.owed) for line in self.lines)
+        return {year: ore for year, ore in sorted(sums.items()) if ore > 0}
+
     def standing_for(self, application_id: int) -> int:
         """Return the öre that one decision still funds, after later cuts and moves."""
         return sum(
@@ -461,6 +473,23 @@ def allocate_cuts(account: Account, cuts: Mapping[tuple[str, int], int]) -> dict
             for index, share in _allocate_in_order(remaining, enumerate(rooms)):
                 allocated[lines[index].key] += share
     return dict(+allocated)
+
+
+def allocate_claim_to_year(account: Account, ore: int, year: int) -> dict[int, int]:
+    """Put a whole claim on the year that the office has chosen, if that much is paid for it."""
+    if ore > (paid := account.paid_by_year.get(year, 0)):
+        raise DomainError("payment.claim_year", field="amount", year=year, paid=format_kronor(paid))
+    return {year: ore}
+
+
+def allocate_claim(account: Account, ore: int, replaced: Iterable[tuple[int, int]] = ()) -> dict[int, int]:
+    """Split a claim by year: what is owed, then the (year, öre) of a claim that it replaces, then the latest paid."""
+    years = Counter(dict(_allocate_in_order(ore, account.owed_by_year.items())))
+    kept = [(year, old - years[year]) for year, old in replaced]
+    years.update(dict(_allocate_in_order(ore - years.total(), kept)))
+    rest = [(year, paid - years[year]) for year, paid in reversed(account.paid_by_year.items())]
+    years.update(dict(_allocate_in_order(ore - years.total(), rest)))
+    return dict(years)
 
 
 def revise_claim(claimed: int, owed_before: int, owed: int) -> int:

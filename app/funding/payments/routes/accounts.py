@@ -184,12 +184,13 @@ def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm
     initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
     form = forms.ClaimForm(data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
+    form.offer_years(list(account.paid_by_year), list(account.owed_by_year))
     return form
 
 
 def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
     giro = form.giro_kind.data, form.giro.data or ""
-    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro)
+    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro, form.chosen_year)
 
 
 @pages.route("/aterkrav", methods=GET_POST)

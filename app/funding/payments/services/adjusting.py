@@ -18,7 +18,7 @@ from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import PaymentKind, format_giro_account, require_no_personal_numbers
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
-from app.funding.payments.models import LineChange, Payment, RepaymentClaim, Settlement, VoidableEntry
+from app.funding.payments.models import ClaimYear, LineChange, Payment, RepaymentClaim, Settlement, VoidableEntry
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -41,12 +41,13 @@ class Adjustment:
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """What is to be paid back, by when, and to which account."""
+    """What is to be paid back, by when, and to which account. Without a year it follows what is owed."""
 
     ore: int
     due_on: date
     giro_kind: str
     giro: str
+    year: int | None = None
 
 
 def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
@@ -223,6 +224,10 @@ def _create_claim(
         raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(account.paid))
     if claim.due_on <= clock.today():
         raise DomainError("payment.claim_day", field="day")
+    if claim.year:
+        years = rules.allocate_claim_to_year(account, claim.ore, claim.year)
+    else:
+        years = rules.allocate_claim(account, claim.ore)
     repayment_claim = RepaymentClaim(
         initiative_id=adjustment.initiative.id,
         ore=claim.ore,
@@ -230,6 +235,7 @@ def _create_claim(
         note=adjustment.note,
         made_on=clock.today(),
         due_on=claim.due_on,
+        years=[ClaimYear(year=year, ore=ore) for year, ore in years.items()],
     )
     send_claim(session, adjustment.actor, adjustment.initiative, repayment_claim, changes)
 
@@ -345,7 +351,7 @@ def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) 
         session.get_one(Payment, row.payment_id).struck_on = row.struck_on
     for change in queries.list_line_changes(session, initiative):
         if isinstance(row, Payment) and change.payment_id == row.id:
-            change.struck_on = change.struck_on or row.struck_on
+            change.struck_on, change.overruled_on = change.struck_on or row.struck_on, None
     percent = organisation.get_charter(session).move_percent
     rules.validate_voiding(before, queries.get_account(session, initiative), percent)
     description = _describe_entry(row)
@@ -392,5 +398,6 @@ def void_overruled_releases(session: Session, actor: Actor | None, initiative: I
         # Moves stay: a change already includes them.
         if line_change.year in years and not (line_change.struck_on or line_change.target):
             line_change.struck_on = clock.today()
+            line_change.overruled_on = queries.find_last_ruling_day(session, initiative)
             log_text = f"lät styrelsens beslut ersätta {line_change.name.lower()} på {format_kronor(line_change.ore)}"
             services.record_account_change(session, actor, initiative, "struck", log_text)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
+from datetime import date
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -12,7 +13,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.payments import domain, notifications, queries, services
 from app.funding.payments.domain import RequestEvent, RequestState
 from app.funding.payments.domain import account as rules
-from app.funding.payments.models import LineChange, RepaymentClaim
+from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.services import adjusting
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -37,11 +38,11 @@ def cut_agreement(
     allocated = rules.allocate_cuts(queries.get_account(session, initiative), cuts)
     new_cuts = Counter[tuple[str, int]](dict(allocated.items()))
     agreement_services.set_cuts(session, agreement, new_cuts)
-    _offset_cuts_against_releases(session, actor, initiative, new_cuts - earlier_cuts)
+    _offset_cuts_against_releases(session, actor, initiative, new_cuts - earlier_cuts, agreement.application.decided_on)
 
 
 def _offset_cuts_against_releases(
-    session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line]
+    session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line], decided_on: date | None
 ) -> None:
     """Subtract earlier releases from ``cuts`` in place, and strike those releases.
 
@@ -53,7 +54,7 @@ def _offset_cuts_against_releases(
         if release.target or release.struck_on or not overlap:
             continue
         cuts[release.key] -= overlap
-        release.struck_on = clock.today()
+        release.struck_on, release.overruled_on = clock.today(), decided_on
         if overlap < release.ore:
             session.add(
                 LineChange(
@@ -63,7 +64,7 @@ def _offset_cuts_against_releases(
                     ore=release.ore - overlap,
                     payment_id=release.payment_id,
                     note=release.note,
-                    made_on=release.made_on,
+                    made_on=max(release.made_on, decided_on or date.min),
                     made_by=release.made_by,
                 )
             )
@@ -110,7 +111,8 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
     """Void and reissue the open claim if the amount owed changed; e-mail the owner."""
     open_claims = queries.list_outstanding_claims(session, initiative)
     claimed = sum(claim.outstanding for claim in open_claims)
-    ore = rules.revise_claim(claimed, owed_before, queries.get_account(session, initiative).owed)
+    account = queries.get_account(session, initiative)
+    ore = rules.revise_claim(claimed, owed_before, account.owed)
     if ore == claimed:
         return
     today = clock.today()
@@ -126,6 +128,8 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
         email = render_email("funding/payments/email/claim_voided.txt", initiative=initiative, text=text)
         notifications.queue_to_owner(session, initiative, email)
     if ore:
+        replaced = [(part.year, part.ore) for claim in open_claims for part in claim.years]
+        years = rules.allocate_claim(account, ore, replaced)
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,
             ore=ore,
@@ -133,5 +137,6 @@ def _update_claim(session: Session, actor: Actor | None, initiative: Initiative,
             note=reason,
             made_on=today,
             due_on=today + domain.TIME_TO_REPAY,
+            years=[ClaimYear(year=year, ore=part) for year, part in years.items()],
         )
         adjusting.send_claim(session, actor, initiative, new_claim)

@@ -16,10 +16,11 @@ from app.documents.files import services as files
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationState
-from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_grants, sum_granted_here
+from app.funding.ledger.domain import Ledger, Measure, Stage
+from app.funding.ledger.queries import read_entries, read_grants, sum_granted_here
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
+from app.funding.payments.models import RepaymentClaim
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.queries import frame as frames
 from app.funding.rulings.services import letters
@@ -103,6 +104,27 @@ def check_ledger(office):
         in_ledger = ledger.total(Measure.PAID_FOR_YEAR)
         if not in_ledger == paid == account.paid:
             yield "I2", f"paid {paid}, in the ledger {in_ledger}, in the account {account.paid}"
+
+
+def sum_present_amounts(office):
+    """Return the öre that are approved, paid and claimed now, from states alone and without any date."""
+    amounts = dict.fromkeys((Stage.APPROVED, Stage.PAID, Stage.CLAIMED), 0)
+    for request in office.list_requests():
+        if request.state in {RequestState.APPROVED, RequestState.PAID}:
+            amounts[Stage(request.state)] += office.requested[request.id]
+    if office.requested:
+        amounts[Stage.CLAIMED] = sum(office.session.scalars(select(RepaymentClaim.ore).filter_by(struck_on=None)))
+    return amounts
+
+
+def check_past(office):
+    """Asked about any day so far, the ledger gives the amounts that the day ended with."""
+    entries = read_entries(office.session, [YEAR]) if office.requested else []
+    for day, then in office.amounts_by_day.items():
+        counted = Ledger.on(entries, day).entries
+        now = {stage: sum(entry.ore for entry in counted if entry.stage is stage) for stage in then}
+        if now != then:
+            yield "I19", f"{day} ended with {then}, and the ledger now has {now} for that day"
 
 
 def check_measures(office):

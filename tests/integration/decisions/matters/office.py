@@ -170,6 +170,7 @@ class Office:
         self.meetings, self.paragraphs = [], []
         self.requested = {}  # öre by request
         self.paid_while_held = set()
+        self.amounts_by_day = {}  # as the last action of each day left them
         self.questions = []  # per capsulam, sent and not answered
         self.error = None  # what ended the run
         self.editors, self.ballot_forms, self.previews = {}, {}, {}  # open pages by writer
@@ -188,13 +189,14 @@ class Office:
             return error.code
         self.session.commit()
         self.counts[name] += 1
+        self.amounts_by_day[clock.today()] = checks.sum_present_amounts(self)
         for meeting in self.meetings:
             state = self.get_meeting(meeting).state
             meeting.state = "attested" if state in ATTESTED else str(state)
         return None
 
     def check(self):
-        if findings := list(checks.check_stored(self)) or list(checks.check_ledger(self)):
+        if findings := list(checks.check_stored(self)) or [*checks.check_ledger(self), *checks.check_past(self)]:
             raise BrokenInvariant(findings)
 
     def read_documents(self):

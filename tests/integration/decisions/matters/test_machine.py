@@ -18,6 +18,7 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_stat
 
 from app.decisions.assignments import services as assignments
 from app.decisions.public_minutes import services as public_minutes
+from app.funding.ledger import queries as ledger
 from app.funding.payments.services import revising
 from app.funding.preparation.services.matter import ApplicationMatter
 from app.funding.rulings import documents
@@ -154,6 +155,11 @@ def apply_another_amount(session, actor, application, ruling, *rest, apply=decis
     apply(session, actor, application, replace(ruling, amounts=halved), *rest)
 
 
+def forget_what_has_ended(row, to_entry=ledger._to_entry):
+    entry = to_entry(row)
+    return replace(entry, ore=0) if entry.until else entry
+
+
 HELD = ["propose", "place", "send", "hold"]
 SIGNED = [*HELD, "lock", "sign"]
 PAID = [*SIGNED, "offer_agreement", "sign_agreement", "request", "approve", "list_payments", "pay"]
@@ -175,6 +181,7 @@ PLANTED = [
         [*SIGNED, "open_previews", "publish", "withdraw_minutes", "publish"],
     ),
     ("I18", (rulings, "keeps_earlier_decision", do_nothing), [*SIGNED, *FELL, *REVOKED[3:6]]),
+    ("I19", (ledger, "_to_entry", forget_what_has_ended), [*PAID[:-2], *REVOKED[:3], "pay"]),
 ]
 
 
