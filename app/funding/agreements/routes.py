@@ -208,7 +208,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         agreement_id=row.id if row else None,
     )
     action = request.form.get("do", "")
-    if not form.add_row(action) and form.save_on_submit(services.save_agreement, application):
+    if not form.add_row(action) and form.save_on_submit(services.save_agreement, application) is not None:
         if action == "offer":
             return _offer_what_was_saved(application, editing.content_version(context))
         return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")

@@ -252,4 +252,4 @@ class ClaimForm(NoteForm, _GiroForm):
 
     @property
     def chosen_year(self) -> int | None:
-        return int(self.year.data) if self.year and self.year.data != _AS_OWED else None
+        return int(self.year.data) if "year" in self and self.year.data != _AS_OWED else None
