@@ -1,7 +1,5 @@
 """The form of the accessibility statement."""
 
-from wtforms.validators import InputRequired
-
 from app.kernel.http.forms import DateField, EditForm, EnumRadioField, LongTextField
 from app.site.accessibility.domain import CONFORMANCE_WORDS, METHOD_WORDS, REASON_HEADINGS
 
@@ -27,4 +25,4 @@ class StatementForm(EditForm):
     method_note = LongTextField(
         "Mer om bedömningen", plain="statement", limit=_LIMIT, description="Vem som gjorde den, och hur."
     )
-    assessed_on = DateField("Dag för bedömningen", [InputRequired("Ange dagen då bedömningen gjordes.")])
+    assessed_on = DateField("Dag för bedömningen", "Ange dagen då bedömningen gjordes.")
