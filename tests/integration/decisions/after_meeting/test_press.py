@@ -222,3 +222,14 @@ def test_the_replaced_pages_and_the_one_task_lead_here(world, granted, as_user):
     assert ["".join(link.itertext()).strip() for link in links] == [
         "Slutför sammanträdet den 24 februari 2017: anslag, beslutsmeddelanden, publicering, överenskommelser"
     ]
+
+
+def test_the_notice_has_a_button_of_its_own_that_sends_nothing(db_session, world, granted, as_user):
+    office = as_user(world.director)
+    page = office.get(PAGE)
+    form = fill_press(page) | {"only": page.tree.find(".//button[@name='only']").get("value")}
+
+    assert office.post(f"{PAGE}/utfor", data=form).status_code == 303
+
+    assert notice_board.list_waiting_boards(db_session, kernel_clock.today()) == []
+    assert count(db_session, DecisionLetter) == count(db_session, Circulation) == 0
